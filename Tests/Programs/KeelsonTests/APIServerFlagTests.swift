@@ -101,7 +101,10 @@ struct APIServerFlagTests {
   func production(_ flag: String) {
     let error = #expect(throws: FlagError.self) { try Self.standalone([flag]) }
     #expect(error?.description.contains("a real cluster") == true)
-    #expect(throws: Never.self) { try Self.standalone([flag, "--bind-address=127.0.0.1"]) }
+    #expect(throws: Never.self) {
+      try APIServerCommandLine([flag, "--bind-address=127.0.0.1"]).memberArguments(
+        dataDirectory: "data")
+    }
   }
 
   @Test(
