@@ -112,7 +112,7 @@ struct AuditLogTests {
       AuditRecord(
         "id", RequestAttributes(method: "GET", path: "/api/v1/namespaces/a/pods", .init("")),
         target: "/", by: nil, from: [], userAgent: "", at: 1, log.policy))
-    record.setRequestBody(.string(String(repeating: "x", count: 1 << 20)))
+    record.setRequestBody(.string(ByteString(repeating: "x", count: 1 << 20)))
     // The writer has not started yet.
     for _ in 0..<20 { log.add(record, .responseComplete) }
     let lost = try #require(Int(Self.count("apiserver_audit_error_total", of: log)))
@@ -201,7 +201,7 @@ struct AuditLogTests {
           object.string("name"),
         ].joined(separator: "/"),
         event.string("annotations", "authorization.k8s.io/decision"), event.string("requestURI"),
-      ].joined(separator: " ")
+      ].map(String.init).joined(separator: " ")
     }
     #expect(
       events.map(told) == [

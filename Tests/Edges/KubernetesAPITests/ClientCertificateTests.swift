@@ -108,7 +108,7 @@ struct ClientCertificateTests {
     for (name, earliest) in [("bob", 0), ("ann", begin)] as [(String, Int64)] {
       let other = Self.request(
         with: try Self.certificate(of: name, seconds: 3_600, from: earliest))
-      #expect(try clients.sender(of: other)?.name == name)
+      #expect(try (clients.sender(of: other)?.name).map(String.init) == name)
     }
     await server.stop()
   }
@@ -116,7 +116,7 @@ struct ClientCertificateTests {
   /// Revokes a user's certificates, replacing all earlier revocations.
   private static func revoke(_ user: String, on server: TestServer) async throws {
     var revocations = StoredRevocations()
-    let hasRoom = revocations.revoke(user, at: Int64(Date().timeIntervalSince1970) + 60)
+    let hasRoom = revocations.revoke(ByteString(user), at: Int64(Date().timeIntervalSince1970) + 60)
     #expect(hasRoom)
     try await server.put(
       String(decoding: StoredRevocations.key, as: UTF8.self),

@@ -15,10 +15,11 @@ struct ControllerWritesTests {
   ) throws -> ControllerWrite {
     let type = try #require(ResourceTable.kubernetes.type(named: "configmaps"))
     return ControllerWrite(
-      controller: controller, type: type,
+      controller: ByteString(controller), type: type,
       write: try WriteRequest(
-        verb, type: type, version: "v1", namespace: "a", name: name,
-        body: verb == .create ? .emptyObject.withMetadata { $0["name"] = .string(name) } : nil,
+        verb, type: type, version: "v1", namespace: "a", name: ByteString(name),
+        body: verb == .create
+          ? .emptyObject.withMetadata { $0["name"] = .string(ByteString(name)) } : nil,
         kinds: .kubernetes, at: .now))
   }
 
@@ -27,7 +28,7 @@ struct ControllerWritesTests {
     var begun: [String] = []
     var ends: [() -> Void] = []
     let writes = ControllerWrites { write, completion in
-      begun.append(write.write.name)
+      begun.append(String(write.write.name))
       ends.append(completion)
     }
     writes.add([

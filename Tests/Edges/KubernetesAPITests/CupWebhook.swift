@@ -125,7 +125,7 @@ final class CupWebhook: HTTPHandler {
       || mood == .picky && objects.contains { $0["metadata"]?["name"]?.string == "c0" }
     let status =
       isRefused ? #""status": "Failure", "message": "no cups""# : #""status": "Success""#
-    let converted = Value.array(objects.map { Self.converted($0, to: version) })
+    let converted = Value.array(objects.map { Self.converted($0, to: String(version)) })
     return Bytes(
       """
       {"apiVersion": "apiextensions.k8s.io/v1", "kind": "ConversionReview", "response": {
@@ -136,7 +136,7 @@ final class CupWebhook: HTTPHandler {
 
   private static func converted(_ cup: Value, to version: String) -> Value {
     guard var converted = cup.object else { return cup }
-    converted["apiVersion"] = .string(version)
+    converted["apiVersion"] = .string(ByteString(version))
     let spec = cup["spec"]
     let amount =
       spec?["amount"]?.integerValue

@@ -30,13 +30,13 @@ struct DocumentCacheTests {
       _ cache: DocumentCache, _ document: APIDocument, accept: String = "",
       _ kinds: ResourceTable = .kubernetes
     ) {
-      cache.get(document, accept: accept, kinds) { [self] result in
+      cache.get(document, accept: ByteString(accept), kinds) { [self] result in
         let text =
           switch result {
           case .success(let document): document.response.entityTag
           case .failure(let error): error.reason
           }
-        responses.withLock { $0.append(text) }
+        responses.withLock { $0.append(String(text)) }
       }
     }
   }
@@ -50,7 +50,7 @@ struct DocumentCacheTests {
     let length = 10_000
     for number in 0..<100 {
       let accept = "application/json, x/\(number)" + String(repeating: "y", count: length)
-      cache.get(.groups, accept: accept, .kubernetes) { _ in }
+      cache.get(.groups, accept: ByteString(accept), .kubernetes) { _ in }
     }
     #expect(cache.byteCount > 100 * length)
   }

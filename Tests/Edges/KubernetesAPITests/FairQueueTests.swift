@@ -26,7 +26,8 @@ struct FairQueueTests {
   {
     let held = HeldThreads()
     for lane in [ReaderPool.Lane.bulk, .bulk, .short] {
-      #expect(server.member.readers.submit(in: lane, of: .init(user: user)) { held.hold() })
+      #expect(
+        server.member.readers.submit(in: lane, of: .init(user: ByteString(user))) { held.hold() })
     }
     try await held.wait(for: 3)
     return held

@@ -165,7 +165,7 @@ struct NodeTests {
     #expect(server.keyAuthorizer.refresh(through: server.member.store.currentRevision))
     let key = KeyRange(Bytes("/registry/secrets/shop/key".utf8))
     for (user, isAllowed) in [("system:node:n1", false), ("somebody", true)] {
-      let authority = server.keyAuthorizer.authority(over: user, in: ["system:nodes"])
+      let authority = server.keyAuthorizer.authority(over: ByteString(user), in: ["system:nodes"])
       #expect(authority.allows(.read, of: key) == isAllowed, "\(user)")
     }
     await server.stop()

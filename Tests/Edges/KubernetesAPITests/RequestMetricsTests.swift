@@ -16,12 +16,14 @@ struct RequestMetricsTests {
 
   private func note(_ method: String, _ path: String, contentType: String = "") throws {
     var subject: RequestSubject?
-    if case .objects(let path) = try RequestPath(path, in: .kubernetes),
-      let verb = try? path.verb(method: method)
+    if case .objects(let path) = try RequestPath(ByteString(path), in: .kubernetes),
+      let verb = try? path.verb(method: ByteString(method))
     {
       subject = RequestSubject(verb, path)
     }
-    let request = HTTPRequest(method: method, path: path, headers: [("content-type", contentType)])
+    let request = HTTPRequest(
+      method: ByteString(method), path: ByteString(path),
+      headers: [("content-type", ByteString(contentType))])
     metrics.note(request, subject, code: 200, nanoseconds: 1_000)
   }
 

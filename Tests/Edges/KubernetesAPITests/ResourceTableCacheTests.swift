@@ -15,7 +15,7 @@ struct ResourceTableCacheTests {
       ("/apis/shop.example/v1/cups", false), ("/version", false), ("/", false), ("", false),
     ])
   func groups(path: String, isOwn: Bool) {
-    #expect(ResourceTableCache.isBuiltInGroup(path) == isOwn)
+    #expect(ResourceTableCache.isBuiltInGroup(ByteString(path)) == isOwn)
   }
 
   @Test("are compiled again only for a CRD whose spec has changed")

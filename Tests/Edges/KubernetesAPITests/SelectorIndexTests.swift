@@ -143,7 +143,9 @@ struct SelectorIndexTests {
     in indexes: SelectorIndexes, of server: TestServer,
     query: String = "fieldSelector=spec.nodeName%3Dn1"
   ) async throws -> SelectorIndexes.Lookup {
-    let selector = try ListOptions(QueryParameters(query), .builtIn("pods"), version: "v1").selector
+    let selector = try ListOptions(
+      QueryParameters(ByteString(query)), .builtIn("pods"), version: "v1"
+    ).selector
     return try await eventually("the end of a build") {
       let found = indexes.lookUp(
         selector, below: prefix, isClusterWide: true, at: server.member.store.currentRevision,

@@ -40,7 +40,7 @@ struct ServiceAddressTests {
       StoredValue($0.value).object.map(ServiceAllocations.init)
     }
     #expect(services.count == 33)
-    #expect(services.reduce(into: Set<String>()) { $0.formUnion($1.addresses) }.count == 33)
+    #expect(services.reduce(into: Set<ByteString>()) { $0.formUnion($1.addresses) }.count == 33)
     #expect(services.reduce(into: Set<Int64>()) { $0.formUnion($1.ports) }.count == 30)
     await server.stop()
   }

@@ -41,7 +41,7 @@ struct SlowRequestLogTests {
     #expect(!log.includes(nanoseconds: times[.client] + 1_000, times))
     #expect(log.includes(nanoseconds: times[.client] + 1_001, times))
     let request = SlowRequestLog.Request(
-      verb: "GET", resource: "", target: "/" + String(repeating: "é", count: 100_000),
+      verb: "GET", resource: "", target: "/" + ByteString(repeating: "é", count: 100_000),
       user: "a\nb", remoteAddress: "::1")
     let (webhooks, client) = (times[.webhooks], times[.client])
     #expect(webhooks >= 3_000_000_000 && client >= 1_000_000_000)

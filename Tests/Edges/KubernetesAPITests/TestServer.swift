@@ -125,7 +125,8 @@ final class TestServer: Sendable {
       ?? Member.start(configuration: MemberConfiguration(dataDirectory: folder.path + "/data"))
     keyAuthorizer = RegistryKeyAuthorizer(member)
     var clients = AuthenticationOptions(
-      administrator: "admin", token: Self.token, others: try StaticTokens(Bytes(Self.users.utf8)))
+      administrator: "admin", token: ByteString(Self.token),
+      others: try StaticTokens(Bytes(Self.users.utf8)))
     change(&clients)
     let log = notices
     api = KubernetesAPI(

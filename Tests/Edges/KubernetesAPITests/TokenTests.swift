@@ -35,7 +35,7 @@ struct TokenTests {
     let reply = try await server.sendRequest(
       "POST", accounts + "/robot/token", #"{"spec":\#(spec)}"#)
     #expect(reply.status == 201, "\(reply.text)")
-    return try json(reply).string("status", "token")
+    return try String(json(reply).string("status", "token"))
   }
 
   private static func json(_ reply: Response) throws -> Value {
@@ -72,12 +72,12 @@ struct TokenTests {
     for _ in 0..<2 { #expect(try await Self.name(server, with: token) == Self.robot) }
     let review = try await Self.review(server, token)
     #expect(review["authenticated"] == true)
-    #expect(review.string("user", "username") == Self.robot)
+    #expect(review.string("user", "username") == ByteString(Self.robot))
 
     // Tokens with a foreign signature, modified tokens, and tokens for another audience.
     let forged = try TokenKey(privateKey: TokenKey.makePrivateKey()).sign(
       try #require(JSONWebToken(Bytes(token.utf8))).claims)
-    #expect(try await Self.name(server, with: forged) == nil)
+    #expect(try await Self.name(server, with: String(forged)) == nil)
     #expect(try await Self.name(server, with: String(token.dropLast(4)) + "AAAA") == nil)
     let other = try await Self.token(server, #"{"audiences":["vault"]}"#)
     #expect(try await Self.name(server, with: other) == nil)
@@ -108,7 +108,7 @@ struct TokenTests {
       made.add(1, ordering: .relaxed)
       return try TokenKey.makePrivateKey()
     }
-    let keys = try await withThrowingTaskGroup(of: String?.self) { group in
+    let keys = try await withThrowingTaskGroup(of: ByteString?.self) { group in
       for _ in 0..<20 {
         group.addTask {
           try await withCheckedThrowingContinuation { continuation in
@@ -260,16 +260,16 @@ struct TokenTests {
     let token = try await Self.token(server)
     let documents = IssuerDocument.allCases.map(\.rawValue)
     for path in documents {
-      #expect(try await server.sendRequest("GET", path, as: "ann").status == 403)
-      #expect(try await server.sendRequest("GET", path, isAnonymous: true).status == 403)
+      #expect(try await server.sendRequest("GET", String(path), as: "ann").status == 403)
+      #expect(try await server.sendRequest("GET", String(path), isAnonymous: true).status == 403)
     }
     let configuration = try Self.json(
-      try await server.sendRequest("GET", documents[0], with: token))
+      try await server.sendRequest("GET", String(documents[0]), with: token))
     #expect(configuration.string("issuer") == "https://kubernetes.default.svc")
     #expect(configuration.string("jwks_uri") == "https://127.0.0.1:6443/openid/v1/jwks")
-    let reply = try await server.sendRequest("GET", documents[1], with: token)
+    let reply = try await server.sendRequest("GET", String(documents[1]), with: token)
     #expect(reply.head.contains("application/jwk-set+json"))
-    var members: [String: String] = [:]
+    var members: [ByteString: ByteString] = [:]
     for member in try Self.json(reply).list("keys").first?.object?.members ?? [] {
       members[member.name] = member.value.string
     }
@@ -283,10 +283,12 @@ struct TokenTests {
       #"{"metadata":{"name":"all"},"roleRef":{"apiGroup":"\#(group)","kind":"ClusterRole","#
         + #""name":"system:service-account-issuer-discovery"},"#
         + #""subjects":[{"apiGroup":"\#(group)","kind":"Group","name":"system:unauthenticated"}]}"#)
-    #expect(try await server.sendRequest("GET", documents[1], isAnonymous: true).status == 200)
+    #expect(
+      try await server.sendRequest("GET", String(documents[1]), isAnonymous: true).status == 200)
     let other = "Impersonate-User: ann\r\n"
     #expect(
-      try await server.sendRequest("GET", documents[1], isAnonymous: true, headers: other).status
+      try await server.sendRequest("GET", String(documents[1]), isAnonymous: true, headers: other)
+        .status
         == 403)
     await server.stop()
   }

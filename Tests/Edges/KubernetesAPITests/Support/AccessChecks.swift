@@ -41,7 +41,7 @@ struct AccessChecks {
     let namespace = object[path: "metadata", "namespace"]?.string
     let place = namespace.map { "/namespaces/\($0)/" } ?? "/"
     let reply = try await server.text(
-      "POST", (version.contains("/") ? "/apis/" : "/api/") + version + place + type.plural,
+      "POST", (version.contains("/") ? "/apis/" : "/api/") + "\(version)\(place)\(type.plural)",
       String(decoding: object.json, as: UTF8.self))
     if reply.contains(#""kind":"Status""#) { throw HarnessError(reply) }
   }
@@ -95,7 +95,8 @@ struct AccessChecks {
         !type.isNamespaced || !query.namespace.isEmpty
       else { continue }
       let key = type.key(
-        namespace: type.isNamespaced ? query.namespace : nil, name: AccessRequest.nobody)
+        namespace: type.isNamespaced ? ByteString(query.namespace) : nil,
+        name: ByteString(AccessRequest.nobody))
       try await server.put(String(decoding: key, as: UTF8.self), "x")
     }
   }

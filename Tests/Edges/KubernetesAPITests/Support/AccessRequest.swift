@@ -76,11 +76,13 @@ struct AccessRequest: Hashable, Sendable {
   func review(of requester: TestUser, forWebhook: Bool) -> PlainRequest {
     func object(_ members: KeyValuePairs<String, String>) -> Value {
       var object = Value.Object()
-      for (name, text) in members where !text.isEmpty { object[name] = .string(text) }
+      for (name, text) in members where !text.isEmpty {
+        object[ByteString(name)] = .string(ByteString(text))
+      }
       return .object(object)
     }
-    var spec: Value.Object = ["user": .string(requester.name)]
-    spec[forWebhook ? "group" : "groups"] = .array(requester.groups.map(Value.string))
+    var spec: Value.Object = ["user": .string(ByteString(requester.name))]
+    spec[forWebhook ? "group" : "groups"] = .array(requester.groups.map { .string(ByteString($0)) })
     if let path {
       spec["nonResourceAttributes"] = object(["path": path, "verb": verb])
     } else {
@@ -106,7 +108,7 @@ struct AccessRequest: Hashable, Sendable {
   /// - Parameter kinds: the kinds that are stored.
   func type(in kinds: ResourceTable) -> ResourceType? {
     guard path == nil, subresource.isEmpty, verb != "patch",
-      let type = kinds.type(group: group, plural: resource),
+      let type = kinds.type(group: ByteString(group), plural: ByteString(resource)),
       type.isNamespaced || namespace.isEmpty
     else { return nil }
     return type
@@ -115,7 +117,7 @@ struct AccessRequest: Hashable, Sendable {
   /// Returns whether an etcd client is authorized; nil if the check cannot be expressed on keys. It changes nothing.
   func isAllowed(_ client: WireClient, _ type: ResourceType) async throws -> Bool? {
     let isEverywhere = type.isNamespaced && namespace.isEmpty
-    let place = type.prefix(namespace: namespace.isEmpty ? nil : namespace)
+    let place = type.prefix(namespace: namespace.isEmpty ? nil : ByteString(namespace))
     let end = Data(place.dropLast() + [UInt8(ascii: "0")])
     let key = Data(place + Array((name.isEmpty ? Self.nobody : name).utf8))
     switch verb {
@@ -147,8 +149,8 @@ struct AccessRequest: Hashable, Sendable {
 
   /// Returns the object of the check, in its stored form.
   private func object(_ type: ResourceType) -> Data {
-    var metadata: Value.Object = ["name": .string(name.isEmpty ? Self.nobody : name)]
-    if type.isNamespaced { metadata["namespace"] = .string(namespace) }
+    var metadata: Value.Object = ["name": .string(ByteString(name.isEmpty ? Self.nobody : name))]
+    if type.isNamespaced { metadata["namespace"] = .string(ByteString(namespace)) }
     return Data(
       Value.object([
         "apiVersion": .string(type.storageVersion), "kind": .string(type.kind),
