@@ -222,8 +222,13 @@ struct SelectorIndexTests {
         separator: " ")
     }
     var live: [OpenWatch] = []
+    let others = server.member.watches.statistics.watches
     for node in 1...20 { live.append(try await watch("spec.nodeName%3Dn\(node)")) }
-    let before = server.member.watches.statistics
+    // A response begins before its watch is registered, and a late watch catches up unfiltered.
+    let before = try await eventually("the registered watches") {
+      let statistics = server.member.watches.statistics
+      return statistics.watches >= others + 20 && statistics.slowWatches == 0 ? statistics : nil
+    }
     for number in 0..<100 {
       try await Self.write(["big/other": Pod(node: "elsewhere", app: "a\(number)")], to: server)
     }
