@@ -1,3 +1,4 @@
+import Documents
 import Foundation
 import MVCC
 import Primitives
@@ -53,6 +54,26 @@ enum Safes {
 
 @Suite("Requests while their CRD changes")
 struct CRDLifecycleTests {
+  @Test("objects that a new default enlarges are listed in several chunks, each once")
+  func enlargingDefault() async throws {
+    let server = try await TestServer()
+    try await Safes.install(on: server)
+    for name in ["a", "b", "c", "d"] {
+      try #require(
+        try await server.sendRequest("POST", Safes.path, Safes.object(name)).status == 201)
+    }
+    let field = #""default":"\#(String(repeating: "x", count: 300_000))","#
+    try await Safes.change(to: Safes.versions(["new"], field: field), on: server)
+
+    for (query, names) in [("", ["a", "b", "c", "d", "s"]), ("?limit=4", ["a", "b", "c", "d"])] {
+      let list = try Value(
+        json: Bytes(await server.sendRequest("GET", Safes.path + query).text.utf8))
+      #expect(list.list("items").map { String($0.string("metadata", "name")) } == names)
+      #expect(list.list("items").allSatisfy { $0.string("spec", "new").utf8.count == 300_000 })
+    }
+    await server.stop()
+  }
+
   /// Sends a request to a follower that has not applied the writes of `meanwhile`.
   /// - Returns: the response, and the list of all objects afterwards.
   private static func onLaggingFollower(

@@ -6,7 +6,7 @@ internal import Primitives
 internal import Requests
 internal import Serialization
 
-/// Encodes a list without a limit.
+/// Encodes a list, or the selected records of a page.
 struct ListChunks: ResponseChunks {
   private let writer: ResponseEncoder
   /// Nil if all records of the source are selected.
@@ -17,10 +17,16 @@ struct ListChunks: ResponseChunks {
   /// webhook because only built-in resources use protobuf.
   private var unmeasured: RecordSource?
   private var byteCount = 0
+  private let page: ListPage?
+  /// The rest of a batch that did not fit into the last chunk.
+  private var unsent: RecordSource.Batch?
 
-  init(_ source: RecordSource, _ selector: ObjectSelector, _ writer: ResponseEncoder) {
-    self.source = source
-    self.selector = selector.selectsAll ? nil : selector
+  init(
+    _ source: RecordSource, _ selector: ObjectSelector?, _ writer: ResponseEncoder,
+    page: ListPage? = nil
+  ) {
+    (self.source, self.page) = (source, page)
+    self.selector = selector?.selectsAll == true ? nil : selector
     self.writer = writer
     if writer.form.encoding == .protobuf { unmeasured = source }
   }
@@ -33,14 +39,16 @@ struct ListChunks: ResponseChunks {
     var list =
       self.list
       ?? ListResponse(
-        writer, ListPage(revision: source.revision), itemByteCount: byteCount, to: &chunk)
+        writer, page ?? ListPage(revision: source.revision), itemByteCount: byteCount, to: &chunk)
     for _ in 0..<ChunkLimits.batchesPerSlice where chunk.count < ChunkLimits.bytes {
-      guard let (records, isLast) = try source.next() else {
+      guard let (records, isLast) = try unsent.take() ?? source.next() else {
         self.list = list
         return .unconverted
       }
-      try append(records, to: &list, &chunk)
-      if isLast {
+      let count = try append(records, to: &list, &chunk)
+      if count < records.count {
+        unsent = (Array(records[count...]), isLast)
+      } else if isLast {
         list.end(to: &chunk)
         return .complete
       }
@@ -49,12 +57,23 @@ struct ListChunks: ResponseChunks {
     return chunk.isEmpty ? .pending : .partial
   }
 
+  /// Returns the number of records that it has consumed.
   private func append(
     _ records: [Record], to list: inout ListResponse, _ chunk: inout Bytes
-  ) throws(APIError) {
+  ) throws(APIError) -> Int {
+    if writer.type.isCustom {
+      // A CRD's defaults and columns can make each item far larger than its record.
+      for (count, record) in records.enumerated() {
+        if chunk.count >= 2 * ChunkLimits.bytes { return count }
+        let stored = StoredRecord(record)
+        if selector?.matches(stored) ?? true { try list.append([stored], to: &chunk) }
+      }
+      return records.count
+    }
     guard selector == nil, writer.form.encoding == .protobuf else {
       let stored = records.map { StoredRecord($0) }
-      return try list.append(selector.map { stored.filter($0.matches) } ?? stored, to: &chunk)
+      try list.append(selector.map { stored.filter($0.matches) } ?? stored, to: &chunk)
+      return records.count
     }
     for (offset, record) in records.enumerated() {
       records.prefetch(at: offset + 2, bytes: 4_096)
@@ -64,6 +83,7 @@ struct ListChunks: ResponseChunks {
       }
       if !isDone { try list.append([StoredRecord(record)], to: &chunk) }
     }
+    return records.count
   }
 
   /// Returns an object's encoded size, or zero if the selector excludes it.
@@ -112,7 +132,7 @@ extension [Record] {
   }
 }
 
-/// Encodes one page of a paginated list. It is a single chunk, because the continue token precedes the items.
+/// Encodes one page of a paginated list. It selects all records first, because the continue token precedes the items.
 struct PageChunks: ResponseChunks {
   private let writer: ResponseEncoder
   private let options: ListOptions
@@ -121,7 +141,8 @@ struct PageChunks: ResponseChunks {
   var source: RecordSource
   /// The number of objects from the start of this page to the end of the list.
   private let count: Int
-  private var records: [StoredRecord] = []
+  private var records: [Record] = []
+  private var encoder: ListChunks?
   private var byteCount = 0
   /// The number of objects that were scanned.
   private var seen: Int64 = 0
@@ -139,6 +160,7 @@ struct PageChunks: ResponseChunks {
   }
 
   mutating func appendNext(to chunk: inout Bytes) throws(APIError) -> ResponseProgress {
+    if let progress = try encoder?.appendNext(to: &chunk) { return progress }
     for _ in 0..<ChunkLimits.batchesPerSlice {
       guard let batch = try source.next(isContinuation: options.start != nil) else {
         return .unconverted
@@ -147,25 +169,23 @@ struct PageChunks: ResponseChunks {
         seen += 1
         let stored = StoredRecord(record)
         guard options.selector.matches(stored) else { continue }
-        records.append(stored)
+        records.append(record)
         byteCount += stored.value.count
         guard records.count == limit || byteCount >= KubernetesLimits.listPageBytes else {
           continue
         }
         let isLast = index + 1 == batch.records.count && batch.isLast
-        chunk = try page(isLast ? nil : stored.key)
-        return .complete
+        return try encode(to: &chunk, continuingAfter: isLast ? nil : stored.key)
       }
-      if batch.isLast {
-        chunk = try page(nil)
-        return .complete
-      }
+      if batch.isLast { return try encode(to: &chunk, continuingAfter: nil) }
     }
     return .pending
   }
 
-  /// Encodes the page. `last` is the key of its last object, if more objects follow.
-  private func page(_ last: Bytes?) throws(APIError) -> Bytes {
+  /// Starts to encode the page. `last` is the key of its last object, if more objects follow.
+  private mutating func encode(to chunk: inout Bytes, continuingAfter last: Bytes?) throws(APIError)
+    -> ResponseProgress
+  {
     var page = ListPage(revision: source.revision)
     // With a selector, the number of remaining items is unknown.
     let remaining = options.selector.selectsAll ? Int64(count) - seen : nil
@@ -173,13 +193,8 @@ struct PageChunks: ResponseChunks {
       page.next = ContinueToken(after: last, prefix: prefix, revision: source.revision)
       page.remaining = remaining
     }
-    var length = 0
-    for record in records { length += try ListResponse.itemByteCount(of: record, writer) }
-    var body: Bytes = []
-    body.reserveCapacity(length + 3 * byteCount + 256)
-    var list = ListResponse(writer, page, itemByteCount: length, to: &body)
-    try list.append(records, to: &body)
-    list.end(to: &body)
-    return body
+    let selected = RecordSource(.records(records[...], at: source.revision), nil)
+    encoder = ListChunks(selected, nil, writer, page: page)
+    return try appendNext(to: &chunk)
   }
 }
