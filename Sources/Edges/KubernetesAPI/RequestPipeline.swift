@@ -203,7 +203,7 @@ struct RequestPipeline: Sendable {
       try call.serveApply()
       return .finished
     }
-    if call.request.path.begins(with: "/apis/keelson.dev/"),
+    if call.request.path.hasPrefix("/apis/keelson.dev/"),
       let endpoint = InspectionEndpoint(rawValue: call.request.path)
     {
       try call.serve(endpoint)
@@ -234,7 +234,7 @@ struct RequestPipeline: Sendable {
 
   /// Whether an unknown path may belong to a CRD that this member has not applied or read yet.
   private var mayLackCRD: Bool {
-    call.rerunCount == 0 && call.request.path.begins(with: "/apis/")
+    call.rerunCount == 0 && call.request.path.hasPrefix("/apis/")
       && !(call.context.member.servesReadsLocally
         && call.context.kinds.cache.current === call.served)
   }

@@ -210,6 +210,18 @@ struct AdmissionPolicyTests {
     #expect(selected.post(Self.map("n", #""a": "w""#)).status == 201)
   }
 
+  @Test("a parameter kind that the crash guard skips is no failure that a policy can ignore")
+  func skippedParameterKind() throws {
+    var server = try Self.server(
+      #"""
+      "paramKind": {"apiVersion": "a.example/v1", "kind": "Box"}, "failurePolicy": "Ignore",
+      "validations": [{"expression": "params.allows"}],
+      """#, binding: #""paramRef": {"name": "b", "parameterNotFoundAction": "Deny"},"#)
+    #expect(server.post(Self.map("m")).status == 201)
+    server.kinds.skippedGroups = ["a.example"]
+    #expect(server.post(Self.map("n")).status == 422)
+  }
+
   @Test("variables are evaluated lazily, and once")
   func variables() throws {
     var server = try Self.server(

@@ -1,7 +1,6 @@
 internal import APIMachinery
 internal import Controllers
 internal import Documents
-internal import Glibc
 internal import Kinds
 internal import MVCC
 internal import Primitives
@@ -42,6 +41,8 @@ final class ResourceTableCache: Sendable {
     /// The compiled CRD; nil if it is not served.
     var type: ResourceType?
     var rank = ""
+    /// The API group, if the crash guard has skipped the CRD.
+    var skippedGroup: ByteString?
   }
 
   private static let crdPrefix = ResourceType.builtIn("customresourcedefinitions").prefix()
@@ -94,6 +95,7 @@ final class ResourceTableCache: Sendable {
         table.runtimeConfig = last.table.runtimeConfig
         onRemoval(table)
       }
+      table.skippedGroups = Set(crds.values.compactMap(\.skippedGroup))
       return Version(table, crds, at: changes.revision)
     }
   }
@@ -124,9 +126,10 @@ final class ResourceTableCache: Sendable {
     guard let record = try store.range(RangeOperation(KeyRange(key))).records.first else {
       return nil
     }
+    let group = key.dropFirst(Self.crdPrefix.count).drop { $0 != UInt8(ascii: ".") }.dropFirst()
     // The suffix keeps a CRD served that has only crashed a controller.
     return keyGuard.run(for: key + " (schema)".utf8) { Self.compile(record, replacing: old) }
-      ?? Entry(modRevision: record.revision.main)
+      ?? Entry(modRevision: record.revision.main, skippedGroup: ByteString(decoding: group))
   }
 
   private static func compile(_ record: Record, replacing old: Entry?) -> Entry {
@@ -151,7 +154,7 @@ final class ResourceTableCache: Sendable {
 
   /// Returns whether a path is in a built-in API group, which CRDs cannot change.
   static func isBuiltInGroup(_ path: ByteString) -> Bool {
-    if path.begins(with: "/api/v1/") { return true }
+    if path.hasPrefix("/api/v1/") { return true }
     var rest = path.utf8[...]
     /// Returns the next path segment, or an empty string.
     func next() -> ByteString {
@@ -164,18 +167,6 @@ final class ResourceTableCache: Sendable {
     case "api": return !next().isEmpty
     case "apis": return ownGroups.contains(next()) && !next().isEmpty
     default: return false
-    }
-  }
-}
-
-extension ByteString {
-  /// Compares a prefix bytewise. `hasPrefix` compares characters, which is several times slower.
-  func begins(with start: StaticString) -> Bool {
-    let count = start.utf8CodeUnitCount
-    guard utf8.count >= count else { return false }
-    let text = self
-    return text.withUTF8 { text in
-      unsafe text.baseAddress.map { unsafe memcmp($0, start.utf8Start, count) == 0 } ?? false
     }
   }
 }

@@ -9,7 +9,7 @@ enum HealthEndpoints {
   /// - Parameter isAuthorized: if false, only a GET of a top-level endpoint is served, which is public.
   static func serve(_ call: KubernetesCall, isAuthorized: Bool) -> Bool {
     // The fast path for nearly all requests.
-    if call.request.path.begins(with: "/api") { return false }
+    if call.request.path.hasPrefix("/api") { return false }
     let parts = call.request.path.split(separator: "/", maxSplits: 1).map(ByteString.init)
     guard let page = parts.first, ["healthz", "livez", "readyz"].contains(page) else {
       return false

@@ -9,7 +9,7 @@ internal import Requests
 extension KubernetesCall {
   /// Serves an authorized request whose path is unknown to this server.
   func serveExtension() {
-    guard let aggregator = context.aggregator, request.path.begins(with: "/apis/") else {
+    guard let aggregator = context.aggregator, request.path.hasPrefix("/apis/") else {
       return respondPageNotFound()
     }
     onReaderThread { [self] in

@@ -9,6 +9,7 @@ public struct ResourceTable: Equatable, Sendable {
     var types: [ResourceType] = []
     var schema = Schema.kubernetes
     var runtimeConfig = RuntimeConfig()
+    var skippedGroups: Set<ByteString> = []
     var byKind: [GroupKind: Int] = [:]
     var byGroup: [ByteString: [Int]] = [:]
     var byResource: [GroupResource: Int] = [:]
@@ -43,6 +44,12 @@ public struct ResourceTable: Equatable, Sendable {
   public var runtimeConfig: RuntimeConfig {
     get { shared.contents.runtimeConfig }
     set { if newValue != runtimeConfig { change { $0.runtimeConfig = newValue } } }
+  }
+
+  /// The API groups with a CRD that exists, but is missing here because it has crashed this member.
+  package var skippedGroups: Set<ByteString> {
+    get { shared.contents.skippedGroups }
+    set { if newValue != skippedGroups { change { $0.skippedGroups = newValue } } }
   }
 
   public func types(inGroup group: ByteString) -> [ResourceType] {

@@ -153,7 +153,8 @@ public struct ObjectMutation {
             Invocation(policy: policy, binding: binding, matched: matched, parameters: $0)
           }
         } catch {
-          let problem = PolicyError("failed to configure binding: \(error.message)")
+          let problem = PolicyError(
+            "failed to configure binding: \(error.message)", canBeIgnored: error.canBeIgnored)
           failures.add(problem, policy.base, binding, reason: "Forbidden")
         }
       }
@@ -205,7 +206,7 @@ private struct PolicyFailures {
     _ problem: PolicyError, _ policy: PolicyBase, _ binding: PolicyBinding,
     reason: ByteString = "Invalid"
   ) {
-    if policy.ignoresFailures { return }
+    if policy.ignoresFailures, problem.canBeIgnored { return }
     WorkBudget.charge(bytes: problem.message.utf8.count)
     if messages.isEmpty { self.reason = reason }
     messages.append(

@@ -54,7 +54,10 @@ struct PolicyBinding: Sendable {
   ) throws(PolicyError) -> [Value?] {
     guard let parameters, let kind else { return [nil] }
     guard let type = target.kinds.type(apiVersion: kind.apiVersion, kind: kind.kind) else {
-      throw PolicyError("failed to find resource referenced by paramKind: '\(kind.goText)'")
+      let group = ResourceTable.groupAndVersion(kind.apiVersion).group
+      throw PolicyError(
+        "failed to find resource referenced by paramKind: '\(kind.goText)'",
+        canBeIgnored: !target.kinds.skippedGroups.contains(group))
     }
     if !parameters.namespace.isEmpty, !type.isNamespaced {
       throw PolicyError(
@@ -100,8 +103,12 @@ struct PolicyBinding: Sendable {
 
 struct PolicyError: Error {
   let message: ByteString
+  /// Whether `failurePolicy: Ignore` applies. It does not to a failure that the crash guard causes.
+  let canBeIgnored: Bool
 
-  init(_ message: ByteString) { self.message = message }
+  init(_ message: ByteString, canBeIgnored: Bool = true) {
+    (self.message, self.canBeIgnored) = (message, canBeIgnored)
+  }
 }
 
 extension GroupVersionKind {

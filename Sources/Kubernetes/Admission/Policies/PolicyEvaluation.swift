@@ -44,9 +44,8 @@ struct PolicyEvaluation {
           }
         }
       } catch {
-        for denial in policy.failure("failed to configure binding: \(error.message)") {
-          deny(denial, policy, binding)
-        }
+        if policy.base.ignoresFailures, error.canBeIgnored { continue }
+        deny(.init(message: "failed to configure binding: \(error.message)"), policy, binding)
       }
     }
   }
