@@ -181,9 +181,12 @@ let package = Package(
 
     // Kubernetes: the behaviour of kube-apiserver and its controllers, without I/O.
     module("Kubernetes/Documents", ["CYAML", "Primitives"]),
+    module("Kubernetes/APITypes", ["Primitives", "Documents"]),
     module("Kubernetes/CEL", ["Primitives", "Documents"]),
     module("Kubernetes/APIMachinery", ["Certificates", "Primitives", "Documents", "CEL"]),
-    module("Kubernetes/Kinds", ["Certificates", "Primitives", "Documents", "APIMachinery", "CEL"]),
+    module(
+      "Kubernetes/Kinds",
+      ["APITypes", "Certificates", "Primitives", "Documents", "APIMachinery", "CEL"]),
     module("Kubernetes/Serialization", ["Primitives", "Documents", "APIMachinery", "Kinds"]),
     module(
       "Kubernetes/Requests",
@@ -200,25 +203,28 @@ let package = Package(
     module(
       "Kubernetes/Authorization",
       [
-        "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization",
+        "APITypes", "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds",
+        "Serialization",
         "Requests", "FieldManager", "CEL",
       ]),
     module(
       "Kubernetes/Admission",
       [
-        "Certificates", "Primitives", "Documents", "CEL", "APIMachinery", "Kinds", "Serialization",
+        "APITypes", "Certificates", "Primitives", "Documents", "CEL", "APIMachinery", "Kinds",
+        "Serialization",
         "Requests", "FieldManager", "Encoding", "Authorization",
       ]),
     module(
       "Kubernetes/Registry",
       [
-        "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "APITypes", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
         "FieldManager", "Encoding", "Authorization", "Admission",
       ]),
     module(
       "Kubernetes/Controllers",
       [
-        "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization",
+        "APITypes", "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds",
+        "Serialization",
         "Requests", "FieldManager", "Authorization", "Admission", "Registry",
         deque,
         heap,
@@ -226,7 +232,7 @@ let package = Package(
     module(
       "Kubernetes/Manifests",
       [
-        "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "APITypes", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
         "Admission", "Registry", "Controllers", "Authorization", "Certificates",
       ]),
     module(
@@ -483,7 +489,8 @@ let package = Package(
     tests(
       "Kubernetes/Manifests",
       [
-        "Registry", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "APITypes", "Registry", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization",
+        "Requests",
         "FieldManager", "Authorization", "Admission", "Manifests",
       ],
       exclude: ["Broken"]),
@@ -493,7 +500,7 @@ let package = Package(
     tests(
       "Kubernetes/Registry",
       [
-        "Registry", "Primitives", "Certificates", "KubernetesRecordings", "Documents",
+        "APITypes", "Registry", "Primitives", "Certificates", "KubernetesRecordings", "Documents",
         "APIMachinery", "Kinds", "Serialization", "Requests", "FieldManager", "Encoding",
         "Authorization", "Admission", "Controllers", "Manifests",
       ]),

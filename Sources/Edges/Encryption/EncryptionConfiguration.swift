@@ -44,7 +44,9 @@ struct EncryptionConfiguration {
   }
 
   /// Returns the elements of a list that must not be empty.
-  private static func list(_ name: ByteString, in node: Node) throws(SyntaxError) -> [Node] {
+  private static func list(_ name: ByteString, in node: SourceNode) throws(SyntaxError)
+    -> [SourceNode]
+  {
     guard let elements = node[name]?.elements, !elements.isEmpty else {
       throw SyntaxError(
         node[name]?.position ?? node.position, "\(name) must be a list with at least one element")
@@ -52,7 +54,9 @@ struct EncryptionConfiguration {
     return elements
   }
 
-  private static func text(_ name: ByteString, in node: Node) throws(SyntaxError) -> ByteString {
+  private static func text(_ name: ByteString, in node: SourceNode) throws(SyntaxError)
+    -> ByteString
+  {
     guard let text = node[name]?.string, !text.isEmpty else {
       throw SyntaxError(
         node[name]?.position ?? node.position, "\(name) is required, and must be a string")
@@ -60,7 +64,7 @@ struct EncryptionConfiguration {
     return text
   }
 
-  private mutating func add(_ entry: Node) throws(SyntaxError) {
+  private mutating func add(_ entry: SourceNode) throws(SyntaxError) {
     _ = try StrictFields(entry, "an element of resources", ["providers", "resources"])
     var keys: [Key] = []
     for provider in try Self.list("providers", in: entry) { keys += try read(provider) }
@@ -107,7 +111,7 @@ struct EncryptionConfiguration {
     }
   }
 
-  private mutating func read(_ provider: Node) throws(SyntaxError) -> [Key] {
+  private mutating func read(_ provider: SourceNode) throws(SyntaxError) -> [Key] {
     let names = LocalProvider.allCases.map(\.rawValue) + ["identity", "kms"]
     _ = try StrictFields(provider, "a provider", names)
     let given = provider.members?.filter { !$0.node.isNull } ?? []
@@ -136,7 +140,7 @@ struct EncryptionConfiguration {
     }
   }
 
-  private mutating func kms(_ node: Node) throws(SyntaxError) -> KMSPlugin.Settings {
+  private mutating func kms(_ node: SourceNode) throws(SyntaxError) -> KMSPlugin.Settings {
     guard node["apiVersion"]?.string == "v2" else {
       throw SyntaxError(node.position, "kms needs 'apiVersion: v2'; version 1 is not supported")
     }

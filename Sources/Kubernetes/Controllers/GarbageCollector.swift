@@ -24,7 +24,7 @@ struct GarbageCollector: ObjectController {
   private var encrypted: [ByteString?: Set<Bytes>] = [:]
 
   /// Events are excluded, because they are numerous and have no owners.
-  func watches(_ type: ResourceType) -> Bool { type.strategy.isGarbageCollected }
+  func watches(_ type: ResourceType) -> Bool { type.strategy.traits.isGarbageCollected }
 
   func isAffected(by object: ObservedObject) -> Bool {
     if let record = object.record, ObjectMetadata.mayAffectDeletion(record.value) { return true }

@@ -22,19 +22,13 @@ enum DefaultTable {
 
   /// The defaults of each type, sorted by field index.
   static let byTypeIndex: [[Entry]] = {
-    var special: [ByteString: [(ByteString, Value, Bool)]] = [:]
-    for (table, isForPodsOnly) in [(table, false), (Array(PodStrategy.podOnlyDefaults), true)] {
-      for (names, fields) in table {
-        for name in names.split(separator: " ") {
-          special[KubernetesSchema.fullName(name), default: []] += fields.members.map {
-            ($0.name, $0.value, isForPodsOnly)
-          }
-        }
-      }
-    }
-    return KubernetesSchema.shared.types.map { type in
+    return zip(KubernetesSchema.shared.types, Strategies.typeRules).map { type, rules in
       var entries: [Entry] = []
-      for (field, value, isForPodsOnly) in special[type.name] ?? [] {
+      var special: [(ByteString, Value, Bool)] = []
+      for case .defaults(let values, let isForPodsOnly) in rules {
+        special += values.members.map { ($0.name, $0.value, isForPodsOnly) }
+      }
+      for (field, value, isForPodsOnly) in special {
         guard let fieldIndex = type.fieldIndex(of: field) else {
           fatalError("\(type.name) has no field \(field)")
         }
@@ -65,11 +59,9 @@ enum DefaultTable {
     }
   }()
 
-  /// The full names of the schema types that have constant defaults.
-  static var names: [ByteString] {
-    (table.map(\.key) + PodStrategy.podOnlyDefaults.map(\.key)).flatMap { $0.split(separator: " ") }
-      .map(KubernetesSchema.fullName).sorted()
+  /// The function for each type's defaults that depend on other fields, if it has one.
+  static let computations = Strategies.typeRules.map { rules in
+    for case .computedDefaults(let computation) in rules.reversed() { return Optional(computation) }
+    return nil
   }
-
-  private static let table = Strategies.all.flatMap { Array($0.defaults) }
 }

@@ -136,7 +136,7 @@ public struct ObjectDefaults {
     let contents = types[type]
     let start = Int(flatTypes.starts[type])
     let defaults = DefaultTable.byTypeIndex[type]
-    let computation = skipsDefaults ? nil : ComputedDefaults.byTypeIndex[type]
+    let computation = skipsDefaults ? nil : DefaultTable.computations[type]
     var members = ChangedMembers(
       of: object, room: defaults.count + (computation == nil ? 0 : 2))
     var next = 0

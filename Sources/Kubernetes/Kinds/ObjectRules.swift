@@ -53,10 +53,8 @@ public enum ObjectRules {
   private static func updateErrors(from old: Value, to new: Value, _ type: ResourceType)
     -> [FieldError]
   {
-    let strategy = type.strategy
-    return addedFinalizers(old["metadata"], new["metadata"])
-      + strategy.immutableFields.compactMap { $0.validate(from: old, to: new) }
-      + strategy.validateUpdate(from: old, to: new)
+    addedFinalizers(old["metadata"], new["metadata"])
+      + type.strategy.validateUpdate(from: old, to: new)
   }
 
   /// Rejects new finalizers on an object that is being deleted.

@@ -11,12 +11,12 @@ public enum ObjectWarnings {
     if type.isCustom { return finalizerWarnings(for: object, replacing: old) }
     let strategy = type.strategy
     if let old, old["spec"] == object["spec"], old["metadata"] == object["metadata"],
-      !strategy.warnsOnEveryUpdate
+      !strategy.traits.warnsOnEveryUpdate
     {
       return []
     }
     var warnings: [ByteString] = []
-    if old == nil, let use = strategy.useOfNameInDNS {
+    if old == nil, let use = strategy.traits.useOfNameInDNS {
       let messages = NameRules.errorMessages(label: object.string("metadata", "name"))
       if !messages.isEmpty {
         warnings.append(

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
@@ -10,14 +11,22 @@ extension RuleChecker {
     var checker = RuleChecker(root: object, kind: type.groupedKind, replacing: old)
     let strategy = type.strategy
     let isMetadataLast =
-      old == nil && strategy.validatesMetadataLast(in: object.string("apiVersion"))
+      old == nil && strategy.validatesMetadataLast(in: GenericObject(object).apiVersion)
     if !isMetadataLast { checker.checkMetadata(strategy) }
     if !type.isCustom { checker.check(object, .structure(schema)) }
     if isMetadataLast, checker.errors.isEmpty { checker.checkMetadata(strategy) }
     return checker.errors
   }
 
-  /// Applies the tables' rules for a schema type, such as `core.v1.Container`, to a value that the traversal skips.
+  /// Applies the rules of a view's type to an object that the traversal skips.
+  mutating func checkContents<View: ObjectView>(of view: View?) {
+    guard let type = Schema.type(named: ByteString(View.schemaName.description)) else {
+      fatalError("the schema has no type \(View.schemaName)")
+    }
+    if let view { check(view.raw, .structure(type)) }
+  }
+
+  /// UNTYPED such as `core.v1.Container`, to a value that the traversal skips.
   mutating func check(_ value: Value?, as name: ByteSubstring) {
     guard let type = Schema.type(named: KubernetesSchema.fullName(name)) else {
       fatalError("the schema has no type \(name)")

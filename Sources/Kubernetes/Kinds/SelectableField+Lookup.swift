@@ -9,7 +9,8 @@ extension SelectableField {
     throws(APIError)
     -> SelectableField
   {
-    let fields = type.strategy.selectableFields(in: type.apiVersion(version))
+    let strategy = type.strategy.selectors
+    let fields = strategy?.selectableFields(in: type.apiVersion(version))
     if let field = fields?[name] { return field }
     let isGeneric = fields == nil && !type.isCustom
     if name == "metadata.name" || name == "metadata.namespace" && (type.isNamespaced || isGeneric)
@@ -17,7 +18,9 @@ extension SelectableField {
     {
       return SelectableField(paths: [path(name)])
     }
-    if !isGeneric { throw .badRequest(type.strategy.unsupportedSelectorMessage(name)) }
+    if !isGeneric {
+      throw .badRequest(strategy?.unsupportedSelectorMessage(name) ?? unsupportedMessage(name))
+    }
     throw .badRequest(
       "\(GoText.quoted(name)) is not a known field selector: only \"metadata.name\", \"metadata.namespace\""
     )

@@ -21,6 +21,6 @@ public enum ServerFields {
 
   /// Returns whether a create request cannot set the status.
   public static func dropsStatus(_ type: ResourceType) -> Bool {
-    type.subresources.contains("status") && !type.strategy.keepsStatusOnCreate
+    type.subresources.contains("status") && !type.strategy.traits.keepsStatusOnCreate
   }
 }

@@ -1,4 +1,5 @@
-public import APIMachinery
+package import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
@@ -36,9 +37,21 @@ enum Strategies {
   ]
 
   /// The strategy of each built-in kind, by `ResourceType.builtInIndex`.
-  fileprivate static let byIndex: [any ResourceStrategy] = ResourceType.builtInKinds.map { kind in
-    all.first { $0.kinds.contains(kind) } ?? DefaultStrategy()
+  fileprivate static let byIndex = ResourceType.builtInKinds.map { kind in
+    let strategy = all.first { $0.kinds.contains(kind) } ?? DefaultStrategy()
+    return AnyStrategy(strategy)
   }
+
+  fileprivate static let custom = AnyStrategy(CustomResourceStrategy())
+
+  /// The defaults and validation rules of each schema type, by `SchemaType.builtInIndex`.
+  static let typeRules: [[TypeRule.Content]] = {
+    var byName: [ByteString: [TypeRule.Content]] = [:]
+    for rule in all.flatMap(\.typeRules) {
+      for name in rule.types { byName[name, default: []].append(rule.content) }
+    }
+    return KubernetesSchema.shared.types.map { byName[$0.name] ?? [] }
+  }()
 
   /// The strategy of each schema type, by `SchemaType.builtInIndex`.
   fileprivate static let bySchemaIndex = KubernetesSchema.shared.types.map { type in
@@ -50,37 +63,45 @@ enum Strategies {
 
 extension SchemaType {
   /// The strategy of the built-in resource whose objects have this type.
-  public var strategy: (any ResourceStrategy)? {
+  package var strategy: AnyStrategy? {
     builtInIndex.flatMap { Strategies.bySchemaIndex[$0] }
   }
 }
 
 extension ResourceType {
   /// The behaviour that is specific to this kind. Cost: O(1).
-  public var strategy: any ResourceStrategy {
-    builtInIndex.map { Strategies.byIndex[$0] } ?? CustomResourceStrategy()
+  package var strategy: AnyStrategy {
+    builtInIndex.map { Strategies.byIndex[$0] } ?? Strategies.custom
   }
 }
 
 /// The strategy for kinds without specific behaviour. It also holds the rules of the `meta.v1` types.
 private struct DefaultStrategy: ResourceStrategy {
+  typealias Object = GenericObject
+
   var kinds: [ByteString] { [] }
 
-  var fieldRules: FieldRules {
+  var typeRules: [TypeRule] {
     [
-      "meta.v1.LabelSelectorRequirement core.v1.NodeSelectorRequirement": [
-        "key": .custom, "operator": .custom,
-      ]
+      .fields(
+        LabelSelectorRequirement.self, also: NodeSelectorRequirement.self,
+        rules: [\.key: .custom, \.operator: .custom]),
+      .check(MetaV1LabelSelector.self) { $0.checkLabelSelector($1) },
     ]
   }
-
-  var typeRules: TypeChecks { ["meta.v1.LabelSelector": { $0.checkLabelSelector($1) }] }
 }
 
 /// The strategy for all custom resources, whose defaults, validation, selectors and columns come from their CRD.
 private struct CustomResourceStrategy: ResourceStrategy {
+  typealias Object = GenericObject
+
   var kinds: [ByteString] { [] }
-  var generation: GenerationPolicy { .countsChanges }
-  var allowsUnconditionalUpdate: Bool { false }
-  var finalizerDomains: FinalizerDomains { .optional }
+
+  var traits: KindTraits {
+    KindTraits {
+      $0.generation = .countsChanges
+      $0.allowsUnconditionalUpdate = false
+      $0.finalizerDomains = .optional
+    }
+  }
 }

@@ -24,7 +24,7 @@ public enum TableColumns {
 
   /// Returns the cell of a built-in kind's column; nil if no strategy fills it.
   public static func builtInCell(_ title: ByteString, of type: ResourceType) -> Cell? {
-    if let cell = type.strategy.cells[title] { return cell }
+    if let cell = type.strategy.cell(title) { return cell }
     return switch title {
     case "Name": { object, _ in object.string("metadata", "name") }
     case "Age": { object, context in context.age(object[path: "metadata", "creationTimestamp"]) }

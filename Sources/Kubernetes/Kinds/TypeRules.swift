@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
@@ -32,35 +33,24 @@ final class TypeRules: Sendable {
   /// The rules of each schema type; nil if neither the type nor any nested type has rules.
   static let byTypeIndex: [TypeRules?] = {
     let types = KubernetesSchema.shared.types
-    let tables = FieldRuleTable.byType
-    var crossField: [ByteString: TypeCheck] = [:]
-    for (names, rule) in crossFieldTable {
-      let check = TypeCheck(body: rule)
-      for name in names.split(separator: " ") {
-        crossField[KubernetesSchema.fullName(name)] = check
-      }
+    let crossField = Strategies.typeRules.map { rules -> TypeCheck? in
+      for case .check(let check) in rules.reversed() { return check }
+      return nil
     }
-    let fields = types.map { own($0, tables[$0.name] ?? [:]) }
+    let fields = zip(types, Strategies.typeRules).map(own)
     let isReachable = KubernetesSchema.containing(
-      types.indices.map { !fields[$0].isEmpty || crossField[types[$0].name] != nil },
+      types.indices.map { !fields[$0].isEmpty || crossField[$0] != nil },
       through: isFollowed)
-    let pod = KubernetesSchema.fullName("core.v1.PodSpec")
+    let pod = ByteString(PodSpec.schemaName.description)
     return types.enumerated().map { index, type in
       guard isReachable[index] else { return nil }
       return TypeRules(
-        fields[index], crossField[type.name],
+        fields[index], crossField[index],
         children: type.writtenFields.filter { reaches($0, isReachable) }
           .map { ($0.name, $0.type, type.bit(of: $0.name)) },
         reportsChildrenFirst: type.name == pod)
     }
   }()
-
-  private static let crossFieldTable = Strategies.all.flatMap { Array($0.typeRules) }
-
-  /// The full names of the types that have cross-field rules.
-  static var names: [ByteString] {
-    crossFieldTable.flatMap { $0.key.split(separator: " ") }.map(KubernetesSchema.fullName)
-  }
 
   /// Whether validation descends into a field. Metadata is validated separately, and controllers write the status.
   private static func isFollowed(_ field: SchemaField) -> Bool {
@@ -74,13 +64,17 @@ final class TypeRules: Sendable {
     return isReachable[index]
   }
 
-  /// Combines the schema's constraints on a type's fields with the strategies' `fieldRules`.
-  private static func own(_ type: SchemaFields, _ table: [ByteString: FieldRule]) -> [Field] {
+  /// Combines the schema's constraints on a type's fields with the strategies' rules.
+  private static func own(_ type: SchemaFields, _ declared: [TypeRule.Content]) -> [Field] {
+    var (table, replacesSchema) = ([ByteString: FieldRule](), false)
+    for case .fields(let fields, let replaces) in declared {
+      (table, replacesSchema) = (fields, replaces)
+    }
     var rules: [(name: ByteString, rule: FieldRule)] = []
     for field in type.writtenFields {
       let special = table[field.name]
       if case .custom? = special { continue }
-      if table["*"] != nil {
+      if replacesSchema {
         if let special { rules.append((field.name, special)) }
         continue
       }

@@ -12,7 +12,7 @@ struct ObjectCreation: Sendable {
   var admission: AdmissionChain
   var allocator: ServiceAllocator?
 
-  private var strategy: any ResourceStrategy { target.type.strategy }
+  private var strategy: AnyStrategy { target.type.strategy }
 
   /// Plans the creation. It fails if `current`, the record at the object's key, exists.
   func plan(
@@ -76,7 +76,7 @@ struct ObjectCreation: Sendable {
     object = object.withMetadata { metadata in
       metadata.set(
         ("creationTimestamp", target.time), ("deletionGracePeriodSeconds", nil),
-        ("deletionTimestamp", nil), ("generation", strategy.generation == .unset ? nil : 1),
+        ("deletionTimestamp", nil), ("generation", strategy.traits.generation == .unset ? nil : 1),
         ("name", target.name.isEmpty ? nil : .string(target.name)),
         ("namespace", target.namespace.map(Value.string)), ("resourceVersion", nil),
         ("selfLink", nil), ("uid", .string(target.stamp.uniqueIdentifier)))

@@ -77,7 +77,7 @@ struct ObjectRemoval: Sendable {
   private func removed(_ object: Value, _ change: WritePlan.Change) -> WritePlan {
     let effective = target.options.isDryRun ? .none : change
     var plan: WritePlan
-    if target.type.strategy.returnsDeletedObject {
+    if target.type.strategy.traits.returnsDeletedObject {
       plan = WritePlan(effective, response: target.inResponseForm(object))
     } else {
       var details = APIError.Details(target.type, name: target.name)
@@ -91,7 +91,7 @@ struct ObjectRemoval: Sendable {
   /// Returns the object's finalizers, adjusted to the request's propagation policy.
   private func finalizers(of object: Value) -> [Value] {
     let present = object.list("metadata", "finalizers")
-    if !target.type.strategy.isGarbageCollected { return present }
+    if !target.type.strategy.traits.isGarbageCollected { return present }
     let policies: [Value] = ["orphan", "foregroundDeletion"]
     let wanted: Value?
     if let orphans = target.options.orphansDependents {
@@ -104,7 +104,7 @@ struct ObjectRemoval: Sendable {
         case .background: nil
         case nil:
           present.first(where: policies.contains)
-            ?? (target.type.strategy.orphansDependentsByDefault ? policies[0] : nil)
+            ?? (target.type.strategy.traits.orphansDependentsByDefault ? policies[0] : nil)
         }
     }
     let finalizers = present.filter { !policies.contains($0) } + (wanted.map { [$0] } ?? [])

@@ -16,7 +16,7 @@ struct ObjectUpdate: Sendable {
   /// Whether to skip the write if the object is unchanged, even if its stored encoding would differ.
   var skipsNoOpWrite = false
 
-  private var strategy: any ResourceStrategy { target.type.strategy }
+  private var strategy: AnyStrategy { target.type.strategy }
 
   /// Returns the object as the subresource presents it.
   func part(of object: Value) -> Value { target.view(subresource, of: object) }
@@ -153,7 +153,7 @@ struct ObjectUpdate: Sendable {
   /// Returns the writes that release a Service's addresses when its last finalizer is removed. A write to a subresource
   /// can do that too, and has no allocator.
   func releases(_ object: Value) -> [RelatedRecord] {
-    guard strategy.allocatesAddresses else { return [] }
+    guard strategy.traits.allocatesAddresses else { return [] }
     return allocator?.related(to: .emptyObject, replacing: object, at: target.stamp)
       ?? ServiceAllocator.related(toRemovalOf: object, admission.records, at: target.stamp)
   }
@@ -170,7 +170,7 @@ struct ObjectUpdate: Sendable {
     }
     if version == 0 {
       if subresource == "scale"
-        || strategy.allowsUnconditionalUpdate
+        || strategy.traits.allowsUnconditionalUpdate
       {
         return
       }
@@ -210,9 +210,11 @@ struct ObjectUpdate: Sendable {
 
   /// Increments `metadata.generation` if the desired state has changed.
   private func withGeneration(_ new: Value, _ old: Value, requested: Value) -> Value {
-    guard strategy.generation != .unset, strategy.generation != .constant, subresource != "status",
+    guard strategy.traits.generation != .unset, strategy.traits.generation != .constant,
+      subresource != "status",
       !hasSameDesiredState(new, old)
-        || strategy.generation == .countsChangesAndEmptyValues && hasDroppedValue(requested, new)
+        || strategy.traits.generation == .countsChangesAndEmptyValues
+          && hasDroppedValue(requested, new)
     else { return new }
     let generation = old.number("metadata", "generation")
     return new.withMetadata { $0["generation"] = .integer(generation &+ 1) }
@@ -236,7 +238,7 @@ struct ObjectUpdate: Sendable {
   private func hasSameDesiredState(_ new: Value, _ old: Value) -> Bool {
     // The status of a custom resource can differ here only if it is no subresource, and then it counts.
     if target.type.isCustom, new["status"] != old["status"] { return false }
-    if strategy.generation == .countsChangesAndAnnotations,
+    if strategy.traits.generation == .countsChangesAndAnnotations,
       new[path: "metadata", "annotations"] != old[path: "metadata", "annotations"]
     {
       return false

@@ -222,7 +222,7 @@ public struct WriteRequest: Sendable {
       || read(record)?[path: "metadata", "deletionTimestamp"]?.string != nil
   }
 
-  private var isService: Bool { target.type.strategy.allocatesAddresses }
+  private var isService: Bool { target.type.strategy.traits.allocatesAddresses }
 
   /// Whether the write may allocate ClusterIPs or NodePorts.
   public var needsAllocator: Bool { isService && subresource == nil && verb != .delete }
@@ -416,7 +416,7 @@ public struct WriteRequest: Sendable {
   var mayCreate: Bool {
     if subresource != nil { return false }
     return verb == .configure || patch?.kind == .apply
-      || verb == .update && target.type.strategy.allowsCreateOnUpdate
+      || verb == .update && target.type.strategy.traits.allowsCreateOnUpdate
   }
 
   /// Returns the proposed object. `part` is `old` as the subresource presents it, and both are nil on create.

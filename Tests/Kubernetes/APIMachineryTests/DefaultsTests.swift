@@ -125,10 +125,8 @@ struct DefaultsTests {
       }
     }
     let names = Set(Schema.types.map(\.name))
-    #expect(DefaultTable.names.filter { !names.contains($0) } == [])
-    #expect(ComputedDefaults.names.filter { !names.contains($0) } == [])
-    #expect(TypeRules.names.filter { !names.contains($0) } == [])
-    #expect(FieldRuleTable.byType.keys.filter { !names.contains($0) }.sorted() == [])
+    #expect(
+      Strategies.all.flatMap(\.typeRules).flatMap(\.types).filter { !names.contains($0) } == [])
   }
 
   @Test(

@@ -5,9 +5,9 @@ import Primitives
 /// Parses all documents of a YAML or JSON stream.
 func documents(
   _ text: ByteString, limits: DocumentLimits = DocumentLimits()
-) throws(SyntaxError) -> [Node] {
+) throws(SyntaxError) -> [SourceNode] {
   var reader = DocumentReader(Bytes(text.utf8), limits: limits)
-  var nodes: [Node] = []
+  var nodes: [SourceNode] = []
   while let node = try reader.next() { nodes.append(node) }
   return nodes
 }

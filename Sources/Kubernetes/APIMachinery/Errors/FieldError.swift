@@ -72,7 +72,7 @@ extension [FieldError] {
 
 extension FieldError {
   /// Returns the position of the field in a manifest, or that of its closest ancestor if the field is absent.
-  public func position(in root: Node) -> Position {
+  public func position(in root: SourceNode) -> Position {
     var node = root
     var position = root.position
     for step in Self.steps(of: field) {

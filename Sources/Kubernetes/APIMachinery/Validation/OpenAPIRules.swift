@@ -3,7 +3,7 @@ internal import Primitives
 
 extension SchemaChecker {
   /// Checks a value against the OpenAPI constraints of its CRD.
-  mutating func check(_ node: Node, openAPI rules: Value) {
+  mutating func check(_ node: SourceNode, openAPI rules: Value) {
     if case .scalar(let value) = node.content {
       let violations = OpenAPIViolation.all(inScalar: value, rules)
       report(value.string == nil ? violations.reversed() : violations, node, unit: "characters")
@@ -33,7 +33,9 @@ extension SchemaChecker {
   }
 
   /// Reports violated constraints. `unit` is the noun for a size constraint's message.
-  private mutating func report(_ violations: [OpenAPIViolation], _ node: Node, unit: ByteString) {
+  private mutating func report(
+    _ violations: [OpenAPIViolation], _ node: SourceNode, unit: ByteString
+  ) {
     for violation in violations {
       let message =
         switch violation {

@@ -14,13 +14,13 @@ public struct SchemaChecker {
   public init(bytesHint: ByteString = "") { self.bytesHint = bytesHint }
 
   /// Checks a whole object. Required fields of `status` may be absent, because controllers write them.
-  public mutating func check(_ root: Node, as type: SchemaType) {
+  public mutating func check(_ root: SourceNode, as type: SchemaType) {
     isCustomResource = type.isCustom
     checkStructure(root, type)
   }
 
   /// Checks a single top-level field of an object.
-  public mutating func check(_ part: Node, as type: SchemaType, at field: ByteString) {
+  public mutating func check(_ part: SourceNode, as type: SchemaType, at field: ByteString) {
     path.push(.field(field))
     checkStructure(part, type)
     path.pop()
@@ -45,7 +45,7 @@ public struct SchemaChecker {
     path.isRoot ? "a \(type.kind?.kind ?? type.shortName)" : path.text
   }
 
-  private mutating func checkStructure(_ node: Node, _ type: SchemaType) {
+  private mutating func checkStructure(_ node: SourceNode, _ type: SchemaType) {
     guard let members = node.members else {
       return report(node.position, "\(path.text) must be a map, not \(node.kindName)")
     }
@@ -74,7 +74,7 @@ public struct SchemaChecker {
     }
   }
 
-  private mutating func reportUnknown(_ member: Node.Member, _ type: SchemaType) {
+  private mutating func reportUnknown(_ member: SourceNode.Member, _ type: SchemaType) {
     let names = type.fields.map(\.name)
     let near = EditDistance.nearest(member.name, among: names)
     let hint = UnusualWhitespace.hint(member.name)
@@ -86,7 +86,7 @@ public struct SchemaChecker {
       isStrictOnly: true)
   }
 
-  private mutating func check(_ node: Node, _ type: FieldType) {
+  private mutating func check(_ node: SourceNode, _ type: FieldType) {
     guard WorkBudget.spend(steps: 20) else { return }
     if isCustomResource, node.isNull { return }
     switch type {
@@ -112,7 +112,7 @@ public struct SchemaChecker {
     }
   }
 
-  private mutating func checkEntry(_ member: Node.Member, _ type: FieldType) {
+  private mutating func checkEntry(_ member: SourceNode.Member, _ type: FieldType) {
     // kube-apiserver decodes null in a map of strings as the empty string.
     if member.node.isNull, type == .string || type == .bytes { return }
     if type == .string, member.node.string == nil {
@@ -127,7 +127,7 @@ public struct SchemaChecker {
     path.pop()
   }
 
-  private mutating func checkScalar(_ node: Node, _ type: FieldType) {
+  private mutating func checkScalar(_ node: SourceNode, _ type: FieldType) {
     let value: Value
     if case .scalar(let scalar) = node.content { value = scalar } else { value = .emptyObject }
     switch (type, value) {
@@ -186,7 +186,7 @@ public struct SchemaChecker {
   }
 
   /// Checks a field's constraints besides its type: enumerations, list keys and OpenAPI validations.
-  private mutating func checkFurther(_ node: Node, _ field: SchemaField) {
+  private mutating func checkFurther(_ node: SourceNode, _ field: SchemaField) {
     if !field.enumeration.isEmpty {
       if let text = node.string {
         checkAllowed(text, at: node.position, field.enumeration)
@@ -219,7 +219,8 @@ public struct SchemaChecker {
       "\(path.text) \"\(text)\" must be one of \(allowed.joined(separator: ", "))\(hint)")
   }
 
-  private mutating func checkKeys(_ elements: [Node], _ keys: [ByteString], _ type: FieldType) {
+  private mutating func checkKeys(_ elements: [SourceNode], _ keys: [ByteString], _ type: FieldType)
+  {
     guard elements.count > 1 else { return }
     var seen: Set<[Value?]> = []
     for (index, element) in elements.enumerated() where WorkBudget.spend(steps: 20 * keys.count) {
@@ -239,7 +240,7 @@ public struct SchemaChecker {
     }
   }
 
-  private mutating func checkSet(_ elements: [Node]) {
+  private mutating func checkSet(_ elements: [SourceNode]) {
     var seen: Set<Value> = []
     for (index, element) in elements.enumerated() where !WorkBudget.isExceeded {
       guard case .scalar(let value) = element.content, !seen.insert(value).inserted else {

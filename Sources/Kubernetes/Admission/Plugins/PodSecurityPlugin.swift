@@ -12,7 +12,7 @@ struct PodSecurityPlugin: AdmissionPlugin {
   var name: AdmissionPluginName? { .podSecurity }
   var resources: [ResourceType]? {
     [.pods, .namespaces, .podTemplates]
-      + ResourceTable.kubernetes.types.filter { $0.strategy.podTemplatePath != nil }
+      + ResourceTable.kubernetes.types.filter { $0.strategy.traits.podTemplatePath != nil }
   }
   var updates: [ByteString] { ["", "ephemeralcontainers"] }
 

@@ -25,7 +25,7 @@ struct AuditRule: Sendable {
 
   /// Parses a rule. `stages` and `omitsManagedFields` are the policy-wide settings.
   init(
-    _ node: Node, omitting stages: Set<AuditStage>, omitsManagedFields: Bool
+    _ node: SourceNode, omitting stages: Set<AuditStage>, omitsManagedFields: Bool
   ) throws(SyntaxError) {
     let fields = try StrictFields(
       node, "a rule",
@@ -55,7 +55,7 @@ struct AuditRule: Sendable {
     }
   }
 
-  private static func level(_ rule: Node) throws(SyntaxError) -> AuditLevel {
+  private static func level(_ rule: SourceNode) throws(SyntaxError) -> AuditLevel {
     let text = rule["level"]?.string ?? ""
     if let level = AuditLevel(rawValue: text) { return level }
     let position = rule["level"]?.position ?? rule.position
@@ -63,7 +63,7 @@ struct AuditRule: Sendable {
     throw SyntaxError(position, "a rule has one of the levels \(known)")
   }
 
-  private static func resources(_ node: Node) throws(SyntaxError) -> Resources {
+  private static func resources(_ node: SourceNode) throws(SyntaxError) -> Resources {
     let fields = try StrictFields(
       node, "an element of resources", ["group", "resourceNames", "resources"])
     let group = node["group"]?.string ?? ""

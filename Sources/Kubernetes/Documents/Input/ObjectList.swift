@@ -2,7 +2,7 @@ public import Primitives
 
 /// A document, or one item of a `List` that is streamed item by item.
 public struct DocumentPart {
-  public var node: Node
+  public var node: SourceNode
   /// The header of the enclosing list, as far as it has been parsed.
   public var list: ListHeader?
 }
@@ -22,9 +22,9 @@ public struct ListHeader: Hashable, Sendable {
 struct ObjectList {
   var position: Position
   /// The members parsed so far, without streamed items.
-  var members: [Node.Member] = []
+  var members: [SourceNode.Member] = []
   /// The members that YAML merge keys added.
-  var merged: [Node.Member] = []
+  var merged: [SourceNode.Member] = []
   /// Whether the items are being streamed.
   var isSplit = false
 
@@ -38,7 +38,7 @@ struct ObjectList {
 
   /// Returns whether `items` holds Kubernetes objects. If the list's kind has not been parsed yet, the first element
   /// decides.
-  func mayContain(_ element: Node) -> Bool {
+  func mayContain(_ element: SourceNode) -> Bool {
     if let kind = text("kind") { return kind.hasSuffix("List") }
     return element["apiVersion"]?.string != nil && element["kind"]?.string != nil
       && element["metadata"]?.members != nil

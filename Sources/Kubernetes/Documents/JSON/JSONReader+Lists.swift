@@ -1,6 +1,6 @@
 internal import Primitives
 
-extension JSONReader where Tree == Node {
+extension JSONReader where Tree == SourceNode {
   /// Returns the next document or list item, or nil at the end of the input.
   mutating func readPart(splitsLists: Bool) throws(SyntaxError) -> DocumentPart? {
     while true {
@@ -38,11 +38,12 @@ extension JSONReader where Tree == Node {
       let name = try readName()
       let start = position
       guard name == "items", !root.isSplit, try next() == UInt8(ascii: "[") else {
-        root.members.append(Node.Member(name: name, position: namePosition, node: try readValue()))
+        root.members.append(
+          SourceNode.Member(name: name, position: namePosition, node: try readValue()))
         continue
       }
       try descend()
-      var elements: [Node] = []
+      var elements: [SourceNode] = []
       if try next() == UInt8(ascii: "]") {
         ascend()
       } else {
@@ -56,7 +57,8 @@ extension JSONReader where Tree == Node {
         if try hasNextElement("]") { try readElements(into: &elements) }
       }
       root.members.append(
-        Node.Member(name: name, position: namePosition, node: Node(.array(elements), at: start)))
+        SourceNode.Member(
+          name: name, position: namePosition, node: SourceNode(.array(elements), at: start)))
     }
     if let second = repeatedMember(root.members) {
       throw SyntaxError(
@@ -67,6 +69,6 @@ extension JSONReader where Tree == Node {
       if let errorMessage = root.errorMessage { throw errorMessage }
       return nil
     }
-    return DocumentPart(node: Node(.object(root.members), at: root.position))
+    return DocumentPart(node: SourceNode(.object(root.members), at: root.position))
   }
 }

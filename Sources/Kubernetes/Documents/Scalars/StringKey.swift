@@ -22,6 +22,8 @@ public struct StringKey: Hashable, Comparable, Sendable {
     self = key ?? StringKey(copying: string)
   }
 
+  init(high: UInt64, low: UInt64) { (self.high, self.low) = (high, low) }
+
   @usableFromInline @inline(never)
   init(copying string: ByteString) {
     let bytes = Bytes(string.utf8)

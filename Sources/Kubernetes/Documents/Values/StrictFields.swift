@@ -2,10 +2,10 @@ package import Primitives
 
 /// Reads a map in a configuration file. Unknown fields are rejected, because a typo would silently disable a setting.
 package struct StrictFields {
-  private let node: Node
+  private let node: SourceNode
 
   /// `title` names the map in error messages, and `known` lists its allowed fields.
-  package init(_ node: Node, _ title: ByteString, _ known: [ByteString]) throws(SyntaxError) {
+  package init(_ node: SourceNode, _ title: ByteString, _ known: [ByteString]) throws(SyntaxError) {
     self.node = node
     guard let members = node.members else {
       throw SyntaxError(node.position, "\(title) is a map, not \(node.kindName)")
@@ -17,7 +17,7 @@ package struct StrictFields {
     }
   }
 
-  package func nodes(_ name: ByteString) throws(SyntaxError) -> [Node] {
+  package func nodes(_ name: ByteString) throws(SyntaxError) -> [SourceNode] {
     guard let list = node[name], !list.isNull else { return [] }
     if let elements = list.elements { return elements }
     throw SyntaxError(list.position, "\(name) is a list, not \(list.kindName)")

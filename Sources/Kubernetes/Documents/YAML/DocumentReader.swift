@@ -8,7 +8,7 @@ public struct DocumentReader {
   private enum State {
     case unopened(any DocumentSource)
     case yaml(DocumentSplitter, YAMLReader?)
-    case json(JSONReader<Node>)
+    case json(JSONReader<SourceNode>)
     case finished
   }
 
@@ -49,7 +49,7 @@ public struct DocumentReader {
 
   /// Returns the next document, or nil at the end of the input. An empty document is null.
   /// - Throws: if the input is neither YAML nor JSON, or exceeds the limits.
-  public mutating func next() throws(SyntaxError) -> Node? { try nextPart()?.node }
+  public mutating func next() throws(SyntaxError) -> SourceNode? { try nextPart()?.node }
 
   /// Returns the next document or list item.
   public mutating func nextPart() throws(SyntaxError) -> DocumentPart? {

@@ -23,7 +23,7 @@ extension OrderedValue {
 
   private static let duplicatesMax = 100
 
-  private init(_ node: Node, _ duplicates: inout [ByteString]) {
+  private init(_ node: SourceNode, _ duplicates: inout [ByteString]) {
     switch node.content {
     case .scalar(let value): self = .scalar(value)
     case .array(let nodes): self = .array(nodes.map { OrderedValue($0, &duplicates) })

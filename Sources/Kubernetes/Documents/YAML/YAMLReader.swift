@@ -22,7 +22,7 @@ struct YAMLReader {
 
   /// An anchored node, which aliases can refer to.
   private struct Anchor {
-    var node: Node
+    var node: SourceNode
     var weight: Weight
     /// The levels of maps and lists in the node.
     var levels: Int
@@ -97,12 +97,12 @@ struct YAMLReader {
       let (valueEvent, valueLocation) = try events.next()
       guard name == "items", !root.isSplit, case .sequenceStart(nil) = valueEvent else {
         let node = try readNode(valueEvent, at: valueLocation)
-        root.members.append(Node.Member(name: name, position: location, node: node))
+        root.members.append(SourceNode.Member(name: name, position: location, node: node))
         continue
       }
       try descend(at: valueLocation)
       let (firstEvent, firstLocation) = try events.next()
-      var elements: [Node] = []
+      var elements: [SourceNode] = []
       if case .sequenceEnd = firstEvent {
       } else {
         let first = try readNode(firstEvent, at: firstLocation)
@@ -116,7 +116,8 @@ struct YAMLReader {
       }
       depth -= 1
       root.members.append(
-        Node.Member(name: name, position: location, node: Node(.array(elements), at: valueLocation))
+        SourceNode.Member(
+          name: name, position: location, node: SourceNode(.array(elements), at: valueLocation))
       )
     }
     depth -= 1
@@ -143,7 +144,7 @@ struct YAMLReader {
 
   private mutating func readNode(
     _ event: YAMLEvent, at position: Position
-  ) throws(SyntaxError) -> Node {
+  ) throws(SyntaxError) -> SourceNode {
     let before = weight
     let deepestBefore = deepest
     deepest = depth
@@ -153,14 +154,14 @@ struct YAMLReader {
     guard weight.nodes <= limits.nodes else {
       throw SyntaxError(position, "the document has more than \(limits.nodes) parts")
     }
-    let node: Node
+    let node: SourceNode
     let anchor: ByteString?
     switch event {
     case .alias(let name): return try repeatAnchor(name, at: position)
     case .scalar(let scalar, let name):
       anchor = name
       weight.bytes += scalar.text.utf8.count
-      node = Node(.scalar(try resolve(scalar, at: position)), at: position)
+      node = SourceNode(.scalar(try resolve(scalar, at: position)), at: position)
     case .sequenceStart(let name):
       anchor = name
       if let name { openAnchors.append(name) }
@@ -189,14 +190,14 @@ struct YAMLReader {
     }
   }
 
-  private func isScalar(_ node: Node) -> Bool {
+  private func isScalar(_ node: SourceNode) -> Bool {
     if case .scalar = node.content { true } else { false }
   }
 
   /// Expands an alias, which counts against the limits as if the node were written out.
   private mutating func repeatAnchor(
     _ name: ByteString, at position: Position
-  ) throws(SyntaxError) -> Node {
+  ) throws(SyntaxError) -> SourceNode {
     if openAnchors.contains(name) {
       throw SyntaxError(position, "the alias *\(name) stands inside of what it repeats")
     }
@@ -242,15 +243,15 @@ struct YAMLReader {
     }
   }
 
-  private mutating func readSequence(at position: Position) throws(SyntaxError) -> Node {
+  private mutating func readSequence(at position: Position) throws(SyntaxError) -> SourceNode {
     try descend(at: position)
-    var elements: [Node] = []
+    var elements: [SourceNode] = []
     try readElements(into: &elements)
     depth -= 1
-    return Node(.array(elements), at: position)
+    return SourceNode(.array(elements), at: position)
   }
 
-  private mutating func readElements(into elements: inout [Node]) throws(SyntaxError) {
+  private mutating func readElements(into elements: inout [SourceNode]) throws(SyntaxError) {
     while true {
       let (event, location) = try events.next()
       if case .sequenceEnd = event { return }
@@ -258,11 +259,11 @@ struct YAMLReader {
     }
   }
 
-  private mutating func readMapping(at position: Position) throws(SyntaxError) -> Node {
+  private mutating func readMapping(at position: Position) throws(SyntaxError) -> SourceNode {
     try descend(at: position)
-    var members: [Node.Member] = []
+    var members: [SourceNode.Member] = []
     members.reserveCapacity(4)
-    var merged: [Node.Member] = []
+    var merged: [SourceNode.Member] = []
     while true {
       let (event, location) = try events.next()
       if case .mappingEnd = event { break }
@@ -273,13 +274,13 @@ struct YAMLReader {
       let name = try readName(event, at: location)
       let (valueEvent, valueLocation) = try events.next()
       let value = try readNode(valueEvent, at: valueLocation)
-      members.append(Node.Member(name: name, position: location, node: value))
+      members.append(SourceNode.Member(name: name, position: location, node: value))
     }
     depth -= 1
     return try mapping(members, merged: merged, at: position)
   }
 
-  private mutating func readMerged(into merged: inout [Node.Member]) throws(SyntaxError) {
+  private mutating func readMerged(into merged: inout [SourceNode.Member]) throws(SyntaxError) {
     let (event, location) = try events.next()
     let value = try readNode(event, at: location)
     merged += try Self.mergedMembers(of: value, at: location)
@@ -287,26 +288,26 @@ struct YAMLReader {
 
   /// Builds a map. Explicit members override merged ones, and earlier merged members override later ones.
   private func mapping(
-    _ members: [Node.Member], merged: [Node.Member], at position: Position
-  ) throws(SyntaxError) -> Node {
+    _ members: [SourceNode.Member], merged: [SourceNode.Member], at position: Position
+  ) throws(SyntaxError) -> SourceNode {
     if !keepsDuplicates, let second = repeatedMember(members) {
       throw SyntaxError(
         members[second].position, "the name \"\(members[second].name)\" occurs twice in this map")
     }
-    if merged.isEmpty { return Node(.object(members), at: position) }
+    if merged.isEmpty { return SourceNode(.object(members), at: position) }
     var all = members
     var known = Set(members.map { Array($0.name.utf8) })
     for member in merged where known.insert(Array(member.name.utf8)).inserted {
       all.append(member)
     }
-    return Node(.object(all), at: position)
+    return SourceNode(.object(all), at: position)
   }
 
   private static func mergedMembers(
-    of value: Node, at position: Position
-  ) throws(SyntaxError) -> [Node.Member] {
+    of value: SourceNode, at position: Position
+  ) throws(SyntaxError) -> [SourceNode.Member] {
     if let members = value.members { return members }
-    var all: [Node.Member] = []
+    var all: [SourceNode.Member] = []
     guard let elements = value.elements else {
       throw SyntaxError(position, "only a map, or a list of maps, can be merged with <<")
     }

@@ -106,7 +106,7 @@ struct OpenAPIDocument {
     if specVersion == .v2 { value["produces"] = .array(media.map(Value.string)) }
     let returnsDeleted =
       operation.action == "delete"
-      && entry.resource.type?.strategy.returnsDeletedObject == true
+      && entry.resource.type?.strategy.traits.returnsDeletedObject == true
     value["responses"] = responses(
       ["200"] + operation.statuses, schema(returnsDeleted ? .kind : operation.response, entry),
       media)

@@ -17,7 +17,7 @@ struct TableWriter: Sendable {
     let columns = TableColumns.definitions(type, version: version)
     self.columns = columns.map { ($0, TableColumns.cell(of: $0, type)) }
     isCustom = type.isCustom
-    marksCompletedRows = type.strategy.marksCompletedRows
+    marksCompletedRows = type.strategy.traits.marksCompletedRows
     // Always produce wide cells. Clients hide the columns that they do not want.
     context = CellContext(now: now, isWide: true)
     definitions =

@@ -12,7 +12,7 @@ enum LegacyDefaults {
   /// Returns the object without legacy defaults. `original` is its last applied configuration.
   static func removed(from existing: Value, _ original: Value?, _ type: ResourceType) -> Value {
     guard let original, existing[path: "metadata", "managedFields"] == nil,
-      let path = type.strategy.podTemplatePath, type.strategy.hasMutableTemplate
+      let path = type.strategy.traits.podTemplatePath, type.strategy.traits.hasMutableTemplate
     else { return existing }
     return changed(existing, original, path[...]) { template, applied in
       if path[1] == "template" { return pods(template, applied) }

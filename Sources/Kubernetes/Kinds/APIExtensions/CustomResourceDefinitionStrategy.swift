@@ -3,7 +3,7 @@ internal import CEL
 internal import Documents
 internal import Primitives
 
-struct CustomResourceDefinitionStrategy: ResourceStrategy {
+struct CustomResourceDefinitionStrategy: UntypedStrategy {
   var finalizerDomains: FinalizerDomains { .optional }
   var kinds: [ByteString] { ["apiextensions.k8s.io/CustomResourceDefinition"] }
   var statusWritesMetadata: Bool { false }
@@ -104,7 +104,7 @@ struct CustomResourceDefinitionStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     ["apiextensions.v1.CustomResourceDefinition": { if $0.isNew { $0.checkNewCRD($1) } }]
   }
 

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct APIServiceStrategy: ResourceStrategy {
+struct APIServiceStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["apiregistration.k8s.io/APIService"] }
   var nameRule: NameRules.Rule { .pathSegment }
   var finalizerDomains: FinalizerDomains { .optional }
@@ -29,7 +29,7 @@ struct APIServiceStrategy: ResourceStrategy {
     }
   }
 
-  var typeRules: TypeChecks { ["apiregistration.v1.APIServiceSpec": { $0.checkAPIService($1) }] }
+  var typeChecks: TypeChecks { ["apiregistration.v1.APIServiceSpec": { $0.checkAPIService($1) }] }
 }
 
 extension RuleChecker {

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct AdmissionPolicyBindingStrategy: ResourceStrategy {
+struct AdmissionPolicyBindingStrategy: UntypedStrategy {
   var kinds: [ByteString] {
     [
       "admissionregistration.k8s.io/MutatingAdmissionPolicyBinding",
@@ -23,7 +23,7 @@ struct AdmissionPolicyBindingStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec": { checker, spec in
         checker.requireName("policyName", of: spec, .subdomain)

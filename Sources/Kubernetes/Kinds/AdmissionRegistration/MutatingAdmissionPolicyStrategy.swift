@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct MutatingAdmissionPolicyStrategy: ResourceStrategy {
+struct MutatingAdmissionPolicyStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["admissionregistration.k8s.io/MutatingAdmissionPolicy"] }
   var allowsUnconditionalUpdate: Bool { false }
   var finalizerDomains: FinalizerDomains { .optional }
@@ -25,7 +25,7 @@ struct MutatingAdmissionPolicyStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     ["admissionregistration.v1.MutatingAdmissionPolicySpec": { $0.checkMutatingPolicy($1) }]
   }
 }

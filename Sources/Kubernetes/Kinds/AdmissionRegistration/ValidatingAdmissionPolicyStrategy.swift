@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct ValidatingAdmissionPolicyStrategy: ResourceStrategy {
+struct ValidatingAdmissionPolicyStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["admissionregistration.k8s.io/ValidatingAdmissionPolicy"] }
   var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
@@ -49,7 +49,7 @@ struct ValidatingAdmissionPolicyStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "admissionregistration.v1.ValidatingAdmissionPolicySpec": { $0.checkValidatingPolicy($1) },
       "admissionregistration.v1.Validation": { $0.checkPolicyValidation($1) },

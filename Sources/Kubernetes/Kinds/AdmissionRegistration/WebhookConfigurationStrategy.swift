@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct WebhookConfigurationStrategy: ResourceStrategy {
+struct WebhookConfigurationStrategy: UntypedStrategy {
   var kinds: [ByteString] {
     [
       "admissionregistration.k8s.io/MutatingWebhookConfiguration",
@@ -39,7 +39,7 @@ struct WebhookConfigurationStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "admissionregistration.v1.ValidatingWebhookConfiguration admissionregistration.v1.MutatingWebhookConfiguration":
         { $0.rejectRepeatedNames("webhooks", of: $1) },

@@ -2,14 +2,14 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct ControllerRevisionStrategy: ResourceStrategy {
+struct ControllerRevisionStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["apps/ControllerRevision"] }
   var cells: [ByteString: Cell] { Cells.controllerRevisionCells }
-  var immutableFields: [ImmutableField] { [.init("data")] }
+  var immutableFields: [ImmutableField<Value>] { [.init("data")] }
 
   var fieldRules: FieldRules { ["apps.v1.ControllerRevision": ["revision": .nonNegative]] }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "apps.v1.ControllerRevision": { checker, revision in
         guard checker.isNew, revision["data"]?.object == nil else { return }

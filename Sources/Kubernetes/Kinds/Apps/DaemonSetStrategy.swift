@@ -2,12 +2,12 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct DaemonSetStrategy: ResourceStrategy {
+struct DaemonSetStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["apps/DaemonSet"] }
   var generation: GenerationPolicy { .countsChanges }
   var podTemplatePath: [ByteString]? { ["spec", "template"] }
   var cells: [ByteString: Cell] { Cells.daemonSetCells }
-  var immutableFields: [ImmutableField] { [.init("spec.selector")] }
+  var immutableFields: [ImmutableField<Value>] { [.init("spec.selector")] }
 
   func conversionError(in request: Value) -> ByteString? {
     guard let text = request.annotation(named: Self.templateCount)?.string, Int64(text) == nil
@@ -74,7 +74,7 @@ struct DaemonSetStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks { ["apps.v1.DaemonSetSpec": { $0.checkDaemonSet($1) }] }
+  var typeChecks: TypeChecks { ["apps.v1.DaemonSetSpec": { $0.checkDaemonSet($1) }] }
 
   private static let templateCount = "deprecated.daemonset.template.generation"
 

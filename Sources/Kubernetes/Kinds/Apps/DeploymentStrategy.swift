@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct DeploymentStrategy: ResourceStrategy {
+struct DeploymentStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["apps/Deployment"] }
   var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
   var podTemplatePath: [ByteString]? { ["spec", "template"] }
@@ -10,7 +10,7 @@ struct DeploymentStrategy: ResourceStrategy {
 
   /// Annotation changes increment the generation, because a Deployment's annotations are copied to its ReplicaSets.
   var generation: GenerationPolicy { .countsChangesAndAnnotations }
-  var immutableFields: [ImmutableField] { [.init("spec.selector")] }
+  var immutableFields: [ImmutableField<Value>] { [.init("spec.selector")] }
 
   func resetFields(for subresource: ByteString) -> [[ByteString]]? {
     subresource == "status" ? [["spec"], ["metadata", "labels"]] : nil
@@ -54,7 +54,7 @@ struct DeploymentStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks { ["apps.v1.DeploymentSpec": { $0.checkDeployment($1) }] }
+  var typeChecks: TypeChecks { ["apps.v1.DeploymentSpec": { $0.checkDeployment($1) }] }
 }
 
 extension RuleChecker {

@@ -2,13 +2,13 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct ReplicaSetStrategy: ResourceStrategy {
+struct ReplicaSetStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["apps/ReplicaSet"] }
   var generation: GenerationPolicy { .countsChanges }
   var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
   var podTemplatePath: [ByteString]? { ["spec", "template"] }
   var cells: [ByteString: Cell] { Cells.replicaSetCells }
-  var immutableFields: [ImmutableField] { [.init("spec.selector")] }
+  var immutableFields: [ImmutableField<Value>] { [.init("spec.selector")] }
 
   func validateStatus(of object: Value) -> [FieldError] {
     validateReplicaCounts(
@@ -26,7 +26,7 @@ struct ReplicaSetStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks { ["apps.v1.ReplicaSetSpec": { $0.checkReplicaSet($1) }] }
+  var typeChecks: TypeChecks { ["apps.v1.ReplicaSetSpec": { $0.checkReplicaSet($1) }] }
 }
 
 extension Cells {

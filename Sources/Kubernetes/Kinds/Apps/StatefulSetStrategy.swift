@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct StatefulSetStrategy: ResourceStrategy {
+struct StatefulSetStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["apps/StatefulSet"] }
   var generation: GenerationPolicy { .countsChanges }
   var nameRule: NameRules.Rule { .label }
@@ -95,7 +95,7 @@ struct StatefulSetStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks { ["apps.v1.StatefulSetSpec": { $0.checkStatefulSet($1) }] }
+  var typeChecks: TypeChecks { ["apps.v1.StatefulSetSpec": { $0.checkStatefulSet($1) }] }
 
   /// Sets `apiVersion` and `kind` in the claim templates, as kube-apiserver's responses have them.
   private func setClaimTemplateKinds(_ set: inout Value.Object) {

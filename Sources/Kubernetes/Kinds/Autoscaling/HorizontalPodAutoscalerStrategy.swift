@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct HorizontalPodAutoscalerStrategy: ResourceStrategy {
+struct HorizontalPodAutoscalerStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["autoscaling/HorizontalPodAutoscaler"] }
   var cells: [ByteString: Cell] { Cells.horizontalPodAutoscalerCells }
 
@@ -62,7 +62,7 @@ struct HorizontalPodAutoscalerStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       // Errors name the fields of v2, whatever the version of the request.
       "autoscaling.v1.HorizontalPodAutoscaler": { checker, hpa in

@@ -1,82 +1,78 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
 struct CronJobStrategy: ResourceStrategy {
+  typealias Object = CronJob
+
   var kinds: [ByteString] { ["batch/CronJob"] }
-  var generation: GenerationPolicy { .countsChanges }
-  var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
-  var cells: [ByteString: Cell] { Cells.cronJobCells }
-  var podTemplatePath: [ByteString]? { ["spec", "jobTemplate"] }
 
-  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
-    JobStrategy.warnings(
-      forSpec: object[path: "spec", "jobTemplate", "spec"], at: "spec.jobTemplate.spec")
+  var traits: KindTraits {
+    KindTraits {
+      $0.generation = .countsChanges
+      $0.useOfNameInDNS = "Pod names and hostnames"
+      $0.podTemplatePath = (\CronJob.spec.jobTemplate).fieldNames
+    }
   }
 
-  var defaults: DefaultValues {
+  func warnings(for job: CronJob, replacing old: CronJob?) -> [ByteString] {
+    JobStrategy.warnings(forSpec: job.spec.jobTemplate.spec, at: \CronJob.spec.jobTemplate.spec)
+  }
+
+  var typeRules: [TypeRule] {
     [
-      "batch.v1.CronJobSpec": [
-        "concurrencyPolicy": "Allow", "suspend": false, "successfulJobsHistoryLimit": 3,
-        "failedJobsHistoryLimit": 1,
-      ]
+      .defaults(
+        CronJobSpec.self,
+        values: [
+          \.concurrencyPolicy: "Allow", \.suspend: false, \.successfulJobsHistoryLimit: 3,
+          \.failedJobsHistoryLimit: 1,
+        ]),
+      .fields(
+        CronJobSpec.self,
+        rules: [
+          \.successfulJobsHistoryLimit: .nonNegative, \.failedJobsHistoryLimit: .nonNegative,
+          \.startingDeadlineSeconds: .nonNegative,
+        ]),
+      .check(CronJobSpec.self) { $0.checkCronJob($1) },
     ]
   }
-
-  var fieldRules: FieldRules {
-    [
-      "batch.v1.CronJobSpec": [
-        "successfulJobsHistoryLimit": .nonNegative, "failedJobsHistoryLimit": .nonNegative,
-        "startingDeadlineSeconds": .nonNegative,
-      ]
-    ]
-  }
-
-  var typeRules: TypeChecks { ["batch.v1.CronJobSpec": { $0.checkCronJob($1) }] }
 }
 
 extension RuleChecker {
-  mutating func checkCronJob(_ spec: Value) {
-    let schedule = spec["schedule"]?.string ?? ""
+  mutating func checkCronJob(_ spec: CronJobSpec) {
+    let schedule = spec.schedule
     if schedule.contains("TZ") {
       invalid(
-        "schedule", .string(schedule),
+        \.schedule, of: spec,
         "cannot use TZ or CRON_TZ in schedule, use timeZone field instead")
     } else if !schedule.isEmpty, let errorMessage = CronSchedule.errorMessage(schedule) {
-      invalid("schedule", .string(schedule), errorMessage)
+      invalid(\.schedule, of: spec, errorMessage)
     }
-    guard let zone = spec["timeZone"]?.string else { return }
+    guard let zone = spec.timeZone else { return }
     if zone.isEmpty {
-      invalid("timeZone", "", "timeZone must be nil or non-empty string")
+      invalid(\.timeZone, of: spec, "timeZone must be nil or non-empty string")
     } else if !TimeZones.contains(zone) {
       let near = TimeZones.nearest(zone)
       invalid(
-        "timeZone", .string(zone), "unknown time zone \(zone)",
+        \CronJobSpec.timeZone, .string(zone), "unknown time zone \(zone)",
         hint: near.map { "; did you mean \($0)?" } ?? "")
     }
   }
 }
 
-extension Cells {
-  fileprivate static let cronJobCells: [ByteString: Cell] = [
-    "Schedule": { object, _ in object.string("spec", "schedule") },
-    "Timezone": { object, _ in object.string("spec", "timeZone", or: none) },
-    "Suspend": { object, _ in
-      object[path: "spec", "suspend"]?.boolValue == true ? "True" : "False"
-    },
-    "Active": { object, _ in ByteString(object.list("status", "active").count) },
-    "Last Schedule": { object, context in
-      let time = object[path: "status", "lastScheduleTime"]
-      return time == nil ? none : context.age(time)
-    },
-    "Containers": { object, _ in
-      names(object.list("spec", "jobTemplate", "spec", "template", "spec", "containers"))
-    },
-    "Images": { object, _ in
-      images(object.list("spec", "jobTemplate", "spec", "template", "spec", "containers"))
-    },
-    "Selector": { object, _ in
-      selector(object[path: "spec", "jobTemplate", "spec", "selector"])
-    },
-  ]
+extension CronJobStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<CronJob>] {
+    let own: [ByteString: CellOf<CronJob>] = [
+      "Schedule": { job, _ in job.spec.schedule },
+      "Timezone": { job, _ in Cells.text(job.spec.timeZone) },
+      "Suspend": { job, _ in job.spec.suspend == true ? "True" : "False" },
+      "Active": { job, _ in ByteString(job.status.active.count) },
+      "Last Schedule": { job, context in job.status.lastScheduleTime.map(context.age) ?? Cells.none
+      },
+    ]
+    return Cells.joined(own) {
+      ($0.spec.jobTemplate.spec.template, $0.spec.jobTemplate.spec.selector)
+    }
+  }
 }

@@ -1,99 +1,98 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct JobStrategy: ResourceStrategy {
+struct JobStrategy: SubresourceStrategy, SelectorStrategy {
+  typealias Object = Job
+
   var kinds: [ByteString] { ["batch/Job"] }
-  var generation: GenerationPolicy { .countsChanges }
-  var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
-  var podTemplatePath: [ByteString]? { ["spec", "template"] }
-  var orphansDependentsByDefault: Bool { true }
-  var cells: [ByteString: Cell] { Cells.jobCells }
-  var hasMutableTemplate: Bool { false }
-  var immutableFields: [ImmutableField] {
+
+  var traits: KindTraits {
+    KindTraits {
+      $0.generation = .countsChanges
+      $0.useOfNameInDNS = "Pod names and hostnames"
+      $0.podTemplatePath = (\Job.spec.template).fieldNames
+      $0.orphansDependentsByDefault = true
+      $0.hasMutableTemplate = false
+    }
+  }
+
+  var immutableFields: [ImmutableField<Job>] {
     [
-      .init("spec.selector"), .init("spec.completionMode"), .init("spec.podFailurePolicy"),
-      .init("spec.backoffLimitPerIndex"), .init("spec.successPolicy"), .init("spec.managedBy"),
+      .init(\.spec.selector), .init(\.spec.completionMode), .init(\.spec.podFailurePolicy),
+      .init(\.spec.backoffLimitPerIndex), .init(\.spec.successPolicy), .init(\.spec.managedBy),
     ]
   }
 
-  func defaultMetadata(of object: Value) -> Value {
-    guard var job = object.object else { return object }
-    JobSelector.shareLabels(&job)
-    return .object(job)
+  func defaultMetadata(of job: Job) -> Job {
+    job.changed { $0.shareLabels() }
   }
 
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
+  func prepareForCreate(_ job: inout Job, now: ByteString) {
     // Labels that were defaulted from the template also get the generated ones.
-    if let labels = object["metadata"]?["labels"]?.object,
-      object["spec"]?[path: "template", "metadata", "labels"]?.object?.isCopy(of: labels) == true
-    {
-      object["metadata"] = object["metadata"]?.with("labels", nil)
+    if job.spec.template.metadata.labels.object.isCopy(of: job.metadata.labels.object) {
+      job.metadata.labels = [:]
     }
-    JobSelector.generate(&object)
-    JobSelector.shareLabels(&object)
+    job.generateSelector()
+    job.shareLabels()
   }
 
-  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+  func prepareForUpdate(_ job: inout Job, from old: Job, now: ByteString) {
     // Generate a selector for a Job that was stored without one, which would otherwise never find its pods.
-    if old[path: "spec", "selector"] == nil { JobSelector.generate(&object) }
-    JobSelector.shareLabels(&object)
+    if old.spec.selector == nil { job.generateSelector() }
+    job.shareLabels()
   }
 
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    guard let before = old["spec"], let after = new["spec"] else { return [] }
+  func validateUpdate(from old: Job, to new: Job) -> [FieldError] {
+    let (before, after) = (old.spec, new.spec)
+    guard before.isPresent, after.isPresent else { return [] }
     return RuleChecker.collect(new, replacing: old) { checker in
-      let completions = after["completions"]
-      if after["completionMode"] != "Indexed" {
-        checker.immutable("spec.completions", from: before["completions"], to: completions)
-      } else if completions != nil, completions != before["completions"], !Self.isElastic(after) {
+      if after.completionMode != .indexed {
+        checker.immutable(\.spec.completions, of: old, and: new)
+      } else if after.completions != nil, after.completions != before.completions, !after.isElastic
+      {
         checker.invalid(
-          "spec.completions", completions, "can only be modified in tandem with spec.parallelism")
+          \.spec.completions, of: new, "can only be modified in tandem with spec.parallelism")
       }
       let isIdle =
-        before["suspend"] == true && old.number("status", "active") == 0
-        && (old[path: "status", "startTime"] == nil || old.hasJobCondition("Suspended"))
-      let pod = after[path: "template", "spec"]
+        before.suspend == true && old.status.active == 0
+        && (old.status.startTime == nil || old.hasCondition("Suspended"))
       if !isIdle {
-        checker.immutable("spec.template", from: before["template"], to: after["template"])
-      } else if fixedPart(of: before[path: "template", "spec"]) != fixedPart(of: pod) {
-        checker.invalid("spec.template.spec", pod, "field is immutable")
+        checker.immutable(\.spec.template, of: old, and: new)
+      } else if fixedPart(of: before.template.spec) != fixedPart(of: after.template.spec) {
+        checker.invalid(\.spec.template.spec, of: new, "field is immutable")
       }
     }
-  }
-
-  /// Whether a Job is Indexed and runs all its indexes at once, so that it can be scaled.
-  static func isElastic(_ spec: Value) -> Bool {
-    spec["completionMode"] == "Indexed" && spec["completions"] == spec["parallelism"]
   }
 
   /// Returns a pod spec without the scheduling constraints and resources, which a suspended Job may change.
-  private func fixedPart(of pod: Value?) -> Value.Object {
-    var pod = pod?.object ?? Value.Object()
-    for field in ["nodeSelector", "tolerations", "schedulingGates"] { pod[field] = nil }
-    pod["affinity"] = (pod["affinity"] ?? .emptyObject).with("nodeAffinity", nil)
-    for list in ["containers", "initContainers"] {
-      pod[list] = .array((pod[list]?.elements ?? []).map { $0.with("resources", nil) })
-    }
+  private func fixedPart(of pod: PodSpec) -> PodSpec {
+    var pod = pod
+    (pod.nodeSelector, pod.tolerations, pod.schedulingGates) = ([:], [], [])
+    pod.affinity = pod.affinity ?? Affinity()
+    pod.affinity?.nodeAffinity = nil
+    pod.containers.updateEach { $0.resources = ResourceRequirements() }
+    pod.initContainers.updateEach { $0.resources = ResourceRequirements() }
     return pod
   }
 
-  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: Job, to new: Job) -> [FieldError] {
     RuleChecker.collect(new, replacing: old) { checker in
-      checker.inside(.field("status")) {
+      checker.inside(\Job.status) {
         $0.checkJobStatus(of: new)
         $0.checkJobProgress(from: old, to: new)
       }
     }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
-    Self.warnings(forSpec: object["spec"], at: "spec")
+  func warnings(for job: Job, replacing old: Job?) -> [ByteString] {
+    Self.warnings(forSpec: job.spec, at: \Job.spec)
   }
 
-  static func warnings(forSpec spec: Value?, at path: ByteString) -> [ByteString] {
-    guard let spec, spec["completionMode"] == "Indexed", spec.number("completions") > 100_000,
-      spec.number("parallelism") > 10_000
+  static func warnings(forSpec spec: JobSpec, at path: AnyKeyPath) -> [ByteString] {
+    guard spec.completionMode == .indexed, spec.completions ?? 0 > 100_000,
+      spec.parallelism ?? 0 > 10_000
     else { return [] }
     return [
       "\(path): In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than "
@@ -102,120 +101,99 @@ struct JobStrategy: ResourceStrategy {
   }
 
   func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
-    ["status.successful": SelectableField(paths: [["status", "succeeded"]], missing: "0")]
+    ["status.successful": SelectableField(\Job.status.succeeded, missing: "0")]
   }
 
   func unsupportedSelectorMessage(_ name: ByteString) -> ByteString {
     "field label \(GoText.quoted(name)) not supported for batchv1.Job"
   }
 
-  var defaults: DefaultValues {
-    ["batch.v1.PodFailurePolicyOnPodConditionsPattern": ["status": "True"]]
-  }
-
-  var computedDefaults: DefaultFunctions {
-    ["batch.v1.JobSpec": { job, root in if root == .job { defaultJob(&job) } }]
-  }
-
-  var fieldRules: FieldRules {
+  var typeRules: [TypeRule] {
     [
-      "batch.v1.JobSpec": [
-        "parallelism": .nonNegative, "completions": .nonNegative, "backoffLimit": .nonNegative,
-        "activeDeadlineSeconds": .nonNegative, "ttlSecondsAfterFinished": .nonNegative,
-        "backoffLimitPerIndex": .nonNegative, "maxFailedIndexes": .nonNegative,
-        "*": .custom,
-      ],
-      """
-      batch.v1.PodFailurePolicyRule batch.v1.PodFailurePolicyOnExitCodesRequirement \
-      batch.v1.PodFailurePolicyOnPodConditionsPattern
-      """: ["*": .custom],
+      .defaults(PodFailurePolicyOnPodConditionsPattern.self, values: [\.status: "True"]),
+      .computedDefaults(JobSpec.self) { spec, root in if root == .job { setDefaults(&spec) } },
+      .fields(
+        JobSpec.self, replacesSchema: true,
+        rules: [
+          \.parallelism: .nonNegative, \.completions: .nonNegative, \.backoffLimit: .nonNegative,
+          \.activeDeadlineSeconds: .nonNegative, \.ttlSecondsAfterFinished: .nonNegative,
+          \.backoffLimitPerIndex: .nonNegative, \.maxFailedIndexes: .nonNegative,
+        ]),
+      .fields(
+        PodFailurePolicyRule.self, also: PodFailurePolicyOnExitCodesRequirement.self,
+        PodFailurePolicyOnPodConditionsPattern.self, replacesSchema: true),
+      .check(JobSpec.self) { $0.checkJob($1) },
     ]
   }
 
-  var typeRules: TypeChecks { ["batch.v1.JobSpec": { $0.checkJob($1) }] }
-
-  private func defaultJob(_ job: inout Value.Object) {
-    if job["completions"] == nil, job["parallelism"] == nil { job["completions"] = 1 }
-    let defaults: Value.Object = [
-      "parallelism": 1, "backoffLimit": job["backoffLimitPerIndex"] == nil ? 6 : 2_147_483_647,
-      "completionMode": "NonIndexed", "suspend": .bool(false), "manualSelector": .bool(false),
-      "podReplacementPolicy": job["podFailurePolicy"] == nil ? "TerminatingOrFailed" : "Failed",
-    ]
-    for field in defaults.members where job[field.name] == nil { job[field.name] = field.value }
+  private func setDefaults(_ spec: inout JobSpec) {
+    if spec.completions == nil, spec.parallelism == nil { spec.completions = 1 }
+    spec.setDefaults([
+      \.parallelism: 1, \.backoffLimit: spec.backoffLimitPerIndex == nil ? 6 : 2_147_483_647,
+      \.completionMode: "NonIndexed", \.suspend: false, \.manualSelector: false,
+      \.podReplacementPolicy: spec.podFailurePolicy == nil ? "TerminatingOrFailed" : "Failed",
+    ])
   }
 }
 
-/// The labels by which a Job selects its pods. The unprefixed names are legacy labels.
-enum JobSelector {
+extension JobSpec {
+  /// Whether the Job is Indexed and runs all its indexes at once, so that it can be scaled.
+  var isElastic: Bool { completionMode == .indexed && completions == parallelism }
+}
+
+extension Job {
   private static let uidLabel = "batch.kubernetes.io/controller-uid"
 
-  /// Returns the labels that identify the pods of a Job with this metadata.
-  static func labels(of metadata: Value?) -> Value.Object? {
-    guard let uid = metadata?["uid"], let name = metadata?["name"] else { return nil }
+  /// The labels that identify the Job's pods. The unprefixed names are legacy labels.
+  var podLabels: MapView<ByteString>? {
+    let (uid, name) = (metadata.uid, metadata.name)
+    if uid.isEmpty || name.isEmpty { return nil }
     return [
-      uidLabel: uid, "batch.kubernetes.io/job-name": name, "controller-uid": uid, "job-name": name,
+      Self.uidLabel: uid, "batch.kubernetes.io/job-name": name, "controller-uid": uid,
+      "job-name": name,
     ]
   }
 
-  /// Generates the selector and the template's labels from the Job's UID, unless `manualSelector` is set.
-  static func generate(_ job: inout Value.Object) {
-    guard case .object(var spec)? = job["spec"], spec["manualSelector"] != .bool(true),
-      let generated = labels(of: job["metadata"])
-    else { return }
-    var template = spec["template"]?.object ?? Value.Object()
-    var metadata = template["metadata"]?.object ?? Value.Object()
-    var labels = metadata["labels"]?.object ?? Value.Object()
+  /// Generates the selector and the template's labels from the UID, unless `manualSelector` is set.
+  fileprivate mutating func generateSelector() {
+    guard spec.isPresent, spec.manualSelector != true, let podLabels else { return }
     // A label that the user set is kept, so that validation can reject it.
-    for label in generated.members where labels[label.name] == nil {
-      labels[label.name] = label.value
+    for (key, value) in podLabels where spec.template.metadata.labels[key] == nil {
+      spec.template.metadata.labels[key] = value
     }
-    metadata["labels"] = .object(labels)
-    template["metadata"] = .object(metadata)
-    spec["template"] = .object(template)
-    var selector = spec["selector"]?.object ?? Value.Object()
-    var wanted = selector["matchLabels"]?.object ?? Value.Object()
-    if wanted[uidLabel] == nil { wanted[uidLabel] = generated[uidLabel] }
-    selector["matchLabels"] = .object(wanted)
-    spec["selector"] = .object(selector)
-    job["spec"] = .object(spec)
+    var selector = spec.selector ?? .init()
+    selector.matchLabels[Self.uidLabel] = selector.matchLabels[Self.uidLabel] ?? metadata.uid
+    spec.selector = selector
   }
 
-  /// Defaults a Job's labels to those of its pod template.
-  static func shareLabels(_ job: inout Value.Object) {
-    guard case .object(var metadata)? = job["metadata"],
-      metadata["labels"]?.object?.isEmpty != false
-    else { return }
-    metadata["labels"] = job["spec"]?[path: "template", "metadata", "labels"]
-    job["metadata"] = .object(metadata)
+  /// Defaults the labels to those of the pod template.
+  fileprivate mutating func shareLabels() {
+    if metadata.isPresent, metadata.labels.isEmpty {
+      metadata.labels = spec.template.metadata.labels
+    }
   }
 }
 
-extension Cells {
-  fileprivate static let jobCells: [ByteString: Cell] = joined(
-    [
-      "Status": { object, _ in
-        for condition in ["Complete", "Failed"] where isTrue(condition, in: object) {
-          return condition
-        }
-        if isDeleted(object) { return "Terminating" }
-        for (condition, status) in [
-          ("Suspended", "Suspended"), ("FailureTarget", "FailureTarget"),
-          ("SuccessCriteriaMet", "SuccessCriteriaMet"),
-        ] where isTrue(condition, in: object) { return status }
-        return "Running"
+extension JobStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<Job>] {
+    let own: [ByteString: CellOf<Job>] = [
+      "Status": { job, _ in
+        if let end = ["Complete", "Failed"].first(where: { job.hasCondition($0) }) { return end }
+        if job.metadata.deletionTimestamp != nil { return "Terminating" }
+        return ["Suspended", "FailureTarget", "SuccessCriteriaMet"].first { job.hasCondition($0) }
+          ?? "Running"
       },
-      "Completions": { object, _ in
-        let succeeded = object.number("status", "succeeded")
-        if let wanted = object[path: "spec", "completions"]?.integerValue {
-          return "\(succeeded)/\(wanted)"
-        }
-        let parallelism = object.number("spec", "parallelism")
+      "Completions": { job, _ in
+        let succeeded = job.status.succeeded
+        if let wanted = job.spec.completions { return "\(succeeded)/\(wanted)" }
+        let parallelism = job.spec.parallelism ?? 0
         return parallelism > 1 ? "\(succeeded)/1 of \(parallelism)" : "\(succeeded)/1"
       },
-      "Duration": { object, context in
-        guard let start = Timestamp.seconds(object.string("status", "startTime")) else { return "" }
-        let end = Timestamp.seconds(object.string("status", "completionTime")) ?? context.now
-        return Age.text(end - start)
+      "Duration": { job, context in
+        guard let start = Timestamp.seconds(job.status.startTime ?? "") else { return "" }
+        return Age.text((Timestamp.seconds(job.status.completionTime ?? "") ?? context.now) - start)
       },
-    ], template)
+    ]
+    return Cells.joined(own) { ($0.spec.template, $0.spec.selector) }
+  }
 }

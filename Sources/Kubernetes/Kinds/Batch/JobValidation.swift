@@ -1,136 +1,141 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
 extension RuleChecker {
   /// Validates the spec of a Job, or of a CronJob's template.
-  mutating func checkJob(_ spec: Value) {
+  mutating func checkJob(_ spec: JobSpec) {
     checkJobPods(spec)
-    allowChoice("completionMode", of: spec, ["NonIndexed", "Indexed"])
+    allowChoice(\.completionMode, of: spec, ["NonIndexed", "Indexed"])
     allowChoice(
-      "podReplacementPolicy", of: spec,
-      spec["podFailurePolicy"] == nil ? ["Failed", "TerminatingOrFailed"] : ["Failed"])
-    if spec["maxFailedIndexes"] != nil, spec["backoffLimitPerIndex"] == nil {
-      required("backoffLimitPerIndex", "when maxFailedIndexes is specified")
+      \.podReplacementPolicy, of: spec,
+      spec.podFailurePolicy == nil ? ["Failed", "TerminatingOrFailed"] : ["Failed"])
+    if spec.maxFailedIndexes != nil, spec.backoffLimitPerIndex == nil {
+      required(\JobSpec.backoffLimitPerIndex, "when maxFailedIndexes is specified")
     }
-    if let manager = spec["managedBy"]?.string { checkJobManager(manager) }
-    if spec["completionMode"] == "Indexed" {
+    if let manager = spec.managedBy { checkJobManager(manager) }
+    if spec.completionMode == .indexed {
       checkIndexedJob(spec)
     } else {
-      let isPlain = spec["completionMode"] ?? "NonIndexed" == "NonIndexed"
-      for field in (isPlain ? ["backoffLimitPerIndex", "maxFailedIndexes"] : []) + ["successPolicy"]
-      {
+      let isPlain = spec.completionMode ?? .nonIndexed == .nonIndexed
+      let limits: [JobSpec.Field] = isPlain ? [\.backoffLimitPerIndex, \.maxFailedIndexes] : []
+      for field in limits + [\.successPolicy] {
         if let value = spec[field] { invalid(field, value, "requires indexed completion mode") }
       }
     }
-    ifSet("podFailurePolicy", of: spec) { checker, policy in
-      checker.limitJobRules("rules", of: policy)
-      checker.each("rules", of: policy) { $0.checkFailureRule($2, of: spec) }
+    ifSet(\.podFailurePolicy, of: spec) { checker, policy in
+      checker.limitJobRules(\.rules, of: policy)
+      checker.each(\.rules, of: policy) { $0.checkFailureRule($2, of: spec) }
     }
     if kind == "batch/Job" { return checkJobSelector(spec) }
-    if spec["manualSelector"] == true { unsupported("manualSelector", true, ["nil", "false"]) }
-    if let selector = spec["selector"] {
-      invalid("selector", selector, "`selector` will be auto-generated")
-      skippedFields.append("selector")
+    if spec.manualSelector == true { unsupported(\JobSpec.manualSelector, true, ["nil", "false"]) }
+    if spec.selector != nil {
+      invalid(\.selector, of: spec, "`selector` will be auto-generated")
+      skip(\JobSpec.selector)
     }
   }
 
-  private mutating func checkJobPods(_ spec: Value) {
-    let field = "template.spec.restartPolicy"
-    switch spec[path: "template", "spec", "restartPolicy"] {
-    case "Never": break
-    case "OnFailure":
-      if spec["podFailurePolicy"] == nil { break }
+  private mutating func checkJobPods(_ spec: JobSpec) {
+    let field = \JobSpec.template.spec.restartPolicy
+    switch spec.template.spec.restartPolicy {
+    case .never: break
+    case .onFailure:
+      if spec.podFailurePolicy == nil { break }
       invalid(
         field, "OnFailure", ["only \"Never\" is supported when podFailurePolicy is specified"])
-    case "Always", nil: required(field, "valid values: \"OnFailure\", \"Never\"")
-    case let policy: unsupported(field, policy, ["OnFailure", "Never"])
+    case .always, .init(""): required(field, "valid values: \"OnFailure\", \"Never\"")
+    case let policy: unsupported(field, policy.raw, ["OnFailure", "Never"])
     }
   }
 
   private mutating func checkJobManager(_ name: ByteString) {
     let parts = name.parts(separatedBy: "/", maxSplits: 1)
     if name.isEmpty {
-      required("managedBy")
+      required(\JobSpec.managedBy)
     } else if parts.count != 2 || parts.contains("") {
-      invalid("managedBy", name, ["must be a domain-prefixed path (such as \"acme.io/foo\")"])
+      invalid(
+        \JobSpec.managedBy, name, ["must be a domain-prefixed path (such as \"acme.io/foo\")"])
     } else {
-      check(.string(parts[0]), .subdomain, at: "managedBy")
+      check(.string(parts[0]), .subdomain, at: \JobSpec.managedBy)
       let isPath = parts[1].allSatisfy {
         $0.isASCIIAlphanumeric || "/-._~%!$&'()*+,;=:".contains($0)
       }
       let rule = #"Invalid path (regex used for validation is '[A-Za-z0-9/\-._~%!$&'()*+,;=:]+')"#
-      if !isPath { invalid("managedBy", parts[1], [rule]) }
+      if !isPath { invalid(\JobSpec.managedBy, parts[1], [rule]) }
     }
-    if name.utf8.count > 63 { tooLong("managedBy", bytesMax: 63) }
+    if name.utf8.count > 63 { tooLong(\JobSpec.managedBy, bytesMax: 63) }
   }
 
-  private mutating func limitJobRules(_ field: ByteString, of owner: Value, max: Int = 20) {
-    if owner.list(field).count > max { tooMany(field, owner.list(field).count, max: max) }
+  private mutating func limitJobRules<View: ObjectView>(
+    _ field: PartialKeyPath<View>, of owner: View, max: Int = 20
+  ) {
+    if let count = owner[field]?.elements?.count, count > max { tooMany(field, count, max: max) }
   }
 
   // MARK: Indexed Jobs
 
-  private mutating func checkIndexedJob(_ spec: Value) {
-    func limit(_ field: ByteString, to max: Int64, _ text: ByteString) {
+  private mutating func checkIndexedJob(_ spec: JobSpec) {
+    func limit(_ field: JobSpec.Field, to max: Int64, _ text: ByteString) {
       if let number = spec[field]?.integerValue, number > max {
         invalid(field, spec[field], "must be less than or equal to \(text)")
       }
     }
-    limit("parallelism", to: 100_000, "100000 when completion mode is Indexed")
-    limit("maxFailedIndexes", to: 100_000, "100000")
-    guard let completions = spec["completions"]?.integerValue else {
-      return required("completions", "when completion mode is Indexed")
+    limit(\.parallelism, to: 100_000, "100000 when completion mode is Indexed")
+    limit(\.maxFailedIndexes, to: 100_000, "100000")
+    guard let completions = spec.completions else {
+      return required(\JobSpec.completions, "when completion mode is Indexed")
     }
-    limit("maxFailedIndexes", to: completions, "completions")
-    if completions > 100_000, spec["backoffLimitPerIndex"] != nil {
-      if spec["maxFailedIndexes"] == nil {
-        required("maxFailedIndexes", "must be specified when completions is above 100000")
+    limit(\.maxFailedIndexes, to: completions, "completions")
+    if completions > 100_000, spec.backoffLimitPerIndex != nil {
+      if spec.maxFailedIndexes == nil {
+        required(\JobSpec.maxFailedIndexes, "must be specified when completions is above 100000")
       }
-      for field in ["parallelism", "maxFailedIndexes"] {
+      for field: JobSpec.Field in [\.parallelism, \.maxFailedIndexes] {
         limit(
           field, to: 10_000,
           "10000 when completions are above 100000 and used with backoff limit per index")
       }
     }
-    ifSet("successPolicy", of: spec) { checker, policy in
-      if policy["rules"] == nil {
+    ifSet(\.successPolicy, of: spec) { checker, policy in
+      if policy.rules.isEmpty {
         checker.required(
-          "rules", "at least one rules must be specified when the successPolicy is specified")
+          \SuccessPolicy.rules,
+          "at least one rules must be specified when the successPolicy is specified")
       }
-      checker.limitJobRules("rules", of: policy)
-      checker.each("rules", of: policy) { $0.checkSuccessRule($2, completions: completions) }
+      checker.limitJobRules(\.rules, of: policy)
+      checker.each(\.rules, of: policy) { $0.checkSuccessRule($2, completions: completions) }
     }
     guard kind == "batch/Job", completions > 0 else { return }
-    let name = root.string("metadata", "name")
+    let name = root.metadata.name
     let host = "\(name)-\(completions - 1)"
     if NameRules.errorMessages(label: host).isEmpty { return }
     outside {
       $0.invalid(
-        "metadata.name", name, ["will not able to create pod with invalid DNS label: \(host)"])
+        \Job.metadata.name, name, ["will not able to create pod with invalid DNS label: \(host)"])
     }
   }
 
-  private mutating func checkSuccessRule(_ rule: Value, completions: Int64) {
+  private mutating func checkSuccessRule(_ rule: SuccessPolicyRule, completions: Int64) {
     var limits = [(completions, "specified completions")]
-    if let text = rule["succeededIndexes"]?.string {
-      if text.utf8.count > 65_536 { tooLong("succeededIndexes", bytesMax: 65_536) }
+    if let text = rule.succeededIndexes {
+      if text.utf8.count > 65_536 { tooLong(\SuccessPolicyRule.succeededIndexes, bytesMax: 65_536) }
       let indexes = JobIndexes(text, below: completions)
-      checkIndexes(indexes, at: "succeededIndexes")
+      checkIndexes(indexes, at: \SuccessPolicyRule.succeededIndexes)
       limits.append((indexes.count, "indexes in the specified succeededIndexes field"))
-    } else if rule["succeededCount"] == nil {
+    } else if rule.succeededCount == nil {
       required("", "at least one of succeededCount or succeededIndexes must be specified")
     }
-    guard let count = rule["succeededCount"]?.integerValue else { return }
-    check(.integer(count), .nonNegative, at: "succeededCount")
+    guard let count = rule.succeededCount else { return }
+    check(.integer(count), .nonNegative, at: \SuccessPolicyRule.succeededCount)
     for (max, title) in limits where count > max {
       invalid(
-        "succeededCount", .integer(count),
+        \SuccessPolicyRule.succeededCount, .integer(count),
         "must be less than or equal to \(max) (the number of \(title))")
     }
   }
 
-  mutating func checkIndexes(_ indexes: JobIndexes, at field: ByteString) {
+  mutating func checkIndexes(_ indexes: JobIndexes, at field: AnyKeyPath) {
     if let message = indexes.errorMessage {
       invalid(field, indexes.text, ["error parsing \(field): \(message)"])
     }
@@ -138,79 +143,81 @@ extension RuleChecker {
 
   // MARK: Pod failure policy
 
-  private mutating func requireListedChoice(
-    _ field: ByteString, of owner: Value, _ choices: [ByteString]
+  private mutating func requireListedChoice<View: ObjectView>(
+    _ field: PartialKeyPath<View>, of owner: View, _ choices: [ByteString]
   ) {
     let list = choices.map(GoText.quoted).joined(separator: " ")
     requireChoice(field, of: owner, choices, "valid values: [\(list)]")
   }
 
-  private mutating func checkFailureRule(_ rule: Value, of spec: Value) {
-    requireListedChoice("action", of: rule, ["Count", "FailIndex", "FailJob", "Ignore"])
-    if rule["action"] == "FailIndex", spec["backoffLimitPerIndex"] == nil {
-      invalid("action", rule["action"], "requires the backoffLimitPerIndex to be set")
+  private mutating func checkFailureRule(_ rule: PodFailurePolicyRule, of spec: JobSpec) {
+    requireListedChoice(\.action, of: rule, ["Count", "FailIndex", "FailJob", "Ignore"])
+    if rule.action == .failIndex, spec.backoffLimitPerIndex == nil {
+      invalid(\.action, of: rule, "requires the backoffLimitPerIndex to be set")
     }
-    ifSet("onExitCodes", of: rule) { $0.checkExitCodes($1, of: spec) }
-    limitJobRules("onPodConditions", of: rule)
-    each("onPodConditions", of: rule) { checker, _, pattern in
+    ifSet(\.onExitCodes, of: rule) { $0.checkExitCodes($1, of: spec) }
+    limitJobRules(\.onPodConditions, of: rule)
+    each(\.onPodConditions, of: rule) { checker, _, pattern in
       checker.checkMembers(
-        of: pattern, ["type": .qualifiedName, "status": .oneOf(["False", "True", "Unknown"])])
+        of: pattern, [\.type: .qualifiedName, \.status: .oneOf(["False", "True", "Unknown"])])
     }
     let pair = "OnExitCodes and OnPodConditions"
-    switch (rule["onExitCodes"], rule["onPodConditions"]) {
+    switch (rule.onExitCodes, rule.onPodConditions.first) {
     case (nil, nil): report(.invalid, "", "Invalid value: specifying one of \(pair) is required")
     case (_?, _?): report(.invalid, "", "Invalid value: specifying both \(pair) is not supported")
     default: break
     }
   }
 
-  private mutating func checkExitCodes(_ codes: Value, of spec: Value) {
-    requireListedChoice("operator", of: codes, ["In", "NotIn"])
-    let containers = ["containers", "initContainers"].flatMap { spec.list("template", "spec", $0) }
+  private typealias ExitCodes = PodFailurePolicyOnExitCodesRequirement
+
+  private mutating func checkExitCodes(_ codes: ExitCodes, of spec: JobSpec) {
+    requireListedChoice(\.operator, of: codes, ["In", "NotIn"])
+    let containers = spec.template.spec.containers + spec.template.spec.initContainers
     guard WorkBudget.spend(steps: 5 * containers.count) else { return }
-    if let name = codes["containerName"], !containers.contains(where: { $0["name"] == name }) {
+    if let name = codes.containerName, !containers.contains(where: { $0.name == name }) {
       invalid(
-        "containerName", name,
+        \.containerName, of: codes,
         "must be one of the container or initContainer names in the pod template")
     }
-    let values = codes.list("values")
-    if values.isEmpty { invalid("values", .array([]), "at least one value is required") }
-    limitJobRules("values", of: codes, max: 255)
-    for (index, value) in values.enumerated() where value == 0 && codes["operator"] == "In" {
-      invalid("values[\(index)]", 0, "must not be 0 for the In operator")
+    let values = codes.values
+    if values.isEmpty { invalid(\ExitCodes.values, .array([]), "at least one value is required") }
+    limitJobRules(\.values, of: codes, max: 255)
+    for (index, value) in values.enumerated() where value == 0 && codes.operator == .in {
+      invalid(\ExitCodes.values[index], 0, "must not be 0 for the In operator")
     }
-    rejectRepeats(values, in: "values")
-    let numbers = values.compactMap(\.integerValue)
-    if numbers != numbers.sorted() { invalid("values", .array(values), "must be ordered") }
+    rejectRepeats(values.values, in: \ExitCodes.values)
+    let numbers = Array(values)
+    if numbers != numbers.sorted() { invalid(\.values, of: codes, "must be ordered") }
   }
 
   // MARK: Selector
 
   /// Checks that the selector is derived from the Job's UID, unless it is manual, so that no two Jobs share pods.
-  private mutating func checkJobSelector(_ spec: Value) {
-    let labels = spec[path: "template", "metadata", "labels"]
-    let selector = spec["selector"]
-    let isValid = selector.map(Self.isValidSelector) ?? true
+  private mutating func checkJobSelector(_ spec: JobSpec) {
+    let labels = spec.template.metadata.labels
+    let selector = spec.selector
+    let isValid = selector.map(\.raw).map(Self.isValidSelector) ?? true
     if selector == nil {
-      required("selector")
-    } else if spec["manualSelector"] != true,
-      let generated = JobSelector.labels(of: root["metadata"])
+      required(\JobSpec.selector)
+    } else if spec.manualSelector != true,
+      let generated = Job(root).podLabels
     {
-      for label in generated.members where labels?[label.name] != label.value {
-        let field = "template.metadata.labels[\(label.name)]"
-        let rule = "must be '\(label.value.string ?? "")'"
-        if labels?[label.name] == nil {
+      for label in generated where labels[label.key] != label.value {
+        let field = \JobSpec.template.metadata.labels[label.key]
+        let rule = "must be '\(label.value)'"
+        if labels[label.key] == nil {
           required(field, rule)
         } else {
-          invalid(field, labels, rule)
+          invalid(field, labels.raw, rule)
         }
       }
-      if isValid, !Self.matches(selector, .object(generated)) {
-        invalid("selector", selector, "`selector` not auto-generated")
+      if isValid, !Self.matches(selector, generated) {
+        invalid(\.selector, of: spec, "`selector` not auto-generated")
       }
     }
     if isValid, !Self.matches(selector, labels) {
-      invalid("template.metadata.labels", labels, "`selector` does not match template `labels`")
+      invalid(\.template.metadata.labels, of: spec, "`selector` does not match template `labels`")
     }
   }
 }

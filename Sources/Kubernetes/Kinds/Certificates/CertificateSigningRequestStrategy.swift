@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct CertificateSigningRequestStrategy: ResourceStrategy {
+struct CertificateSigningRequestStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["certificates.k8s.io/CertificateSigningRequest"] }
   var nameRule: NameRules.Rule { .pathSegment }
   var cells: [ByteString: Cell] { Cells.certificateSigningRequestCells }
@@ -41,7 +41,7 @@ struct CertificateSigningRequestStrategy: ResourceStrategy {
     selectable("spec.signerName")
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     ["certificates.v1.CertificateSigningRequestSpec": { $0.checkSigningRequest($1) }]
   }
 }

@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import Primitives
 
-struct ClusterTrustBundleStrategy: ResourceStrategy {
+struct ClusterTrustBundleStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["certificates.k8s.io/ClusterTrustBundle"] }
   var nameRule: NameRules.Rule { .pathSegment }
 }

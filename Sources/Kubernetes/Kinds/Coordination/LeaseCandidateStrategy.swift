@@ -1,6 +1,6 @@
 internal import Primitives
 
-struct LeaseCandidateStrategy: ResourceStrategy {
+struct LeaseCandidateStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["coordination.k8s.io/LeaseCandidate"] }
   var allowsCreateOnUpdate: Bool { true }
   var allowsUnconditionalUpdate: Bool { false }

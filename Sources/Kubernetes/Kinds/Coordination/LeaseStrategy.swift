@@ -1,39 +1,41 @@
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct LeaseStrategy: ResourceStrategy {
-  var kinds: [ByteString] { ["coordination.k8s.io/Lease"] }
-  var allowsCreateOnUpdate: Bool { true }
-  var allowsUnconditionalUpdate: Bool { false }
-  var cells: [ByteString: Cell] { Cells.leaseCells }
-  var finalizerDomains: FinalizerDomains { .optional }
+struct LeaseStrategy: TableStrategy {
+  typealias Object = Lease
 
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    prepareForUpdate(&object, from: .emptyObject, now: now)
+  var kinds: [ByteString] { ["coordination.k8s.io/Lease"] }
+  var traits: KindTraits {
+    KindTraits {
+      $0.allowsCreateOnUpdate = true
+      $0.allowsUnconditionalUpdate = false
+      $0.finalizerDomains = .optional
+    }
+  }
+
+  var cells: [ByteString: CellOf<Lease>] {
+    ["Holder": { lease, _ in lease.spec.holderIdentity ?? "" }]
+  }
+
+  func prepareForCreate(_ lease: inout Lease, now: ByteString) {
+    prepareForUpdate(&lease, from: Lease(), now: now)
   }
 
   /// Drops the fields behind the gate CoordinatedLeaderElection.
-  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    drop(disabled: "strategy", in: "spec", of: &object, old)
-    drop(disabled: "preferredHolder", in: "spec", of: &object, old)
+  func prepareForUpdate(_ lease: inout Lease, from old: Lease, now: ByteString) {
+    drop(disabled: \.spec.strategy, of: &lease, old)
+    drop(disabled: \.spec.preferredHolder, of: &lease, old)
   }
 
-  var typeRules: TypeChecks {
+  var typeRules: [TypeRule] {
     [
-      "coordination.v1.LeaseSpec": { checker, spec in
-        if let seconds = spec["leaseDurationSeconds"]?.integerValue, seconds <= 0 {
-          checker.invalid("leaseDurationSeconds", .integer(seconds), "must be greater than 0")
+      .check(LeaseSpec.self) { checker, spec in
+        if let seconds = spec.leaseDurationSeconds, seconds <= 0 {
+          checker.invalid(\.leaseDurationSeconds, of: spec, "must be greater than 0")
         }
-        if let count = spec["leaseTransitions"]?.integerValue, count < 0 {
-          checker.check(.integer(count), .nonNegative, at: "leaseTransitions")
-        }
+        checker.check(\.leaseTransitions, of: spec, .nonNegative)
       }
     ]
   }
-}
-
-extension Cells {
-  fileprivate static let leaseCells: [ByteString: Cell] = [
-    "Holder": { object, _ in object.string("spec", "holderIdentity") }
-  ]
 }

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct ConfigMapStrategy: ResourceStrategy {
+struct ConfigMapStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/ConfigMap"] }
   var cells: [ByteString: Cell] { Cells.configMapCells }
 
@@ -10,7 +10,7 @@ struct ConfigMapStrategy: ResourceStrategy {
     validateImmutableData(old, new)
   }
 
-  var typeRules: TypeChecks { ["core.v1.ConfigMap": { $0.checkConfigMap($1) }] }
+  var typeChecks: TypeChecks { ["core.v1.ConfigMap": { $0.checkConfigMap($1) }] }
 }
 
 extension RuleChecker {

@@ -1,7 +1,7 @@
 internal import Documents
 internal import Primitives
 
-struct EndpointsStrategy: ResourceStrategy {
+struct EndpointsStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/Endpoints"] }
   var allowsCreateOnUpdate: Bool { true }
   var cells: [ByteString: Cell] { Cells.endpointsCells }
@@ -14,7 +14,7 @@ struct EndpointsStrategy: ResourceStrategy {
   var defaults: DefaultValues { ["core.v1.EndpointPort": ["protocol": "TCP"]] }
 
   var fieldRules: FieldRules { ["core.v1.EndpointPort core.v1.EndpointAddress": ["*": .custom]] }
-  var typeRules: TypeChecks { ["core.v1.EndpointSubset": { $0.checkSubset($1) }] }
+  var typeChecks: TypeChecks { ["core.v1.EndpointSubset": { $0.checkSubset($1) }] }
 }
 
 extension RuleChecker {

@@ -3,7 +3,7 @@ public import Documents
 public import Primitives
 
 /// The strategy for events, which the core group and `events.k8s.io` serve from the same storage.
-struct EventStrategy: ResourceStrategy {
+struct EventStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/Event", "events.k8s.io/Event"] }
   var allowsCreateOnUpdate: Bool { true }
   var cells: [ByteString: Cell] { Cells.eventCells }
@@ -40,7 +40,7 @@ struct EventStrategy: ResourceStrategy {
       : eventFields(object: "regarding", controller: "reportingController")
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "core.v1.Event": {
         $0.checkEventOrigin($1, "involvedObject", "reportingComponent", "message")

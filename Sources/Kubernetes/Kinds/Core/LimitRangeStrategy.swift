@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct LimitRangeStrategy: ResourceStrategy {
+struct LimitRangeStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/LimitRange"] }
   var allowsCreateOnUpdate: Bool { true }
 
@@ -11,7 +11,7 @@ struct LimitRangeStrategy: ResourceStrategy {
   }
 
   var fieldRules: FieldRules { ["core.v1.LimitRangeItem": ["type": .custom]] }
-  var typeRules: TypeChecks { ["core.v1.LimitRangeSpec": { $0.checkLimitRange($1) }] }
+  var typeChecks: TypeChecks { ["core.v1.LimitRangeSpec": { $0.checkLimitRange($1) }] }
 
   /// Derives a container's missing default limits and requests from the other bounds.
   private func defaultLimits(_ item: inout Value.Object) {

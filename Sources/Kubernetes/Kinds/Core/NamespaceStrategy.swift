@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct NamespaceStrategy: ResourceStrategy {
+struct NamespaceStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/Namespace"] }
   var nameRule: NameRules.Rule { .label }
   var cells: [ByteString: Cell] { Cells.namespaceCells }
@@ -95,7 +95,7 @@ struct NamespaceStrategy: ResourceStrategy {
 
   var defaults: DefaultValues { ["core.v1.NamespaceStatus": ["phase": "Active"]] }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "core.v1.NamespaceSpec": { checker, spec in
         for name in spec.list("finalizers") where checker.isNew {

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct NodeStrategy: ResourceStrategy {
+struct NodeStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/Node"] }
   var cells: [ByteString: Cell] { Cells.nodeCells }
   var warnsOnEveryUpdate: Bool { true }
@@ -76,7 +76,7 @@ struct NodeStrategy: ResourceStrategy {
   }
 
   var fieldRules: FieldRules { ["core.v1.Taint core.v1.ConfigMapNodeConfigSource": ["*": .custom]] }
-  var typeRules: TypeChecks { ["core.v1.Node": { $0.checkNode($1) }] }
+  var typeChecks: TypeChecks { ["core.v1.Node": { $0.checkNode($1) }] }
 }
 
 extension RuleChecker {

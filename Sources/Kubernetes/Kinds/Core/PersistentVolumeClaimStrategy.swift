@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct PersistentVolumeClaimStrategy: ResourceStrategy {
+struct PersistentVolumeClaimStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/PersistentVolumeClaim"] }
   var returnsDeletedObject: Bool { true }
   var cells: [ByteString: Cell] { Cells.persistentVolumeClaimCells }
@@ -124,7 +124,7 @@ struct PersistentVolumeClaimStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks { ["core.v1.PersistentVolumeClaimSpec": { $0.checkClaim($1) }] }
+  var typeChecks: TypeChecks { ["core.v1.PersistentVolumeClaimSpec": { $0.checkClaim($1) }] }
 
   /// Drops the data sources that cannot be used, unless the stored claim has one.
   private func prepareDataSource(_ object: inout Value.Object, replacing old: Value?) {

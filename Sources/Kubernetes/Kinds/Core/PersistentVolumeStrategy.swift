@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct PersistentVolumeStrategy: ResourceStrategy {
+struct PersistentVolumeStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/PersistentVolume"] }
   var returnsDeletedObject: Bool { true }
   var cells: [ByteString: Cell] { Cells.persistentVolumeCells }
@@ -120,7 +120,7 @@ struct PersistentVolumeStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "core.v1.PersistentVolume": { checker, volume in
         checker.inside(.field("spec")) { $0.checkPersistentVolume(volume["spec"] ?? .emptyObject) }

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct ReplicationControllerStrategy: ResourceStrategy {
+struct ReplicationControllerStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/ReplicationController"] }
   var generation: GenerationPolicy { .countsChanges }
   var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
@@ -25,7 +25,7 @@ struct ReplicationControllerStrategy: ResourceStrategy {
     ["core.v1.ReplicationController": { controller, _ in defaultController(&controller) }]
   }
 
-  var typeRules: TypeChecks { ["core.v1.ReplicationControllerSpec": { $0.checkController($1) }] }
+  var typeChecks: TypeChecks { ["core.v1.ReplicationControllerSpec": { $0.checkController($1) }] }
 
   private func defaultController(_ controller: inout Value.Object) {
     guard case .object(var spec)? = controller["spec"],

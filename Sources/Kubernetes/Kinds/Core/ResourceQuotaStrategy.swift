@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct ResourceQuotaStrategy: ResourceStrategy {
+struct ResourceQuotaStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/ResourceQuota"] }
   var returnsDeletedObject: Bool { true }
   var cells: [ByteString: Cell] { Cells.resourceQuotaCells }
@@ -35,7 +35,7 @@ struct ResourceQuotaStrategy: ResourceStrategy {
 
   var fieldRules: FieldRules { ["core.v1.ScopedResourceSelectorRequirement": ["*": .custom]] }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "core.v1.ResourceQuotaSpec": { checker, spec in
         checker.checkQuotaAmounts(spec["hard"], at: "hard")

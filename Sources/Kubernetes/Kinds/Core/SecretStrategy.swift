@@ -3,11 +3,11 @@ internal import Certificates
 internal import Documents
 internal import Primitives
 
-struct SecretStrategy: ResourceStrategy {
+struct SecretStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/Secret"] }
   var cells: [ByteString: Cell] { Cells.secretCells }
   var warnsOnEveryUpdate: Bool { true }
-  var immutableFields: [ImmutableField] { [.init("type")] }
+  var immutableFields: [ImmutableField<Value>] { [.init("type")] }
 
   /// Merges the write-only `stringData` into `data`, overwriting keys that both have.
   func normalize(_ object: Value) -> Value {
@@ -40,7 +40,7 @@ struct SecretStrategy: ResourceStrategy {
   }
 
   var defaults: DefaultValues { ["core.v1.Secret": ["type": "Opaque"]] }
-  var typeRules: TypeChecks { ["core.v1.Secret": { $0.checkSecret($1) }] }
+  var typeChecks: TypeChecks { ["core.v1.Secret": { $0.checkSecret($1) }] }
 }
 
 extension RuleChecker {

@@ -1,7 +1,7 @@
 internal import Documents
 internal import Primitives
 
-struct ServiceAccountStrategy: ResourceStrategy {
+struct ServiceAccountStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/ServiceAccount"] }
   var returnsDeletedObject: Bool { true }
 

@@ -3,7 +3,7 @@ internal import Documents
 internal import Primitives
 
 /// The strategy for Services. `ServiceAllocator` in the Registry module allocates their ClusterIPs and NodePorts.
-struct ServiceStrategy: ResourceStrategy {
+struct ServiceStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["/Service"] }
   var nameRule: NameRules.Rule { .label }
   var allowsCreateOnUpdate: Bool { true }
@@ -116,7 +116,7 @@ struct ServiceStrategy: ResourceStrategy {
   }
 
   var fieldRules: FieldRules { ["core.v1.ServicePort core.v1.ServiceSpec": ["*": .custom]] }
-  var typeRules: TypeChecks { ["core.v1.ServiceSpec": { $0.checkService($1) }] }
+  var typeChecks: TypeChecks { ["core.v1.ServiceSpec": { $0.checkService($1) }] }
 
   private func defaultService(_ service: inout Value.Object) {
     let type = service["type"]

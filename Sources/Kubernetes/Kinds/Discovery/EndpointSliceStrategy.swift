@@ -2,11 +2,11 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct EndpointSliceStrategy: ResourceStrategy {
+struct EndpointSliceStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["discovery.k8s.io/EndpointSlice"] }
   var generation: GenerationPolicy { .countsChanges }
   var cells: [ByteString: Cell] { Cells.endpointSliceCells }
-  var immutableFields: [ImmutableField] { [.init("addressType")] }
+  var immutableFields: [ImmutableField<Value>] { [.init("addressType")] }
 
   /// Drops `deprecatedTopology`, which only the removed version v1beta1 could write.
   func prepareForCreate(_ object: inout Value.Object, now: Value) {
@@ -36,7 +36,7 @@ struct EndpointSliceStrategy: ResourceStrategy {
     ["discovery.v1.EndpointPort discovery.v1.ForZone discovery.v1.ForNode": ["*": .custom]]
   }
 
-  var typeRules: TypeChecks { ["discovery.v1.EndpointSlice": { $0.checkEndpointSlice($1) }] }
+  var typeChecks: TypeChecks { ["discovery.v1.EndpointSlice": { $0.checkEndpointSlice($1) }] }
 }
 
 extension RuleChecker {

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct FlowSchemaStrategy: ResourceStrategy {
+struct FlowSchemaStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["flowcontrol.apiserver.k8s.io/FlowSchema"] }
   var statusWritesMetadata: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
@@ -23,7 +23,7 @@ struct FlowSchemaStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "flowcontrol.v1.FlowSchemaSpec": { $0.checkFlowSchema($1) },
       "flowcontrol.v1.PriorityLevelConfigurationReference": {

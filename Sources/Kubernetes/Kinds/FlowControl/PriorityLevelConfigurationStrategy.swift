@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct PriorityLevelConfigurationStrategy: ResourceStrategy {
+struct PriorityLevelConfigurationStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration"] }
   var statusWritesMetadata: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
@@ -33,7 +33,7 @@ struct PriorityLevelConfigurationStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     ["flowcontrol.v1.PriorityLevelConfigurationSpec": { $0.checkPriorityLevel($1) }]
   }
 }

@@ -2,15 +2,15 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct IPAddressStrategy: ResourceStrategy {
+struct IPAddressStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["networking.k8s.io/IPAddress"] }
   var nameRule: NameRules.Rule { .pathSegment }
   var cells: [ByteString: Cell] { Cells.ipAddressCells }
-  var immutableFields: [ImmutableField] { [.init("spec.parentRef")] }
+  var immutableFields: [ImmutableField<Value>] { [.init("spec.parentRef")] }
 
   var fieldRules: FieldRules { ["networking.v1.ParentReference": ["group": .subdomain]] }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "networking.v1.IPAddress": { checker, address in
         if let name = address[path: "metadata", "name"]?.string {

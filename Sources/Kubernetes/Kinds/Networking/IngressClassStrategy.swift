@@ -2,11 +2,11 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct IngressClassStrategy: ResourceStrategy {
+struct IngressClassStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["networking.k8s.io/IngressClass"] }
   var generation: GenerationPolicy { .countsChanges }
   var cells: [ByteString: Cell] { Cells.ingressClassCells }
-  var immutableFields: [ImmutableField] { [.init("spec.controller")] }
+  var immutableFields: [ImmutableField<Value>] { [.init("spec.controller")] }
 
   var defaults: DefaultValues {
     ["networking.v1.IngressClassParametersReference": ["scope": "Cluster"]]
@@ -14,7 +14,7 @@ struct IngressClassStrategy: ResourceStrategy {
 
   var fieldRules: FieldRules { ["networking.v1.IngressClassParametersReference": ["*": .custom]] }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "networking.v1.IngressClassSpec": { $0.checkIngressController($1.string("controller")) },
       "networking.v1.IngressClassParametersReference": { $0.checkClassParameters($1) },

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct IngressStrategy: ResourceStrategy {
+struct IngressStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["networking.k8s.io/Ingress"] }
   var generation: GenerationPolicy { .countsChanges }
   var cells: [ByteString: Cell] { Cells.ingressCells }
@@ -33,7 +33,7 @@ struct IngressStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "networking.v1.IngressSpec": { $0.checkIngress($1) },
       "networking.v1.HTTPIngressPath": { $0.checkIngressPath($1) },

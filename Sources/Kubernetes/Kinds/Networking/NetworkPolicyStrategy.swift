@@ -1,7 +1,7 @@
 internal import Documents
 internal import Primitives
 
-struct NetworkPolicyStrategy: ResourceStrategy {
+struct NetworkPolicyStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["networking.k8s.io/NetworkPolicy"] }
   var generation: GenerationPolicy { .countsChangesAndEmptyValues }
   var cells: [ByteString: Cell] { Cells.networkPolicyCells }
@@ -22,7 +22,7 @@ struct NetworkPolicyStrategy: ResourceStrategy {
     ["networking.v1.NetworkPolicyPort": ["protocol": .alwaysOneOf(["TCP", "UDP", "SCTP"])]]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "networking.v1.NetworkPolicySpec": { checker, spec in
         if spec.list("policyTypes").count > 2 {

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct ServiceCIDRStrategy: ResourceStrategy {
+struct ServiceCIDRStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["networking.k8s.io/ServiceCIDR"] }
   var statusWritesMetadata: Bool { false }
   var cells: [ByteString: Cell] { Cells.serviceCIDRCells }
@@ -23,7 +23,7 @@ struct ServiceCIDRStrategy: ResourceStrategy {
     }
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "networking.v1.ServiceCIDRSpec": { checker, spec in
         if checker.isNew { checker.checkServiceCIDRs(spec.list("cidrs"), at: "cidrs") }

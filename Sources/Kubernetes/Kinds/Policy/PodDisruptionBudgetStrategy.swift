@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct PodDisruptionBudgetStrategy: ResourceStrategy {
+struct PodDisruptionBudgetStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["policy/PodDisruptionBudget"] }
   var allowsUnconditionalUpdate: Bool { false }
   var generation: GenerationPolicy { .countsChanges }
@@ -32,7 +32,7 @@ struct PodDisruptionBudgetStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks { ["policy.v1.PodDisruptionBudgetSpec": { $0.checkBudget($1) }] }
+  var typeChecks: TypeChecks { ["policy.v1.PodDisruptionBudgetSpec": { $0.checkBudget($1) }] }
 }
 
 extension RuleChecker {

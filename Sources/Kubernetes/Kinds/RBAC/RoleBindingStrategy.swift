@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct RoleBindingStrategy: ResourceStrategy {
+struct RoleBindingStrategy: UntypedStrategy {
   var kinds: [ByteString] {
     ["rbac.authorization.k8s.io/RoleBinding", "rbac.authorization.k8s.io/ClusterRoleBinding"]
   }
@@ -39,7 +39,7 @@ struct RoleBindingStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     ["rbac.v1.RoleBinding rbac.v1.ClusterRoleBinding": { $0.checkBinding($1) }]
   }
 }

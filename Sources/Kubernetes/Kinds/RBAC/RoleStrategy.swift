@@ -2,14 +2,14 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct RoleStrategy: ResourceStrategy {
+struct RoleStrategy: UntypedStrategy {
   var kinds: [ByteString] {
     ["rbac.authorization.k8s.io/Role", "rbac.authorization.k8s.io/ClusterRole"]
   }
   var nameRule: NameRules.Rule { .pathSegment }
   var allowsCreateOnUpdate: Bool { true }
 
-  var typeRules: TypeChecks { ["rbac.v1.Role rbac.v1.ClusterRole": { $0.checkRole($1) }] }
+  var typeChecks: TypeChecks { ["rbac.v1.Role rbac.v1.ClusterRole": { $0.checkRole($1) }] }
 }
 
 extension RuleChecker {

@@ -2,12 +2,12 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct DeviceClassStrategy: ResourceStrategy {
+struct DeviceClassStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["resource.k8s.io/DeviceClass"] }
   var returnsDeletedObject: Bool { true }
   var generation: GenerationPolicy { .countsChanges }
 
-  var typeRules: TypeChecks { ["resource.v1.DeviceClassSpec": { $0.checkDeviceClass($1) }] }
+  var typeChecks: TypeChecks { ["resource.v1.DeviceClassSpec": { $0.checkDeviceClass($1) }] }
 }
 
 extension RuleChecker {

@@ -2,12 +2,12 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct ResourceClaimStrategy: ResourceStrategy {
+struct ResourceClaimStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["resource.k8s.io/ResourceClaim"] }
   var statusWritesMetadata: Bool { false }
   var returnsDeletedObject: Bool { true }
   var cells: [ByteString: Cell] { Cells.resourceClaimCells }
-  var immutableFields: [ImmutableField] { [.init("spec")] }
+  var immutableFields: [ImmutableField<Value>] { [.init("spec")] }
 
   /// Drops the status of the devices that an update deallocates, which their drivers would not clean up.
   func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
@@ -45,7 +45,7 @@ struct ResourceClaimStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "resource.v1.ResourceClaim": { checker, claim in
         if checker.isNew { checker.ifSet("spec", of: claim) { $0.checkResourceClaim($1) } }

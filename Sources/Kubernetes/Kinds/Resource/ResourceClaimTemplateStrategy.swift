@@ -2,10 +2,10 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct ResourceClaimTemplateStrategy: ResourceStrategy {
+struct ResourceClaimTemplateStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["resource.k8s.io/ResourceClaimTemplate"] }
   var returnsDeletedObject: Bool { true }
-  var immutableFields: [ImmutableField] { [.init("spec")] }
+  var immutableFields: [ImmutableField<Value>] { [.init("spec")] }
 
   func validateEmptyLists(in request: Value) -> [FieldError] {
     ["finalizers", "managedFields", "ownerReferences"].filter {
@@ -15,7 +15,7 @@ struct ResourceClaimTemplateStrategy: ResourceStrategy {
     }
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "resource.v1.ResourceClaimTemplateSpec": { checker, template in
         checker.ifSet("metadata", of: template) { $0.checkClaimTemplateMetadata($1) }

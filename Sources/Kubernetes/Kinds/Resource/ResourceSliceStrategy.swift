@@ -2,12 +2,12 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct ResourceSliceStrategy: ResourceStrategy {
+struct ResourceSliceStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["resource.k8s.io/ResourceSlice"] }
   var returnsDeletedObject: Bool { true }
   var generation: GenerationPolicy { .countsChanges }
   var cells: [ByteString: Cell] { Cells.resourceSliceCells }
-  var immutableFields: [ImmutableField] {
+  var immutableFields: [ImmutableField<Value>] {
     [.init("spec.pool.name"), .init("spec.driver"), .init("spec.nodeName")]
   }
 
@@ -53,7 +53,7 @@ struct ResourceSliceStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks { ["resource.v1.ResourceSliceSpec": { $0.checkResourceSlice($1) }] }
+  var typeChecks: TypeChecks { ["resource.v1.ResourceSliceSpec": { $0.checkResourceSlice($1) }] }
 }
 
 extension Cells {

@@ -2,11 +2,11 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct PriorityClassStrategy: ResourceStrategy {
+struct PriorityClassStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["scheduling.k8s.io/PriorityClass"] }
   var cells: [ByteString: Cell] { Cells.priorityClassCells }
   var generation: GenerationPolicy { .constant }
-  var immutableFields: [ImmutableField] {
+  var immutableFields: [ImmutableField<Value>] {
     [.init("value", .forbidden), .init("preemptionPolicy")]
   }
 
@@ -15,7 +15,7 @@ struct PriorityClassStrategy: ResourceStrategy {
   }
 
   var fieldRules: FieldRules { ["scheduling.v1.PriorityClass": ["preemptionPolicy": .custom]] }
-  var typeRules: TypeChecks { ["scheduling.v1.PriorityClass": { $0.checkPriority($1) }] }
+  var typeChecks: TypeChecks { ["scheduling.v1.PriorityClass": { $0.checkPriority($1) }] }
 }
 
 extension RuleChecker {

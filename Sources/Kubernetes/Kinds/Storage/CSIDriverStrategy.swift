@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct CSIDriverStrategy: ResourceStrategy {
+struct CSIDriverStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["storage.k8s.io/CSIDriver"] }
   var allowsUnconditionalUpdate: Bool { false }
   var returnsDeletedObject: Bool { true }
@@ -62,7 +62,7 @@ struct CSIDriverStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks { ["storage.v1.CSIDriverSpec": { $0.checkCSIDriver($1) }] }
+  var typeChecks: TypeChecks { ["storage.v1.CSIDriverSpec": { $0.checkCSIDriver($1) }] }
 }
 
 extension RuleChecker {

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct CSINodeStrategy: ResourceStrategy {
+struct CSINodeStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["storage.k8s.io/CSINode"] }
   var allowsUnconditionalUpdate: Bool { false }
   var returnsDeletedObject: Bool { true }
@@ -28,7 +28,7 @@ struct CSINodeStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks { ["storage.v1.CSINodeSpec": { $0.checkNodeDrivers($1) }] }
+  var typeChecks: TypeChecks { ["storage.v1.CSINodeSpec": { $0.checkNodeDrivers($1) }] }
 }
 
 extension RuleChecker {

@@ -1,16 +1,18 @@
 internal import Documents
 internal import Primitives
 
-struct CSIStorageCapacityStrategy: ResourceStrategy {
+struct CSIStorageCapacityStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["storage.k8s.io/CSIStorageCapacity"] }
   var allowsUnconditionalUpdate: Bool { false }
-  var immutableFields: [ImmutableField] { [.init("nodeTopology"), .init("storageClassName")] }
+  var immutableFields: [ImmutableField<Value>] {
+    [.init("nodeTopology"), .init("storageClassName")]
+  }
 
   var fieldRules: FieldRules {
     ["storage.v1.CSIStorageCapacity": ["storageClassName": .alwaysSubdomain]]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "storage.v1.CSIStorageCapacity": { checker, object in
         guard let capacity = object["capacity"], capacity.quantityValue < 0 else { return }

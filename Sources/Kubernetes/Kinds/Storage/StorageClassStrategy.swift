@@ -2,11 +2,11 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct StorageClassStrategy: ResourceStrategy {
+struct StorageClassStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["storage.k8s.io/StorageClass"] }
   var returnsDeletedObject: Bool { true }
   var cells: [ByteString: Cell] { Cells.storageClassCells }
-  var immutableFields: [ImmutableField] {
+  var immutableFields: [ImmutableField<Value>] {
     [.init("provisioner"), .init("parameters"), .init("reclaimPolicy"), .init("volumeBindingMode")]
   }
 
@@ -24,7 +24,7 @@ struct StorageClassStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "storage.v1.StorageClass": { checker, object in
         checker.checkProvisioning(by: "provisioner", of: object)

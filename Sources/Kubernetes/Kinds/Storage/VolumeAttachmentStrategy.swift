@@ -2,13 +2,13 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct VolumeAttachmentStrategy: ResourceStrategy {
+struct VolumeAttachmentStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["storage.k8s.io/VolumeAttachment"] }
   var statusWritesMetadata: Bool { false }
   var allowsUnconditionalUpdate: Bool { false }
   var returnsDeletedObject: Bool { true }
   var cells: [ByteString: Cell] { Cells.volumeAttachmentCells }
-  var immutableFields: [ImmutableField] { [.init("spec")] }
+  var immutableFields: [ImmutableField<Value>] { [.init("spec")] }
 
   func validateStatus(of object: Value) -> [FieldError] {
     RuleChecker.collect(object) { checker in
@@ -30,7 +30,7 @@ struct VolumeAttachmentStrategy: ResourceStrategy {
     ["storage.v1.VolumeAttachmentSpec": ["attacher": .custom, "nodeName": .alwaysSubdomain]]
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "storage.v1.VolumeAttachmentSpec": { $0.checkDriverName($1["attacher"], at: "attacher") },
       "storage.v1.VolumeAttachmentSource": { $0.checkAttachmentSource($1) },

@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Documents
 internal import Primitives
 
-struct VolumeAttributesClassStrategy: ResourceStrategy {
+struct VolumeAttributesClassStrategy: UntypedStrategy {
   var kinds: [ByteString] { ["storage.k8s.io/VolumeAttributesClass"] }
   var returnsDeletedObject: Bool { true }
   var cells: [ByteString: Cell] { Cells.volumeAttributesClassCells }
@@ -13,7 +13,7 @@ struct VolumeAttributesClassStrategy: ResourceStrategy {
     }
   }
 
-  var typeRules: TypeChecks {
+  var typeChecks: TypeChecks {
     [
       "storage.v1.VolumeAttributesClass": { checker, type in
         checker.checkProvisioning(by: "driverName", of: type)

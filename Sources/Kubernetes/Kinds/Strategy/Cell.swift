@@ -1,8 +1,10 @@
+internal import APITypes
 public import Documents
 public import Primitives
 
 /// Computes the content of one table column for an object.
-public typealias Cell = @Sendable (_ object: Value, _ context: CellContext) -> ByteString
+public typealias CellOf<Object> = @Sendable (_ object: Object, _ context: CellContext) -> ByteString
+public typealias Cell = CellOf<Value>
 
 public struct CellContext: Sendable {
   /// The current time, in seconds since 1970.
@@ -15,9 +17,11 @@ public struct CellContext: Sendable {
     self.isWide = isWide
   }
 
+  func age(_ time: Value?) -> ByteString { age(time?.string) }  // UNTYPED
+
   /// Formats the time since a timestamp; `<unknown>` if it is missing.
-  func age(_ time: Value?) -> ByteString {
-    guard let text = time?.string, let seconds = Timestamp.seconds(text) else { return "<unknown>" }
+  func age(_ time: ByteString?) -> ByteString {
+    guard let time, let seconds = Timestamp.seconds(time) else { return "<unknown>" }
     return Age.text(now - seconds)
   }
 }
@@ -25,16 +29,14 @@ public struct CellContext: Sendable {
 /// The table cells of built-in kinds, as kube-apiserver prints them. The schema lists the columns and their order.
 public enum Cells {
 
-  /// Merges two sets of cells. The second takes precedence for a column that both have.
-  static func joined(_ first: [ByteString: Cell], _ second: [ByteString: Cell]) -> [ByteString:
-    Cell]
-  {
-    first.merging(second) { $1 }
-  }
-
   public static let none = "<none>"
   static let unset = "<unset>"
   public static let unknown = "<unknown>"
+
+  /// Returns the text, or `missing` if there is none.
+  static func text(_ text: ByteString?, or missing: ByteString = none) -> ByteString {
+    text.flatMap { $0.isEmpty ? nil : $0 } ?? missing
+  }
 
   /// Joins the items, or returns `<none>`.
   static func list(_ items: [ByteString], _ separator: ByteString = ",") -> ByteString {
@@ -61,13 +63,14 @@ public enum Cells {
 
   /// Formats a label selector in kubectl's syntax, or `<none>`.
   public static func selector(_ selector: Value?) -> ByteString {
-    var terms = (selector?["matchLabels"]?.object?.members ?? []).map {
+    let selector = MetaV1LabelSelector(selector ?? .null)
+    var terms = selector.matchLabels.object.members.map {
       (key: $0.name, text: "\($0.name)=\(GoText.text($0.value))")
     }
-    for expression in selector?["matchExpressions"]?.elements ?? [] {
-      let key = expression.string("key")
-      let values = expression.list("values").compactMap(\.string).sorted().joined(separator: ",")
-      switch expression.string("operator") {
+    for expression in selector.matchExpressions {
+      let key = expression.key
+      let values = expression.values.sorted().joined(separator: ",")
+      switch expression.operator {
       case "In": terms.append((key, "\(key) in (\(values))"))
       case "NotIn": terms.append((key, "\(key) notin (\(values))"))
       case "Exists": terms.append((key, key))
@@ -76,24 +79,6 @@ public enum Cells {
       }
     }
     return list(terms.sorted { ($0.key, $0.text) < ($1.key, $1.text) }.map(\.text))
-  }
-
-  static func names(_ containers: [Value]) -> ByteString {
-    containers.map { $0.string("name") }.joined(separator: ",")
-  }
-
-  static func images(_ containers: [Value]) -> ByteString {
-    containers.map { $0.string("image") }.joined(separator: ",")
-  }
-
-  static func isTrue(_ condition: ByteString, in object: Value) -> Bool {
-    object.list("status", "conditions").contains {
-      $0.string("type") == condition && $0.string("status") == "True"
-    }
-  }
-
-  static func isDeleted(_ object: Value) -> Bool {
-    object[path: "metadata", "deletionTimestamp"] != nil
   }
 
   public static func boolValue(_ value: Value?, or missing: Bool) -> ByteString {

@@ -1,22 +1,22 @@
+internal import APITypes
 internal import Documents
 internal import Primitives
 
 extension Cells {
-  /// The columns that describe a workload's pod template.
-  static let template: [ByteString: Cell] = [
-    "Containers": { object, _ in names(object.list("spec", "template", "spec", "containers")) },
-    "Images": { object, _ in images(object.list("spec", "template", "spec", "containers")) },
-    "Selector": { object, _ in selector(object[path: "spec", "selector"]) },
-  ]
-
-  static let replicas: [ByteString: Cell] = [
-    // `spec.replicas` defaults to 1.
-    "Desired": { object, _ in ByteString(object.number("spec", "replicas", or: 1)) },
-    "Current": { object, _ in ByteString(object.number("status", "replicas")) },
-    "Ready": { object, _ in ByteString(object.number("status", "readyReplicas")) },
-  ]
-
-  static func readyOfDesired(_ object: Value) -> ByteString {
-    "\(object.number("status", "readyReplicas"))/\(object.number("spec", "replicas", or: 1))"
+  /// Adds the columns that describe a workload's pod template, unless `own` has them.
+  static func joined<Object: ObjectView>(
+    _ own: [ByteString: CellOf<Object>],
+    withTemplate parts: @escaping @Sendable (Object) -> (PodTemplateSpec, MetaV1LabelSelector?)
+  ) -> [ByteString: CellOf<Object>] {
+    let template: [ByteString: CellOf<Object>] = [
+      "Containers": { object, _ in
+        parts(object).0.spec.containers.map(\.name).joined(separator: ",")
+      },
+      "Images": { object, _ in parts(object).0.spec.containers.map(\.image).joined(separator: ",")
+      },
+      "Selector": { object, _ in selector(parts(object).1?.raw) },
+    ]
+    return template.merging(own) { $1 }
   }
+
 }

@@ -1,3 +1,4 @@
+internal import APITypes
 public import Documents
 public import Primitives
 
@@ -11,7 +12,7 @@ public enum Deletion: Sendable {
   case unchanged
 }
 
-/// The inputs of `ResourceStrategy.deletion` besides the object.
+/// The inputs of `DeletionStrategy.deletion` besides the object.
 public struct DeletionContext: Sendable {
   let key: Bytes
   /// The current time, in seconds since 1970.
@@ -34,22 +35,21 @@ public struct DeletionContext: Sendable {
     .string(Timestamp.text(now + min(seconds, Timestamp.range.upperBound - now)))
   }
 
-  func withFinalizers(_ object: Value) -> Value {
-    object.withMetadata { $0["finalizers"] = finalizers.isEmpty ? nil : .array(finalizers) }
+  func withFinalizers<Object: FieldContent>(_ object: Object) -> Object {
+    var raw = object.raw
+    raw.metadata.finalizers.values = finalizers
+    return Object(raw: raw)
   }
 
   /// Removes the object, or marks it as terminating without a grace period if it has finalizers.
   func finalize(_ object: Value) -> Deletion {
-    if finalizers.isEmpty { return .immediate(withFinalizers(object)) }
-    return .pending(
-      withFinalizers(object).withMetadata { metadata in
-        if metadata["deletionTimestamp"] == nil {
-          metadata["deletionTimestamp"] = time
-          if let generation = metadata["generation"]?.integerValue {
-            metadata["generation"] = .integer(generation &+ 1)
-          }
-        }
-        metadata["deletionGracePeriodSeconds"] = 0
-      })
+    var object = withFinalizers(object)
+    if finalizers.isEmpty { return .immediate(object) }
+    if object.metadata.deletionTimestamp == nil {
+      object.metadata.deletionTimestamp = time.string
+      if object.metadata.generation != 0 { object.metadata.generation &+= 1 }
+    }
+    object.metadata.deletionGracePeriodSeconds = 0
+    return .pending(object)
   }
 }

@@ -6,7 +6,7 @@ public import Primitives
 public indirect enum FieldRule: Hashable, Sendable {
   /// The field is required and must not be an empty string.
   case present
-  /// Disables the schema's constraints for the field, because a rule in `typeRules` validates it.
+  /// Disables the schema's constraints for the field, because a `TypeRule.check` validates it.
   case custom
   /// One of the given strings, or unset.
   case oneOf([ByteString])
@@ -102,7 +102,7 @@ extension RuleChecker {
       }
     case .nonEmptyList:
       if (value?.elements ?? []).isEmpty { required(field) }
-    case .labels: checkLabels(value, at: field)
+    case .labels: checkLabels(MapView(raw: value ?? .null), at: field)
     case .quantities:
       for member in value?.object?.members ?? [] {
         if let quantity = Quantity(member.value.string ?? ""), quantity.billionths < 0 {
@@ -226,8 +226,8 @@ extension RuleChecker {
   }
 
   /// Validates label keys and values. Errors name the whole map, as in kube-apiserver.
-  mutating func checkLabels(_ labels: Value?, at field: ByteString) {
-    for label in labels?.object?.members ?? [] {
+  mutating func checkLabels(_ labels: MapView<ByteString>, at field: any FieldName) {
+    for label in labels.object.members {
       invalid(field, label.name, NameRules.errorMessages(qualifiedName: label.name))
       if let text = label.value.string {
         invalid(field, text, NameRules.errorMessages(labelValue: text))

@@ -1,17 +1,27 @@
 internal import APIMachinery
-internal import Documents
+package import Documents
 internal import Primitives
 
-public struct ImmutableField: Sendable {
-  var path: [ByteString]
-  var reason = FieldError.Reason.invalid
+/// A field that an update cannot change.
+package struct ImmutableField<Object: ObjectView>: Sendable {
+  private let path: [ByteString]
+  private let reason: FieldError.Reason
   /// Whether an update may set the field while it is unset.
-  var canBeSet = false
+  private let canBeSet: Bool
 
-  init(_ path: ByteString, _ reason: FieldError.Reason = .invalid, canBeSet: Bool = false) {
-    self.path = path.split(separator: ".").map(ByteString.init)
-    self.reason = reason
-    self.canBeSet = canBeSet
+  init(
+    _ field: PartialKeyPath<Object>, _ reason: FieldError.Reason = .invalid, canBeSet: Bool = false
+  ) {
+    (path, self.reason, self.canBeSet) = (field.fieldNames, reason, canBeSet)
+  }
+
+  init(_ field: ByteString, _ reason: FieldError.Reason = .invalid, canBeSet: Bool = false)
+  where Object == Value {  // UNTYPED
+    (path, self.reason, self.canBeSet) = (field.parts(separatedBy: "."), reason, canBeSet)
+  }
+
+  init(_ other: ImmutableField<some ObjectView>) {
+    (path, reason, canBeSet) = (other.path, other.reason, other.canBeSet)
   }
 
   func error(_ value: Value?) -> FieldError {
@@ -22,8 +32,8 @@ public struct ImmutableField: Sendable {
         : "Invalid value: \(FieldError.text(value)): field is immutable")
   }
 
-  func validate(from old: Value, to new: Value) -> FieldError? {
-    let (before, after) = (old.value(at: path), new.value(at: path))
+  func validate(from old: Object, to new: Object) -> FieldError? {
+    let (before, after) = (old.raw.value(at: path), new.raw.value(at: path))
     return before == after || before == nil && canBeSet ? nil : error(after)
   }
 }

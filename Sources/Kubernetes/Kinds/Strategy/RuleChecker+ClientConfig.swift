@@ -1,16 +1,25 @@
 internal import APIMachinery
+internal import APITypes
 internal import CEL
 internal import Documents
 internal import Primitives
 
 extension RuleChecker {
-  mutating func checkClientConfig(_ client: Value, at field: ByteString) {
-    let address = client["url"]?.string
-    if (address == nil) == (client["service"] == nil) {
+  /// Validates the `port` of a reference to the Service of a webhook or an aggregated API server.
+  mutating func checkBackendPort(of service: ServiceReference) {
+    if (1...65_535).contains(service.port ?? 0) { return }
+    invalid(\.port, of: service, "port is not valid: must be between 1 and 65535, inclusive")
+  }
+
+  mutating func checkClientConfig(_ client: WebhookClientConfig, at field: any FieldName) {
+    let address = client.url
+    if (address == nil) == (client.service == nil) {
       return required(field, "exactly one of url or service is required")
     }
     guard let address else { return }
-    let (field, form) = ("\(field).url", "; desired format: https://host[/path]")
+    let (field, form) = (
+      "\(field.fieldPath).\(\WebhookClientConfig.url)", "; desired format: https://host[/path]"
+    )
     let fragment = address.drop { $0 != "#" }
     let query = address.dropLast(fragment.count).drop { $0 != "?" }
     let base = ByteString(address.dropLast(fragment.count + query.count))

@@ -1,40 +1,45 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
 extension RuleChecker {
   /// Validates a list of `meta.v1.Condition`, which is the member `field` of `owner`.
-  mutating func checkConditions(_ field: ByteString = "conditions", of owner: Value) {
+  mutating func checkConditions<View: ObjectView>(
+    _ field: KeyPath<View, ListView<Condition>>, of owner: View
+  ) {
     var types: Set<Value> = []
     each(field, of: owner) { checker, _, condition in
-      let type = Value.string(condition.string("type"))
-      if !types.insert(type).inserted { checker.duplicate("type", type) }
-      checker.check(type, .qualifiedName, at: "type")
-      checker.check(condition["status"], .alwaysOneOf(["False", "True", "Unknown"]), at: "status")
-      if condition.number("observedGeneration") < 0 {
+      let type = condition.type.raw
+      if !types.insert(type).inserted { checker.duplicate(\Condition.type, type) }
+      checker.check(type, .qualifiedName, at: \Condition.type)
+      checker.check(\.status, of: condition, .alwaysOneOf(["False", "True", "Unknown"]))
+      if condition.observedGeneration < 0 {
         checker.invalid(
-          "observedGeneration", condition["observedGeneration"],
+          \.observedGeneration, of: condition,
           "must be greater than or equal to zero")
       }
-      if condition["lastTransitionTime"]?.string == nil { checker.required("lastTransitionTime") }
-      checker.checkConditionReason(condition.string("reason"))
-      if condition.string("message").utf8.count > 32_768 {
-        checker.tooLong("message", bytesMax: 32_768)
+      if condition.lastTransitionTime == nil { checker.required(\Condition.lastTransitionTime) }
+      checker.checkConditionReason(condition.reason)
+      if condition.message.utf8.count > 32_768 {
+        checker.tooLong(\Condition.message, bytesMax: 32_768)
       }
     }
   }
 
   private mutating func checkConditionReason(_ reason: ByteString) {
-    guard let first = reason.first, let last = reason.last else { return required("reason") }
+    guard let first = reason.first, let last = reason.last else {
+      return required(\Condition.reason)
+    }
     let hasValidCharacters = reason.allSatisfy {
       $0.isASCIIAlphanumeric || "_,:".contains($0)
     }
     if !hasValidCharacters || !first.isASCIILetter || ",:".contains(last) {
       invalid(
-        "reason", .string(reason),
+        \Condition.reason, .string(reason),
         "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric "
           + "characters or '_,:', and must end with an alphanumeric character or '_'")
     }
-    if reason.utf8.count > 1_024 { tooLong("reason", bytesMax: 1_024) }
+    if reason.utf8.count > 1_024 { tooLong(\Condition.reason, bytesMax: 1_024) }
   }
 }

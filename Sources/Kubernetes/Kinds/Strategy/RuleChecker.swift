@@ -4,7 +4,7 @@ internal import Primitives
 
 /// Validates defaulted objects of built-in kinds against the rules that kube-apiserver implements in code.
 ///
-/// Strategies declare the rules by schema type: `fieldRules` for single fields, and `typeRules` for several fields.
+/// Strategies declare the rules by schema type: see `TypeRule`.
 public struct RuleChecker {
   private(set) var errors: [FieldError] = []
   var path = FieldPath()
@@ -27,11 +27,11 @@ public struct RuleChecker {
   var isNew: Bool { old == nil }
 
   /// Returns the errors that `body` reports, for rules that run outside the traversal of an object.
-  static func collect(
-    _ root: Value, replacing old: Value? = nil, kind: ByteString = "",
+  static func collect<View: FieldContent>(
+    _ root: View, replacing old: View? = nil, kind: ByteString = "",
     _ body: (inout RuleChecker) -> Void
   ) -> [FieldError] {
-    var checker = RuleChecker(root: root, kind: kind, replacing: old)
+    var checker = RuleChecker(root: root.raw, kind: kind, replacing: old?.raw)
     body(&checker)
     return checker.errors
   }
@@ -51,25 +51,16 @@ public struct RuleChecker {
     path = base
   }
 
-  /// Runs `body` for each element of a list, with the element as the current field path.
-  mutating func each(
-    _ field: ByteString, of value: Value, _ body: (inout RuleChecker, Int, Value) -> Void
-  ) {
-    for (index, element) in (value[field]?.elements ?? []).enumerated() {
-      guard WorkBudget.spend(steps: 20) else { return }
-      inside(.field(field), .element(index)) { body(&$0, index, element) }
-    }
-  }
-
   // MARK: Reporting errors
 
   /// Records an error. `field` is relative to the current field path, and empty for the current field itself.
   mutating func report(
-    _ reason: FieldError.Reason, _ field: ByteString, _ message: ByteString, hint: ByteString = "",
+    _ reason: FieldError.Reason, _ field: any FieldName, _ message: ByteString,
+    hint: ByteString = "",
     badValue: Value? = nil
   ) {
     if errors.count == FieldError.countMax || WorkBudget.isExceeded { return }
-    let base = path.text
+    let (base, field) = (path.text, field.fieldPath)
     let isJoined = base.isEmpty || field.isEmpty || field.hasPrefix("[")
     errors.append(
       FieldError(
@@ -79,12 +70,12 @@ public struct RuleChecker {
 
   mutating func discardErrors(first count: Int) { errors.removeFirst(count) }
 
-  mutating func required(_ field: ByteString, _ detail: ByteString = "") {
+  mutating func required(_ field: any FieldName, _ detail: ByteString = "") {
     report(.required, field, detail.isEmpty ? "Required value" : "Required value: \(detail)")
   }
 
   mutating func invalid(
-    _ field: ByteString, _ value: Value?, _ detail: ByteString, hint: ByteString = ""
+    _ field: any FieldName, _ value: Value?, _ detail: ByteString, hint: ByteString = ""
   ) {
     report(
       .invalid, field, "Invalid value: \(FieldError.text(value)): \(detail)", hint: hint,
@@ -92,48 +83,49 @@ public struct RuleChecker {
   }
 
   /// Reports an invalid value. `text` is the value, already formatted for the message.
-  mutating func invalid(_ field: ByteString, shown text: ByteString, _ detail: ByteString) {
+  mutating func invalid(_ field: any FieldName, shown text: ByteString, _ detail: ByteString) {
     report(.invalid, field, "Invalid value: \(text): \(detail)")
   }
 
-  mutating func invalid(_ field: ByteString, _ value: ByteString, _ details: [ByteString]) {
+  mutating func invalid(_ field: any FieldName, _ value: ByteString, _ details: [ByteString]) {
     for detail in details { invalid(field, .string(value), detail) }
   }
 
-  mutating func forbidden(_ field: ByteString, _ detail: ByteString) {
+  mutating func forbidden(_ field: any FieldName, _ detail: ByteString) {
     report(.forbidden, field, "Forbidden: \(detail)")
   }
 
-  mutating func duplicate(_ field: ByteString, _ value: Value?) {
+  mutating func duplicate(_ field: any FieldName, _ value: Value?) {
     report(.duplicate, field, "Duplicate value: \(FieldError.text(value))")
   }
 
-  mutating func tooLong(_ field: ByteString, bytesMax: Int) {
+  mutating func tooLong(_ field: any FieldName, bytesMax: Int) {
     report(.tooLong, field, "Too long: may not be more than \(bytesMax) bytes")
   }
 
-  mutating func tooMany(_ field: ByteString, _ count: Int, max: Int) {
+  mutating func tooMany(_ field: any FieldName, _ count: Int, max: Int) {
     report(
       .tooMany, field, "Too many: \(count): must have at most \(max) \(max == 1 ? "item" : "items")"
     )
   }
 
-  mutating func notFound(_ field: ByteString, _ value: Value?) {
+  mutating func notFound(_ field: any FieldName, _ value: Value?) {
     report(.notFound, field, "Not found: \(FieldError.text(value))")
   }
 
   /// Reports a change of a value that must not change.
-  mutating func immutable(_ field: ByteString, from old: Value?, to new: Value?) {
+  mutating func immutable(_ field: any FieldName, from old: Value?, to new: Value?) {
     if old != new { invalid(field, new, "field is immutable") }
   }
 
-  mutating func unsupported(_ field: ByteString, _ value: Value?, _ supported: [ByteString]) {
+  mutating func unsupported(_ field: any FieldName, _ value: Value?, _ supported: [ByteString]) {
     unsupported(field, shown: FieldError.text(value), supported, badValue: value)
   }
 
   /// Reports an unsupported value. `text` is the value, already formatted for the message.
   mutating func unsupported(
-    _ field: ByteString, shown text: ByteString, _ supported: [ByteString], badValue: Value? = nil
+    _ field: any FieldName, shown text: ByteString, _ supported: [ByteString],
+    badValue: Value? = nil
   ) {
     let texts = supported.map { FieldError.text(.string($0)) }.joined(separator: ", ")
     report(

@@ -1,3 +1,4 @@
+internal import Documents
 public import Primitives
 
 /// A field that a field selector may use. Each kind supports only a few.
@@ -9,15 +10,17 @@ public struct SelectableField: Hashable, Sendable {
   /// The value of an absent field.
   public var missing = ""
 
+  static func unsupportedMessage(_ name: ByteString) -> ByteString {
+    "field label not supported: \(name)"
+  }
+
   static func path(_ name: ByteString) -> [ByteString] {
     name.split(separator: ".").map(ByteString.init)
   }
 }
 
-extension ResourceStrategy {
-  /// Returns selectable fields whose selector names are also their paths.
-  func selectable(_ names: ByteString...) -> [ByteString: SelectableField] {
-    Dictionary(
-      uniqueKeysWithValues: names.map { ($0, SelectableField(paths: [SelectableField.path($0)])) })
+extension SelectableField {
+  init(_ fields: AnyKeyPath..., missing: ByteString = "") {
+    self.init(paths: fields.map(\.fieldNames), missing: missing)
   }
 }

@@ -1,3 +1,4 @@
+internal import APITypes
 public import Documents
 public import Primitives
 
@@ -8,7 +9,7 @@ public struct StatusConditions {
 
   /// Reads an object's conditions. `time` is the current time, as a timestamp string.
   public init(of object: Value, time: Value) {
-    conditions = object.list("status", "conditions")
+    conditions = GenericObject(object).conditions.values
     self.time = time
   }
 
@@ -16,35 +17,33 @@ public struct StatusConditions {
   public mutating func set(
     _ type: ByteString, _ isTrue: Bool, _ reason: ByteString, _ message: ByteString
   ) {
-    let status: Value = isTrue ? "True" : "False"
-    let index = conditions.firstIndex { $0["type"]?.string == type }
-    let old = index.map { conditions[$0] } ?? .emptyObject
-    var condition = old.object ?? Value.Object()
-    condition["type"] = .string(type)
-    condition["status"] = status
-    condition["reason"] = .string(reason)
-    condition["message"] = .string(message)
-    if old["status"] != status || Value.isMissing(old["lastTransitionTime"]) {
-      condition["lastTransitionTime"] = time
+    let status = isTrue ? "True" : "False"
+    let index = conditions.firstIndex { Condition($0).type == type }
+    var condition = index.map { Condition(conditions[$0]) } ?? Condition()
+    if condition.status != status || condition.lastTransitionTime ?? "" == "" {
+      condition.lastTransitionTime = time.string
     }
+    (condition.type, condition.status) = (type, status)
+    (condition.reason, condition.message) = (reason, message)
     if let index {
-      conditions[index] = .object(condition)
+      conditions[index] = condition.raw
     } else {
-      conditions.append(.object(condition))
+      conditions.append(condition.raw)
     }
   }
 
   public mutating func remove(_ type: ByteString) {
-    conditions.removeAll { $0["type"]?.string == type }
+    conditions.removeAll { Condition($0).type == type }
   }
 
   public func isTrue(_ type: ByteString) -> Bool {
-    conditions.contains { $0["type"]?.string == type && $0["status"] == "True" }
+    conditions.contains { Condition($0).type == type && Condition($0).status == "True" }
   }
 
   public func applied(to object: Value) -> Value {
-    let status = (object["status"] ?? .emptyObject)
-      .with("conditions", conditions.isEmpty ? nil : .array(conditions))
-    return object.with("status", status)
+    var object = GenericObject(object)
+    object.status = object.status ?? .emptyObject
+    object.conditions.values = conditions
+    return object.raw
   }
 }

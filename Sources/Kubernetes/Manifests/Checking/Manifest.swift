@@ -29,7 +29,7 @@ public struct Manifest: Hashable, Sendable {
   /// The last-applied configuration, if it differs from `object`. kubectl includes server-set fields in it.
   public var applied: Value?
   /// The parsed document with source positions.
-  public var root: Node?
+  public var root: SourceNode?
   /// Violations of a CRD's schema. A stored object may keep those that it has (ratcheting).
   var errorsIfNew: [ManifestError] = []
   var purpose = Purpose.input

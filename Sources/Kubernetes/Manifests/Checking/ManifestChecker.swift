@@ -50,7 +50,8 @@ public struct ManifestChecker: Sendable {
     return GroupVersionKind(apiVersion: apiVersion, kind: ByteString(kind.dropLast("List".count)))
   }
 
-  private func check(_ node: Node, file: ByteString, assumed: GroupVersionKind?) -> [Outcome] {
+  private func check(_ node: SourceNode, file: ByteString, assumed: GroupVersionKind?) -> [Outcome]
+  {
     func failure(_ position: Position, _ message: ByteString) -> ManifestError {
       ManifestError(file: file, position: position, message: message)
     }

@@ -9,7 +9,7 @@ struct ObjectChecker {
   private let type: ResourceType
   private let schema: SchemaType?
   private let apiVersion: ByteString
-  private let root: Node
+  private let root: SourceNode
   private let rules: ManifestChecker
   private var findings: [Diagnostic] = []
 
@@ -21,7 +21,8 @@ struct ObjectChecker {
   }()
 
   init(
-    file: ByteString, type: ResourceType, schema: SchemaType?, apiVersion: ByteString, root: Node,
+    file: ByteString, type: ResourceType, schema: SchemaType?, apiVersion: ByteString,
+    root: SourceNode,
     rules: ManifestChecker
   ) {
     self.file = file
@@ -64,7 +65,7 @@ struct ObjectChecker {
     let isRatcheted = hasIdentity && hasOnlySchemaViolations(metadata)
     guard isRatcheted || findings.allSatisfy(\.isStrictOnly) else {
       // Report name errors now, because full validation is skipped for this object.
-      for text in NameRules.errorMessages(name: name, rule: type.strategy.nameRule) {
+      for text in NameRules.errorMessages(name: name, rule: type.strategy.traits.nameRule) {
         report(metadata["name"]?.position ?? root.position, "metadata.name \"\(name)\": \(text)")
       }
       return outcome(nil)
@@ -83,7 +84,7 @@ struct ObjectChecker {
   }
 
   /// Whether there are findings, and all concern values that a CRD's schema constrains.
-  private func hasOnlySchemaViolations(_ metadata: Node) -> Bool {
+  private func hasOnlySchemaViolations(_ metadata: SourceNode) -> Bool {
     guard rules.allowsRatcheting, type.isCustom, !findings.isEmpty,
       !findings.contains(where: \.isStrictOnly)
     else { return false }
@@ -109,7 +110,7 @@ struct ObjectChecker {
     findings.append(Diagnostic(position: position, message: message))
   }
 
-  private mutating func checkedName(_ metadata: Node) -> ByteString? {
+  private mutating func checkedName(_ metadata: SourceNode) -> ByteString? {
     guard let node = metadata["name"], !node.isNull, node.string != "" else {
       let message =
         metadata["generateName"] == nil
@@ -128,7 +129,7 @@ struct ObjectChecker {
     return name
   }
 
-  private mutating func checkedNamespace(_ metadata: Node) -> ByteString? {
+  private mutating func checkedNamespace(_ metadata: SourceNode) -> ByteString? {
     var written: ByteString?
     if let node = metadata["namespace"], !node.isNull, node.string != "" {
       guard let text = node.string else {

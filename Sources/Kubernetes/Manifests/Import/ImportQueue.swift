@@ -62,8 +62,8 @@ struct ImportQueue {
   /// Whether a task must finish before this object can be started.
   func mustWait(_ manifest: Manifest) -> Bool {
     // Services depend on each other, and overlapping them only pays while a commit waits for a disk.
-    if objects.isStaged, manifest.type.strategy.allocatesAddresses, tasks > 0 { return true }
-    let needsTask = batch.count + 1 >= batchSize || manifest.type.strategy.allocatesAddresses
+    if objects.isStaged, manifest.type.strategy.traits.allocatesAddresses, tasks > 0 { return true }
+    let needsTask = batch.count + 1 >= batchSize || manifest.type.strategy.traits.allocatesAddresses
     return needsTask && tasks >= concurrency
       || nextIndex - nextReport >= 4 * concurrency * batchSize
       || busy.contains(manifest.key)

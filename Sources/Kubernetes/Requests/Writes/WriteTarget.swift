@@ -216,7 +216,7 @@ public struct WriteTarget: Sendable {
   public func invalid(_ errors: [FieldError], _ object: Value? = nil) -> APIError {
 
     .invalid(
-      group: type.strategy.errorGroup ?? type.group, kind: type.kind,
+      group: type.strategy.traits.errorGroup ?? type.group, kind: type.kind,
       name: object?.string("metadata", "name") ?? name, errors)
   }
 }

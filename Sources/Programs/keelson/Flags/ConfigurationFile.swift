@@ -42,7 +42,7 @@ struct ConfigurationFile: Sendable {
     var limits = DocumentLimits()
     limits.bytes = Self.bytesMax
     var reader = DocumentReader(bytes, limits: limits)
-    let document: Node?
+    let document: SourceNode?
     do throws(Documents.SyntaxError) {
       document = try reader.next()
       if try reader.next() != nil {
@@ -60,7 +60,7 @@ struct ConfigurationFile: Sendable {
     for member in members { try take(member) }
   }
 
-  private mutating func take(_ member: Node.Member) throws(FlagError) {
+  private mutating func take(_ member: SourceNode.Member) throws(FlagError) {
     switch member.name {
     case "client-transport-security": try takeSection(member, Self.clientKeys, prefix: "")
     case "peer-transport-security": try takeSection(member, Self.peerKeys, prefix: "peer-")
@@ -81,7 +81,7 @@ struct ConfigurationFile: Sendable {
   }
 
   private mutating func takeSection(
-    _ section: Node.Member, _ names: [String: String], prefix: String
+    _ section: SourceNode.Member, _ names: [String: String], prefix: String
   ) throws(FlagError) {
     if section.node.isNull { return }
     guard let members = section.node.members else {
@@ -102,7 +102,7 @@ struct ConfigurationFile: Sendable {
     }
   }
 
-  private mutating func take(_ node: Node, for flag: FlagDefinition) throws(FlagError) {
+  private mutating func take(_ node: SourceNode, for flag: FlagDefinition) throws(FlagError) {
     // A key without a value counts as absent. etcd's sample configuration has such keys.
     if node.isNull { return }
     if let elements = node.elements {
@@ -122,7 +122,7 @@ struct ConfigurationFile: Sendable {
     }
   }
 
-  private func text(of node: Node, for flag: FlagDefinition) throws(FlagError) -> String {
+  private func text(of node: SourceNode, for flag: FlagDefinition) throws(FlagError) -> String {
     switch node.value {
     case .string(let text): return String(text)
     case .bool(let boolValue): return boolValue ? "true" : "false"
@@ -136,7 +136,7 @@ struct ConfigurationFile: Sendable {
     }
   }
 
-  private func unknown(_ member: Node.Member, _ known: [String]) -> FlagError {
+  private func unknown(_ member: SourceNode.Member, _ known: [String]) -> FlagError {
     let nearest = FlagValues.nearest(to: String(member.name), among: known)
     return failure(member.position, "unknown key \(member.name); did you mean \(nearest)?")
   }

@@ -1,11 +1,11 @@
 public import Primitives
 
 /// A parsed document in which every value has its source position.
-public struct Node: Hashable, Sendable {
+public struct SourceNode: Hashable, Sendable {
   public enum Content: Hashable, Sendable {
     /// A value other than an array or an object.
     case scalar(Value)
-    case array([Node])
+    case array([SourceNode])
     /// The members in source order. Names are unique.
     case object([Member])
   }
@@ -14,7 +14,7 @@ public struct Node: Hashable, Sendable {
     public var name: ByteString
     /// The source position of the member's name.
     public var position: Position
-    public var node: Node
+    public var node: SourceNode
   }
 
   public var position: Position
@@ -43,11 +43,11 @@ public struct Node: Hashable, Sendable {
   }
 
   /// The member with this name, if the node is an object. Cost: O(members).
-  public subscript(name: ByteString) -> Node? {
+  public subscript(name: ByteString) -> SourceNode? {
     members?.first { $0.name == name }?.node
   }
 
-  public var elements: [Node]? {
+  public var elements: [SourceNode]? {
     if case .array(let nodes) = content { nodes } else { nil }
   }
 
@@ -69,7 +69,7 @@ public struct Node: Hashable, Sendable {
   }
 }
 
-/// The output type of a parser: `Node` if source positions are needed, or else `Value` or `OrderedValue`.
+/// The output type of a parser: `SourceNode` if source positions are needed, or else `Value` or `OrderedValue`.
 protocol DocumentTree: Sendable {
   associatedtype ReadMember
 
@@ -116,29 +116,29 @@ extension Value: DocumentTree {
   }
 }
 
-extension Node: DocumentTree {
-  static func scalar(_ value: Value, at position: Position) -> Node {
-    Node(.scalar(value), at: position)
+extension SourceNode: DocumentTree {
+  static func scalar(_ value: Value, at position: Position) -> SourceNode {
+    SourceNode(.scalar(value), at: position)
   }
 
-  static func array(_ elements: [Node], at position: Position) -> Node {
-    Node(.array(elements), at: position)
+  static func array(_ elements: [SourceNode], at position: Position) -> SourceNode {
+    SourceNode(.array(elements), at: position)
   }
 
-  static func member(_ name: ByteString, at position: Position, _ tree: Node) -> Member {
+  static func member(_ name: ByteString, at position: Position, _ tree: SourceNode) -> Member {
     Member(name: name, position: position, node: tree)
   }
 
-  static func object(_ members: [Member], at position: Position) throws(SyntaxError) -> Node {
+  static func object(_ members: [Member], at position: Position) throws(SyntaxError) -> SourceNode {
     if repeatedMember(members) != nil {
       throw SyntaxError(repeatedIn: members.map { ($0.name, $0.position) })
     }
-    return Node(.object(members), at: position)
+    return SourceNode(.object(members), at: position)
   }
 }
 
 /// Returns the index of the first duplicate member. Cost: O(n log n). Small maps use a quadratic scan, which is faster.
-func repeatedMember(_ members: [Node.Member]) -> Int? {
+func repeatedMember(_ members: [SourceNode.Member]) -> Int? {
   if members.count > 16 { return repeatedName(members.map(\.name)) }
   for later in members.indices.dropFirst() {
     for earlier in 0..<later where members[earlier].name == members[later].name {

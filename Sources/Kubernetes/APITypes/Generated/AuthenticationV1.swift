@@ -1,0 +1,211 @@
+// Written by scripts/generate-views: do not edit.
+// swift-format-ignore-file
+
+public import Documents
+public import Primitives
+
+public struct BoundObjectReference: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authentication.v1.BoundObjectReference" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", unlessEmpty: newValue.raw) }
+  }
+  public var uid: ByteString {
+    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
+    set { raw.setField("uid", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct AuthenticationV1TokenRequest: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenRequest" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  public var spec: TokenRequestSpec {
+    get { TokenRequestSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
+    set { raw.setField("spec", newValue.raw) }
+  }
+  public var status: TokenRequestStatus {
+    get { TokenRequestStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct TokenRequestSpec: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenRequestSpec" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var audiences: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x61756469656e6365, 0x7300000000000009, "audiences")) }
+    set { raw.setField("audiences", unlessEmpty: newValue.raw) }
+  }
+  public var boundObjectRef: BoundObjectReference? {
+    get { BoundObjectReference(ifPresent: raw.field(0x626f756e644f626a, 0x656374526566000e, "boundObjectRef")) }
+    set { raw.setField("boundObjectRef", newValue?.raw) }
+  }
+  public var expirationSeconds: Int64? {
+    get { Int64(ifPresent: raw.field(0x6578706972617469, 0x6f6e5365636f6eff, "expirationSeconds")) }
+    set { raw.setField("expirationSeconds", newValue?.raw) }
+  }
+}
+
+public struct TokenRequestStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenRequestStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var expirationTimestamp: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6578706972617469, 0x6f6e54696d6573ff, "expirationTimestamp")) }
+    set { raw.setField("expirationTimestamp", newValue?.raw) }
+  }
+  public var token: ByteString {
+    get { ByteString(raw: raw.field(0x746f6b656e000000, 0x0000000000000005, "token")) }
+    set { raw.setField("token", newValue.raw) }
+  }
+}
+
+public struct SelfSubjectReview: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authentication.v1.SelfSubjectReview" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  public var status: SelfSubjectReviewStatus {
+    get { SelfSubjectReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct SelfSubjectReviewStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authentication.v1.SelfSubjectReviewStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var userInfo: AuthenticationV1UserInfo {
+    get { AuthenticationV1UserInfo(raw: raw.field(0x75736572496e666f, 0x0000000000000008, "userInfo")) }
+    set { raw.setField("userInfo", newValue.raw) }
+  }
+}
+
+public struct TokenReview: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenReview" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  public var spec: TokenReviewSpec {
+    get { TokenReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
+    set { raw.setField("spec", newValue.raw) }
+  }
+  public var status: TokenReviewStatus {
+    get { TokenReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct TokenReviewSpec: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenReviewSpec" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var audiences: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x61756469656e6365, 0x7300000000000009, "audiences")) }
+    set { raw.setField("audiences", unlessEmpty: newValue.raw) }
+  }
+  public var token: ByteString {
+    get { ByteString(raw: raw.field(0x746f6b656e000000, 0x0000000000000005, "token")) }
+    set { raw.setField("token", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct TokenReviewStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenReviewStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var audiences: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x61756469656e6365, 0x7300000000000009, "audiences")) }
+    set { raw.setField("audiences", unlessEmpty: newValue.raw) }
+  }
+  public var authenticated: Bool {
+    get { Bool(raw: raw.field(0x61757468656e7469, 0x636174656400000d, "authenticated")) }
+    set { raw.setField("authenticated", unlessEmpty: newValue.raw) }
+  }
+  public var error: ByteString {
+    get { ByteString(raw: raw.field(0x6572726f72000000, 0x0000000000000005, "error")) }
+    set { raw.setField("error", unlessEmpty: newValue.raw) }
+  }
+  public var user: AuthenticationV1UserInfo {
+    get { AuthenticationV1UserInfo(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
+    set { raw.setField("user", newValue.raw) }
+  }
+}
+
+public struct AuthenticationV1UserInfo: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authentication.v1.UserInfo" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var extra: MapView<ListView<ByteString>> {
+    get { MapView<ListView<ByteString>>(raw: raw.field(0x6578747261000000, 0x0000000000000005, "extra")) }
+    set { raw.setField("extra", unlessEmpty: newValue.raw) }
+  }
+  public var groups: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x67726f7570730000, 0x0000000000000006, "groups")) }
+    set { raw.setField("groups", unlessEmpty: newValue.raw) }
+  }
+  public var uid: ByteString {
+    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
+    set { raw.setField("uid", unlessEmpty: newValue.raw) }
+  }
+  public var username: ByteString {
+    get { ByteString(raw: raw.field(0x757365726e616d65, 0x0000000000000008, "username")) }
+    set { raw.setField("username", unlessEmpty: newValue.raw) }
+  }
+}

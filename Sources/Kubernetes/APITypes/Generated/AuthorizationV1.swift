@@ -1,0 +1,342 @@
+// Written by scripts/generate-views: do not edit.
+// swift-format-ignore-file
+
+public import Documents
+public import Primitives
+
+public struct FieldSelectorAttributes: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.FieldSelectorAttributes" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var rawSelector: ByteString {
+    get { ByteString(raw: raw.field(0x72617753656c6563, 0x746f72000000000b, "rawSelector")) }
+    set { raw.setField("rawSelector", unlessEmpty: newValue.raw) }
+  }
+  public var requirements: ListView<FieldSelectorRequirement> {
+    get { ListView<FieldSelectorRequirement>(raw: raw.field(0x726571756972656d, 0x656e74730000000c, "requirements")) }
+    set { raw.setField("requirements", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct LabelSelectorAttributes: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.LabelSelectorAttributes" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var rawSelector: ByteString {
+    get { ByteString(raw: raw.field(0x72617753656c6563, 0x746f72000000000b, "rawSelector")) }
+    set { raw.setField("rawSelector", unlessEmpty: newValue.raw) }
+  }
+  public var requirements: ListView<LabelSelectorRequirement> {
+    get { ListView<LabelSelectorRequirement>(raw: raw.field(0x726571756972656d, 0x656e74730000000c, "requirements")) }
+    set { raw.setField("requirements", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct LocalSubjectAccessReview: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.LocalSubjectAccessReview" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  public var spec: SubjectAccessReviewSpec {
+    get { SubjectAccessReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
+    set { raw.setField("spec", newValue.raw) }
+  }
+  public var status: SubjectAccessReviewStatus {
+    get { SubjectAccessReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct NonResourceAttributes: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.NonResourceAttributes" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var path: ByteString {
+    get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
+    set { raw.setField("path", unlessEmpty: newValue.raw) }
+  }
+  public var verb: ByteString {
+    get { ByteString(raw: raw.field(0x7665726200000000, 0x0000000000000004, "verb")) }
+    set { raw.setField("verb", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct NonResourceRule: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.NonResourceRule" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var nonResourceURLs: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x6e6f6e5265736f75, 0x72636555524c730f, "nonResourceURLs")) }
+    set { raw.setField("nonResourceURLs", unlessEmpty: newValue.raw) }
+  }
+  public var verbs: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
+    set { raw.setField("verbs", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct ResourceAttributes: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.ResourceAttributes" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var fieldSelector: FieldSelectorAttributes? {
+    get { FieldSelectorAttributes(ifPresent: raw.field(0x6669656c6453656c, 0x6563746f7200000d, "fieldSelector")) }
+    set { raw.setField("fieldSelector", newValue?.raw) }
+  }
+  public var group: ByteString {
+    get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
+    set { raw.setField("group", unlessEmpty: newValue.raw) }
+  }
+  public var labelSelector: LabelSelectorAttributes? {
+    get { LabelSelectorAttributes(ifPresent: raw.field(0x6c6162656c53656c, 0x6563746f7200000d, "labelSelector")) }
+    set { raw.setField("labelSelector", newValue?.raw) }
+  }
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", unlessEmpty: newValue.raw) }
+  }
+  public var namespace: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
+    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
+  }
+  public var resource: ByteString {
+    get { ByteString(raw: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
+    set { raw.setField("resource", unlessEmpty: newValue.raw) }
+  }
+  public var subresource: ByteString {
+    get { ByteString(raw: raw.field(0x7375627265736f75, 0x726365000000000b, "subresource")) }
+    set { raw.setField("subresource", unlessEmpty: newValue.raw) }
+  }
+  public var verb: ByteString {
+    get { ByteString(raw: raw.field(0x7665726200000000, 0x0000000000000004, "verb")) }
+    set { raw.setField("verb", unlessEmpty: newValue.raw) }
+  }
+  public var version: ByteString {
+    get { ByteString(raw: raw.field(0x76657273696f6e00, 0x0000000000000007, "version")) }
+    set { raw.setField("version", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct ResourceRule: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.ResourceRule" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiGroups: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x61706947726f7570, 0x7300000000000009, "apiGroups")) }
+    set { raw.setField("apiGroups", unlessEmpty: newValue.raw) }
+  }
+  public var resourceNames: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x4e616d657300000d, "resourceNames")) }
+    set { raw.setField("resourceNames", unlessEmpty: newValue.raw) }
+  }
+  public var resources: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
+    set { raw.setField("resources", unlessEmpty: newValue.raw) }
+  }
+  public var verbs: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
+    set { raw.setField("verbs", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct SelfSubjectAccessReview: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectAccessReview" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  public var spec: SelfSubjectAccessReviewSpec {
+    get { SelfSubjectAccessReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
+    set { raw.setField("spec", newValue.raw) }
+  }
+  public var status: SubjectAccessReviewStatus {
+    get { SubjectAccessReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct SelfSubjectAccessReviewSpec: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectAccessReviewSpec" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var nonResourceAttributes: NonResourceAttributes? {
+    get { NonResourceAttributes(ifPresent: raw.field(0x6e6f6e5265736f75, 0x72636541747472ff, "nonResourceAttributes")) }
+    set { raw.setField("nonResourceAttributes", newValue?.raw) }
+  }
+  public var resourceAttributes: ResourceAttributes? {
+    get { ResourceAttributes(ifPresent: raw.field(0x7265736f75726365, 0x41747472696275ff, "resourceAttributes")) }
+    set { raw.setField("resourceAttributes", newValue?.raw) }
+  }
+}
+
+public struct SelfSubjectRulesReview: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectRulesReview" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  public var spec: SelfSubjectRulesReviewSpec {
+    get { SelfSubjectRulesReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
+    set { raw.setField("spec", newValue.raw) }
+  }
+  public var status: SubjectRulesReviewStatus {
+    get { SubjectRulesReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct SelfSubjectRulesReviewSpec: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectRulesReviewSpec" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var namespace: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
+    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct SubjectAccessReview: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectAccessReview" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  public var spec: SubjectAccessReviewSpec {
+    get { SubjectAccessReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
+    set { raw.setField("spec", newValue.raw) }
+  }
+  public var status: SubjectAccessReviewStatus {
+    get { SubjectAccessReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct SubjectAccessReviewSpec: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectAccessReviewSpec" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var extra: MapView<ListView<ByteString>> {
+    get { MapView<ListView<ByteString>>(raw: raw.field(0x6578747261000000, 0x0000000000000005, "extra")) }
+    set { raw.setField("extra", unlessEmpty: newValue.raw) }
+  }
+  public var groups: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x67726f7570730000, 0x0000000000000006, "groups")) }
+    set { raw.setField("groups", unlessEmpty: newValue.raw) }
+  }
+  public var nonResourceAttributes: NonResourceAttributes? {
+    get { NonResourceAttributes(ifPresent: raw.field(0x6e6f6e5265736f75, 0x72636541747472ff, "nonResourceAttributes")) }
+    set { raw.setField("nonResourceAttributes", newValue?.raw) }
+  }
+  public var resourceAttributes: ResourceAttributes? {
+    get { ResourceAttributes(ifPresent: raw.field(0x7265736f75726365, 0x41747472696275ff, "resourceAttributes")) }
+    set { raw.setField("resourceAttributes", newValue?.raw) }
+  }
+  public var uid: ByteString {
+    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
+    set { raw.setField("uid", unlessEmpty: newValue.raw) }
+  }
+  public var user: ByteString {
+    get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
+    set { raw.setField("user", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct SubjectAccessReviewStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectAccessReviewStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var allowed: Bool {
+    get { Bool(raw: raw.field(0x616c6c6f77656400, 0x0000000000000007, "allowed")) }
+    set { raw.setField("allowed", newValue.raw) }
+  }
+  public var denied: Bool {
+    get { Bool(raw: raw.field(0x64656e6965640000, 0x0000000000000006, "denied")) }
+    set { raw.setField("denied", unlessEmpty: newValue.raw) }
+  }
+  public var evaluationError: ByteString {
+    get { ByteString(raw: raw.field(0x6576616c75617469, 0x6f6e4572726f720f, "evaluationError")) }
+    set { raw.setField("evaluationError", unlessEmpty: newValue.raw) }
+  }
+  public var reason: ByteString {
+    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
+    set { raw.setField("reason", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct SubjectRulesReviewStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectRulesReviewStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var evaluationError: ByteString {
+    get { ByteString(raw: raw.field(0x6576616c75617469, 0x6f6e4572726f720f, "evaluationError")) }
+    set { raw.setField("evaluationError", unlessEmpty: newValue.raw) }
+  }
+  public var incomplete: Bool {
+    get { Bool(raw: raw.field(0x696e636f6d706c65, 0x746500000000000a, "incomplete")) }
+    set { raw.setField("incomplete", newValue.raw) }
+  }
+  public var nonResourceRules: ListView<NonResourceRule> {
+    get { ListView<NonResourceRule>(raw: raw.field(0x6e6f6e5265736f75, 0x72636552756c65ff, "nonResourceRules")) }
+    set { raw.setField("nonResourceRules", unlessEmpty: newValue.raw) }
+  }
+  public var resourceRules: ListView<ResourceRule> {
+    get { ListView<ResourceRule>(raw: raw.field(0x7265736f75726365, 0x52756c657300000d, "resourceRules")) }
+    set { raw.setField("resourceRules", unlessEmpty: newValue.raw) }
+  }
+}

@@ -1,0 +1,478 @@
+// Written by scripts/generate-views: do not edit.
+// swift-format-ignore-file
+
+public import Documents
+public import Primitives
+
+public struct ContainerResourceMetricSource: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ContainerResourceMetricSource" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var container: ByteString {
+    get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x7200000000000009, "container")) }
+    set { raw.setField("container", newValue.raw) }
+  }
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+  public var target: MetricTarget {
+    get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
+    set { raw.setField("target", newValue.raw) }
+  }
+}
+
+public struct ContainerResourceMetricStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var container: ByteString {
+    get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x7200000000000009, "container")) }
+    set { raw.setField("container", newValue.raw) }
+  }
+  public var current: MetricValueStatus {
+    get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
+    set { raw.setField("current", newValue.raw) }
+  }
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+}
+
+public struct CrossVersionObjectReference: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.CrossVersionObjectReference" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", newValue.raw) }
+  }
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+}
+
+public struct ExternalMetricSource: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ExternalMetricSource" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var metric: MetricIdentifier {
+    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
+    set { raw.setField("metric", newValue.raw) }
+  }
+  public var target: MetricTarget {
+    get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
+    set { raw.setField("target", newValue.raw) }
+  }
+}
+
+public struct ExternalMetricStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ExternalMetricStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var current: MetricValueStatus {
+    get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
+    set { raw.setField("current", newValue.raw) }
+  }
+  public var metric: MetricIdentifier {
+    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
+    set { raw.setField("metric", newValue.raw) }
+  }
+}
+
+public struct HPAScalingPolicy: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HPAScalingPolicy" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var periodSeconds: Int64 {
+    get { Int64(raw: raw.field(0x706572696f645365, 0x636f6e647300000d, "periodSeconds")) }
+    set { raw.setField("periodSeconds", newValue.raw) }
+  }
+  public var type: ByteString {
+    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
+    set { raw.setField("type", newValue.raw) }
+  }
+  public var value: Int64 {
+    get { Int64(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
+    set { raw.setField("value", newValue.raw) }
+  }
+}
+
+public struct HPAScalingRules: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HPAScalingRules" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var policies: ListView<HPAScalingPolicy> {
+    get { ListView<HPAScalingPolicy>(raw: raw.field(0x706f6c6963696573, 0x0000000000000008, "policies")) }
+    set { raw.setField("policies", unlessEmpty: newValue.raw) }
+  }
+  public var selectPolicy: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x73656c656374506f, 0x6c6963790000000c, "selectPolicy")) }
+    set { raw.setField("selectPolicy", newValue?.raw) }
+  }
+  public var stabilizationWindowSeconds: Int64? {
+    get { Int64(ifPresent: raw.field(0x73746162696c697a, 0x6174696f6e5769ff, "stabilizationWindowSeconds")) }
+    set { raw.setField("stabilizationWindowSeconds", newValue?.raw) }
+  }
+  public var tolerance: Value? {
+    get { Value(ifPresent: raw.field(0x746f6c6572616e63, 0x6500000000000009, "tolerance")) }
+    set { raw.setField("tolerance", newValue?.raw) }
+  }
+}
+
+public struct HorizontalPodAutoscaler: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  public var spec: HorizontalPodAutoscalerSpec {
+    get { HorizontalPodAutoscalerSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
+    set { raw.setField("spec", newValue.raw) }
+  }
+  public var status: HorizontalPodAutoscalerStatus {
+    get { HorizontalPodAutoscalerStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct HorizontalPodAutoscalerBehavior: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var scaleDown: HPAScalingRules? {
+    get { HPAScalingRules(ifPresent: raw.field(0x7363616c65446f77, 0x6e00000000000009, "scaleDown")) }
+    set { raw.setField("scaleDown", newValue?.raw) }
+  }
+  public var scaleUp: HPAScalingRules? {
+    get { HPAScalingRules(ifPresent: raw.field(0x7363616c65557000, 0x0000000000000007, "scaleUp")) }
+    set { raw.setField("scaleUp", newValue?.raw) }
+  }
+}
+
+public struct HorizontalPodAutoscalerCondition: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var lastTransitionTime: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
+    set { raw.setField("lastTransitionTime", newValue?.raw) }
+  }
+  public var message: ByteString {
+    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
+    set { raw.setField("message", unlessEmpty: newValue.raw) }
+  }
+  public var reason: ByteString {
+    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
+    set { raw.setField("reason", unlessEmpty: newValue.raw) }
+  }
+  public var status: ByteString {
+    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+  public var type: ByteString {
+    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
+    set { raw.setField("type", newValue.raw) }
+  }
+}
+
+public struct HorizontalPodAutoscalerSpec: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var behavior: HorizontalPodAutoscalerBehavior? {
+    get { HorizontalPodAutoscalerBehavior(ifPresent: raw.field(0x6265686176696f72, 0x0000000000000008, "behavior")) }
+    set { raw.setField("behavior", newValue?.raw) }
+  }
+  public var maxReplicas: Int64 {
+    get { Int64(raw: raw.field(0x6d61785265706c69, 0x636173000000000b, "maxReplicas")) }
+    set { raw.setField("maxReplicas", newValue.raw) }
+  }
+  public var metrics: ListView<MetricSpec> {
+    get { ListView<MetricSpec>(raw: raw.field(0x6d65747269637300, 0x0000000000000007, "metrics")) }
+    set { raw.setField("metrics", unlessEmpty: newValue.raw) }
+  }
+  public var minReplicas: Int64? {
+    get { Int64(ifPresent: raw.field(0x6d696e5265706c69, 0x636173000000000b, "minReplicas")) }
+    set { raw.setField("minReplicas", newValue?.raw) }
+  }
+  public var scaleTargetRef: CrossVersionObjectReference {
+    get { CrossVersionObjectReference(raw: raw.field(0x7363616c65546172, 0x676574526566000e, "scaleTargetRef")) }
+    set { raw.setField("scaleTargetRef", newValue.raw) }
+  }
+}
+
+public struct HorizontalPodAutoscalerStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var conditions: ListView<HorizontalPodAutoscalerCondition> {
+    get { ListView<HorizontalPodAutoscalerCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
+    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
+  }
+  public var currentMetrics: ListView<MetricStatus> {
+    get { ListView<MetricStatus>(raw: raw.field(0x63757272656e744d, 0x657472696373000e, "currentMetrics")) }
+    set { raw.setField("currentMetrics", unlessEmpty: newValue.raw) }
+  }
+  public var currentReplicas: Int64 {
+    get { Int64(raw: raw.field(0x63757272656e7452, 0x65706c696361730f, "currentReplicas")) }
+    set { raw.setField("currentReplicas", unlessEmpty: newValue.raw) }
+  }
+  public var desiredReplicas: Int64 {
+    get { Int64(raw: raw.field(0x6465736972656452, 0x65706c696361730f, "desiredReplicas")) }
+    set { raw.setField("desiredReplicas", newValue.raw) }
+  }
+  public var lastScaleTime: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6c6173745363616c, 0x6554696d6500000d, "lastScaleTime")) }
+    set { raw.setField("lastScaleTime", newValue?.raw) }
+  }
+  public var observedGeneration: Int64? {
+    get { Int64(ifPresent: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
+    set { raw.setField("observedGeneration", newValue?.raw) }
+  }
+}
+
+public struct MetricIdentifier: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricIdentifier" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+  public var selector: MetaV1LabelSelector? {
+    get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
+    set { raw.setField("selector", newValue?.raw) }
+  }
+}
+
+public struct MetricSpec: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricSpec" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var containerResource: ContainerResourceMetricSource? {
+    get { ContainerResourceMetricSource(ifPresent: raw.field(0x636f6e7461696e65, 0x725265736f7572ff, "containerResource")) }
+    set { raw.setField("containerResource", newValue?.raw) }
+  }
+  public var external: ExternalMetricSource? {
+    get { ExternalMetricSource(ifPresent: raw.field(0x65787465726e616c, 0x0000000000000008, "external")) }
+    set { raw.setField("external", newValue?.raw) }
+  }
+  public var object: ObjectMetricSource? {
+    get { ObjectMetricSource(ifPresent: raw.field(0x6f626a6563740000, 0x0000000000000006, "object")) }
+    set { raw.setField("object", newValue?.raw) }
+  }
+  public var pods: PodsMetricSource? {
+    get { PodsMetricSource(ifPresent: raw.field(0x706f647300000000, 0x0000000000000004, "pods")) }
+    set { raw.setField("pods", newValue?.raw) }
+  }
+  public var resource: ResourceMetricSource? {
+    get { ResourceMetricSource(ifPresent: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
+    set { raw.setField("resource", newValue?.raw) }
+  }
+  public var type: ByteString {
+    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
+    set { raw.setField("type", newValue.raw) }
+  }
+}
+
+public struct MetricStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var containerResource: ContainerResourceMetricStatus? {
+    get { ContainerResourceMetricStatus(ifPresent: raw.field(0x636f6e7461696e65, 0x725265736f7572ff, "containerResource")) }
+    set { raw.setField("containerResource", newValue?.raw) }
+  }
+  public var external: ExternalMetricStatus? {
+    get { ExternalMetricStatus(ifPresent: raw.field(0x65787465726e616c, 0x0000000000000008, "external")) }
+    set { raw.setField("external", newValue?.raw) }
+  }
+  public var object: ObjectMetricStatus? {
+    get { ObjectMetricStatus(ifPresent: raw.field(0x6f626a6563740000, 0x0000000000000006, "object")) }
+    set { raw.setField("object", newValue?.raw) }
+  }
+  public var pods: PodsMetricStatus? {
+    get { PodsMetricStatus(ifPresent: raw.field(0x706f647300000000, 0x0000000000000004, "pods")) }
+    set { raw.setField("pods", newValue?.raw) }
+  }
+  public var resource: ResourceMetricStatus? {
+    get { ResourceMetricStatus(ifPresent: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
+    set { raw.setField("resource", newValue?.raw) }
+  }
+  public var type: ByteString {
+    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
+    set { raw.setField("type", newValue.raw) }
+  }
+}
+
+public struct MetricTarget: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricTarget" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var averageUtilization: Int64? {
+    get { Int64(ifPresent: raw.field(0x6176657261676555, 0x74696c697a6174ff, "averageUtilization")) }
+    set { raw.setField("averageUtilization", newValue?.raw) }
+  }
+  public var averageValue: Value? {
+    get { Value(ifPresent: raw.field(0x6176657261676556, 0x616c75650000000c, "averageValue")) }
+    set { raw.setField("averageValue", newValue?.raw) }
+  }
+  public var type: ByteString {
+    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
+    set { raw.setField("type", newValue.raw) }
+  }
+  public var value: Value? {
+    get { Value(ifPresent: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
+    set { raw.setField("value", newValue?.raw) }
+  }
+}
+
+public struct MetricValueStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricValueStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var averageUtilization: Int64? {
+    get { Int64(ifPresent: raw.field(0x6176657261676555, 0x74696c697a6174ff, "averageUtilization")) }
+    set { raw.setField("averageUtilization", newValue?.raw) }
+  }
+  public var averageValue: Value? {
+    get { Value(ifPresent: raw.field(0x6176657261676556, 0x616c75650000000c, "averageValue")) }
+    set { raw.setField("averageValue", newValue?.raw) }
+  }
+  public var value: Value? {
+    get { Value(ifPresent: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
+    set { raw.setField("value", newValue?.raw) }
+  }
+}
+
+public struct ObjectMetricSource: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ObjectMetricSource" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var describedObject: CrossVersionObjectReference {
+    get { CrossVersionObjectReference(raw: raw.field(0x6465736372696265, 0x644f626a6563740f, "describedObject")) }
+    set { raw.setField("describedObject", newValue.raw) }
+  }
+  public var metric: MetricIdentifier {
+    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
+    set { raw.setField("metric", newValue.raw) }
+  }
+  public var target: MetricTarget {
+    get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
+    set { raw.setField("target", newValue.raw) }
+  }
+}
+
+public struct ObjectMetricStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ObjectMetricStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var current: MetricValueStatus {
+    get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
+    set { raw.setField("current", newValue.raw) }
+  }
+  public var describedObject: CrossVersionObjectReference {
+    get { CrossVersionObjectReference(raw: raw.field(0x6465736372696265, 0x644f626a6563740f, "describedObject")) }
+    set { raw.setField("describedObject", newValue.raw) }
+  }
+  public var metric: MetricIdentifier {
+    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
+    set { raw.setField("metric", newValue.raw) }
+  }
+}
+
+public struct PodsMetricSource: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.PodsMetricSource" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var metric: MetricIdentifier {
+    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
+    set { raw.setField("metric", newValue.raw) }
+  }
+  public var target: MetricTarget {
+    get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
+    set { raw.setField("target", newValue.raw) }
+  }
+}
+
+public struct PodsMetricStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.PodsMetricStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var current: MetricValueStatus {
+    get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
+    set { raw.setField("current", newValue.raw) }
+  }
+  public var metric: MetricIdentifier {
+    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
+    set { raw.setField("metric", newValue.raw) }
+  }
+}
+
+public struct ResourceMetricSource: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ResourceMetricSource" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+  public var target: MetricTarget {
+    get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
+    set { raw.setField("target", newValue.raw) }
+  }
+}
+
+public struct ResourceMetricStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ResourceMetricStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var current: MetricValueStatus {
+    get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
+    set { raw.setField("current", newValue.raw) }
+  }
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+}

@@ -1,0 +1,591 @@
+// Written by scripts/generate-views: do not edit.
+// swift-format-ignore-file
+
+public import Documents
+public import Primitives
+
+public struct APIVersions: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIVersions" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var serverAddressByClientCIDRs: ListView<ServerAddressByClientCIDR> {
+    get { ListView<ServerAddressByClientCIDR>(raw: raw.field(0x7365727665724164, 0x64726573734279ff, "serverAddressByClientCIDRs")) }
+    set { raw.setField("serverAddressByClientCIDRs", unlessEmpty: newValue.raw) }
+  }
+  public var versions: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x76657273696f6e73, 0x0000000000000008, "versions")) }
+    set { raw.setField("versions", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct ServerAddressByClientCIDR: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ServerAddressByClientCIDR" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var clientCIDR: ByteString {
+    get { ByteString(raw: raw.field(0x636c69656e744349, 0x445200000000000a, "clientCIDR")) }
+    set { raw.setField("clientCIDR", newValue.raw) }
+  }
+  public var serverAddress: ByteString {
+    get { ByteString(raw: raw.field(0x7365727665724164, 0x647265737300000d, "serverAddress")) }
+    set { raw.setField("serverAddress", newValue.raw) }
+  }
+}
+
+public struct APIResource: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIResource" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var categories: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x63617465676f7269, 0x657300000000000a, "categories")) }
+    set { raw.setField("categories", unlessEmpty: newValue.raw) }
+  }
+  public var group: ByteString {
+    get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
+    set { raw.setField("group", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", newValue.raw) }
+  }
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+  public var namespaced: Bool {
+    get { Bool(raw: raw.field(0x6e616d6573706163, 0x656400000000000a, "namespaced")) }
+    set { raw.setField("namespaced", newValue.raw) }
+  }
+  public var shortNames: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x73686f72744e616d, 0x657300000000000a, "shortNames")) }
+    set { raw.setField("shortNames", unlessEmpty: newValue.raw) }
+  }
+  public var singularName: ByteString {
+    get { ByteString(raw: raw.field(0x73696e67756c6172, 0x4e616d650000000c, "singularName")) }
+    set { raw.setField("singularName", newValue.raw) }
+  }
+  public var storageVersionHash: ByteString {
+    get { ByteString(raw: raw.field(0x73746f7261676556, 0x657273696f6e48ff, "storageVersionHash")) }
+    set { raw.setField("storageVersionHash", unlessEmpty: newValue.raw) }
+  }
+  public var verbs: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
+    set { raw.setField("verbs", unlessEmpty: newValue.raw) }
+  }
+  public var version: ByteString {
+    get { ByteString(raw: raw.field(0x76657273696f6e00, 0x0000000000000007, "version")) }
+    set { raw.setField("version", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct APIResourceList: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIResourceList" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var groupVersion: ByteString {
+    get { ByteString(raw: raw.field(0x67726f7570566572, 0x73696f6e0000000c, "groupVersion")) }
+    set { raw.setField("groupVersion", newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var resources: ListView<APIResource> {
+    get { ListView<APIResource>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
+    set { raw.setField("resources", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct Condition: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.Condition" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var lastTransitionTime: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
+    set { raw.setField("lastTransitionTime", newValue?.raw) }
+  }
+  public var message: ByteString {
+    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
+    set { raw.setField("message", newValue.raw) }
+  }
+  public var observedGeneration: Int64 {
+    get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
+    set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
+  }
+  public var reason: ByteString {
+    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
+    set { raw.setField("reason", newValue.raw) }
+  }
+  public var status: ByteString {
+    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+  public var type: ByteString {
+    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
+    set { raw.setField("type", newValue.raw) }
+  }
+}
+
+public struct DeleteOptions: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var dryRun: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x64727952756e0000, 0x0000000000000006, "dryRun")) }
+    set { raw.setField("dryRun", unlessEmpty: newValue.raw) }
+  }
+  public var gracePeriodSeconds: Int64? {
+    get { Int64(ifPresent: raw.field(0x6772616365506572, 0x696f645365636fff, "gracePeriodSeconds")) }
+    set { raw.setField("gracePeriodSeconds", newValue?.raw) }
+  }
+  public var ignoreStoreReadErrorWithClusterBreakingPotential: Bool? {
+    get { Bool(ifPresent: raw.field(0x69676e6f72655374, 0x6f726552656164ff, "ignoreStoreReadErrorWithClusterBreakingPotential")) }
+    set { raw.setField("ignoreStoreReadErrorWithClusterBreakingPotential", newValue?.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var orphanDependents: Bool? {
+    get { Bool(ifPresent: raw.field(0x6f727068616e4465, 0x70656e64656e74ff, "orphanDependents")) }
+    set { raw.setField("orphanDependents", newValue?.raw) }
+  }
+  public var preconditions: Preconditions? {
+    get { Preconditions(ifPresent: raw.field(0x707265636f6e6469, 0x74696f6e7300000d, "preconditions")) }
+    set { raw.setField("preconditions", newValue?.raw) }
+  }
+  public var propagationPolicy: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x70726f7061676174, 0x696f6e506f6c69ff, "propagationPolicy")) }
+    set { raw.setField("propagationPolicy", newValue?.raw) }
+  }
+}
+
+public struct MetaV1LabelSelector: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var matchExpressions: ListView<LabelSelectorRequirement> {
+    get { ListView<LabelSelectorRequirement>(raw: raw.field(0x6d61746368457870, 0x72657373696f6eff, "matchExpressions")) }
+    set { raw.setField("matchExpressions", unlessEmpty: newValue.raw) }
+  }
+  public var matchLabels: MapView<ByteString> {
+    get { MapView<ByteString>(raw: raw.field(0x6d617463684c6162, 0x656c73000000000b, "matchLabels")) }
+    set { raw.setField("matchLabels", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct LabelSelectorRequirement: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var key: ByteString {
+    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
+    set { raw.setField("key", newValue.raw) }
+  }
+  public var `operator`: ByteString {
+    get { ByteString(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
+    set { raw.setField("operator", newValue.raw) }
+  }
+  public var values: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
+    set { raw.setField("values", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct ListMeta: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var `continue`: ByteString {
+    get { ByteString(raw: raw.field(0x636f6e74696e7565, 0x0000000000000008, "continue")) }
+    set { raw.setField("continue", unlessEmpty: newValue.raw) }
+  }
+  public var remainingItemCount: Int64? {
+    get { Int64(ifPresent: raw.field(0x72656d61696e696e, 0x674974656d436fff, "remainingItemCount")) }
+    set { raw.setField("remainingItemCount", newValue?.raw) }
+  }
+  public var resourceVersion: ByteString {
+    get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
+    set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
+  }
+  public var selfLink: ByteString {
+    get { ByteString(raw: raw.field(0x73656c664c696e6b, 0x0000000000000008, "selfLink")) }
+    set { raw.setField("selfLink", unlessEmpty: newValue.raw) }
+  }
+  public var shardInfo: ShardInfo? {
+    get { ShardInfo(ifPresent: raw.field(0x7368617264496e66, 0x6f00000000000009, "shardInfo")) }
+    set { raw.setField("shardInfo", newValue?.raw) }
+  }
+}
+
+public struct ManagedFieldsEntry: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsEntry" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var fieldsType: ByteString {
+    get { ByteString(raw: raw.field(0x6669656c64735479, 0x706500000000000a, "fieldsType")) }
+    set { raw.setField("fieldsType", unlessEmpty: newValue.raw) }
+  }
+  public var fieldsV1: Value? {
+    get { Value(ifPresent: raw.field(0x6669656c64735631, 0x0000000000000008, "fieldsV1")) }
+    set { raw.setField("fieldsV1", newValue?.raw) }
+  }
+  public var manager: ByteString {
+    get { ByteString(raw: raw.field(0x6d616e6167657200, 0x0000000000000007, "manager")) }
+    set { raw.setField("manager", unlessEmpty: newValue.raw) }
+  }
+  public var operation: ByteString {
+    get { ByteString(raw: raw.field(0x6f7065726174696f, 0x6e00000000000009, "operation")) }
+    set { raw.setField("operation", unlessEmpty: newValue.raw) }
+  }
+  public var subresource: ByteString {
+    get { ByteString(raw: raw.field(0x7375627265736f75, 0x726365000000000b, "subresource")) }
+    set { raw.setField("subresource", unlessEmpty: newValue.raw) }
+  }
+  public var time: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x74696d6500000000, 0x0000000000000004, "time")) }
+    set { raw.setField("time", newValue?.raw) }
+  }
+}
+
+public struct ObjectMeta: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var annotations: MapView<ByteString> {
+    get { MapView<ByteString>(raw: raw.field(0x616e6e6f74617469, 0x6f6e73000000000b, "annotations")) }
+    set { raw.setField("annotations", unlessEmpty: newValue.raw) }
+  }
+  public var creationTimestamp: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6372656174696f6e, 0x54696d65737461ff, "creationTimestamp")) }
+    set { raw.setField("creationTimestamp", newValue?.raw) }
+  }
+  public var deletionGracePeriodSeconds: Int64? {
+    get { Int64(ifPresent: raw.field(0x64656c6574696f6e, 0x47726163655065ff, "deletionGracePeriodSeconds")) }
+    set { raw.setField("deletionGracePeriodSeconds", newValue?.raw) }
+  }
+  public var deletionTimestamp: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x64656c6574696f6e, 0x54696d65737461ff, "deletionTimestamp")) }
+    set { raw.setField("deletionTimestamp", newValue?.raw) }
+  }
+  public var finalizers: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x66696e616c697a65, 0x727300000000000a, "finalizers")) }
+    set { raw.setField("finalizers", unlessEmpty: newValue.raw) }
+  }
+  public var generateName: ByteString {
+    get { ByteString(raw: raw.field(0x67656e6572617465, 0x4e616d650000000c, "generateName")) }
+    set { raw.setField("generateName", unlessEmpty: newValue.raw) }
+  }
+  public var generation: Int64 {
+    get { Int64(raw: raw.field(0x67656e6572617469, 0x6f6e00000000000a, "generation")) }
+    set { raw.setField("generation", unlessEmpty: newValue.raw) }
+  }
+  public var labels: MapView<ByteString> {
+    get { MapView<ByteString>(raw: raw.field(0x6c6162656c730000, 0x0000000000000006, "labels")) }
+    set { raw.setField("labels", unlessEmpty: newValue.raw) }
+  }
+  public var managedFields: ListView<ManagedFieldsEntry> {
+    get { ListView<ManagedFieldsEntry>(raw: raw.field(0x6d616e6167656446, 0x69656c647300000d, "managedFields")) }
+    set { raw.setField("managedFields", unlessEmpty: newValue.raw) }
+  }
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", unlessEmpty: newValue.raw) }
+  }
+  public var namespace: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
+    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
+  }
+  public var ownerReferences: ListView<OwnerReference> {
+    get { ListView<OwnerReference>(raw: raw.field(0x6f776e6572526566, 0x6572656e6365730f, "ownerReferences")) }
+    set { raw.setField("ownerReferences", unlessEmpty: newValue.raw) }
+  }
+  public var resourceVersion: ByteString {
+    get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
+    set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
+  }
+  public var selfLink: ByteString {
+    get { ByteString(raw: raw.field(0x73656c664c696e6b, 0x0000000000000008, "selfLink")) }
+    set { raw.setField("selfLink", unlessEmpty: newValue.raw) }
+  }
+  public var uid: ByteString {
+    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
+    set { raw.setField("uid", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct OwnerReference: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", newValue.raw) }
+  }
+  public var blockOwnerDeletion: Bool? {
+    get { Bool(ifPresent: raw.field(0x626c6f636b4f776e, 0x657244656c6574ff, "blockOwnerDeletion")) }
+    set { raw.setField("blockOwnerDeletion", newValue?.raw) }
+  }
+  public var controller: Bool? {
+    get { Bool(ifPresent: raw.field(0x636f6e74726f6c6c, 0x657200000000000a, "controller")) }
+    set { raw.setField("controller", newValue?.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", newValue.raw) }
+  }
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+  public var uid: ByteString {
+    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
+    set { raw.setField("uid", newValue.raw) }
+  }
+}
+
+public struct Preconditions: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.Preconditions" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var resourceVersion: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
+    set { raw.setField("resourceVersion", newValue?.raw) }
+  }
+  public var uid: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
+    set { raw.setField("uid", newValue?.raw) }
+  }
+}
+
+public struct ShardInfo: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ShardInfo" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var selector: ByteString {
+    get { ByteString(raw: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
+    set { raw.setField("selector", newValue.raw) }
+  }
+}
+
+public struct Status: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.Status" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var code: Int64 {
+    get { Int64(raw: raw.field(0x636f646500000000, 0x0000000000000004, "code")) }
+    set { raw.setField("code", unlessEmpty: newValue.raw) }
+  }
+  public var details: StatusDetails? {
+    get { StatusDetails(ifPresent: raw.field(0x64657461696c7300, 0x0000000000000007, "details")) }
+    set { raw.setField("details", newValue?.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var message: ByteString {
+    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
+    set { raw.setField("message", unlessEmpty: newValue.raw) }
+  }
+  public var metadata: ListMeta {
+    get { ListMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  public var reason: ByteString {
+    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
+    set { raw.setField("reason", unlessEmpty: newValue.raw) }
+  }
+  public var status: ByteString {
+    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct StatusCause: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.StatusCause" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var field: ByteString {
+    get { ByteString(raw: raw.field(0x6669656c64000000, 0x0000000000000005, "field")) }
+    set { raw.setField("field", unlessEmpty: newValue.raw) }
+  }
+  public var message: ByteString {
+    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
+    set { raw.setField("message", unlessEmpty: newValue.raw) }
+  }
+  public var reason: ByteString {
+    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
+    set { raw.setField("reason", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct StatusDetails: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.StatusDetails" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var causes: ListView<StatusCause> {
+    get { ListView<StatusCause>(raw: raw.field(0x6361757365730000, 0x0000000000000006, "causes")) }
+    set { raw.setField("causes", unlessEmpty: newValue.raw) }
+  }
+  public var group: ByteString {
+    get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
+    set { raw.setField("group", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", unlessEmpty: newValue.raw) }
+  }
+  public var retryAfterSeconds: Int64 {
+    get { Int64(raw: raw.field(0x7265747279416674, 0x65725365636f6eff, "retryAfterSeconds")) }
+    set { raw.setField("retryAfterSeconds", unlessEmpty: newValue.raw) }
+  }
+  public var uid: ByteString {
+    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
+    set { raw.setField("uid", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct WatchEvent: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.WatchEvent" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var object: Value? {
+    get { Value(ifPresent: raw.field(0x6f626a6563740000, 0x0000000000000006, "object")) }
+    set { raw.setField("object", newValue?.raw) }
+  }
+  public var type: ByteString {
+    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
+    set { raw.setField("type", newValue.raw) }
+  }
+}
+
+public struct APIGroup: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroup" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+  public var preferredVersion: GroupVersionForDiscovery {
+    get { GroupVersionForDiscovery(raw: raw.field(0x7072656665727265, 0x6456657273696fff, "preferredVersion")) }
+    set { raw.setField("preferredVersion", newValue.raw) }
+  }
+  public var serverAddressByClientCIDRs: ListView<ServerAddressByClientCIDR> {
+    get { ListView<ServerAddressByClientCIDR>(raw: raw.field(0x7365727665724164, 0x64726573734279ff, "serverAddressByClientCIDRs")) }
+    set { raw.setField("serverAddressByClientCIDRs", unlessEmpty: newValue.raw) }
+  }
+  public var versions: ListView<GroupVersionForDiscovery> {
+    get { ListView<GroupVersionForDiscovery>(raw: raw.field(0x76657273696f6e73, 0x0000000000000008, "versions")) }
+    set { raw.setField("versions", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct APIGroupList: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroupList" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  public var groups: ListView<APIGroup> {
+    get { ListView<APIGroup>(raw: raw.field(0x67726f7570730000, 0x0000000000000006, "groups")) }
+    set { raw.setField("groups", unlessEmpty: newValue.raw) }
+  }
+  public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct GroupVersionForDiscovery: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.GroupVersionForDiscovery" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var groupVersion: ByteString {
+    get { ByteString(raw: raw.field(0x67726f7570566572, 0x73696f6e0000000c, "groupVersion")) }
+    set { raw.setField("groupVersion", newValue.raw) }
+  }
+  public var version: ByteString {
+    get { ByteString(raw: raw.field(0x76657273696f6e00, 0x0000000000000007, "version")) }
+    set { raw.setField("version", newValue.raw) }
+  }
+}
+
+public struct FieldSelectorRequirement: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.FieldSelectorRequirement" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var key: ByteString {
+    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
+    set { raw.setField("key", newValue.raw) }
+  }
+  public var `operator`: ByteString {
+    get { ByteString(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
+    set { raw.setField("operator", newValue.raw) }
+  }
+  public var values: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
+    set { raw.setField("values", unlessEmpty: newValue.raw) }
+  }
+}

@@ -1,0 +1,50 @@
+public import Documents
+public import Primitives
+
+/// An object of any kind, with the fields that all kinds have by convention.
+public struct GenericObject: ObjectView {
+  public static var schemaName: StaticString { "" }
+
+  public var raw: Value
+
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  public var apiVersion: ByteString {
+    get { Pod(raw).apiVersion }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+
+  public var kind: ByteString {
+    get { Pod(raw).kind }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+
+  public var metadata: ObjectMeta {
+    get { Pod(raw).metadata }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+
+  public var spec: Value? {
+    get { Value(ifPresent: Pod(raw).spec.raw) }
+    set { raw.setField("spec", newValue) }
+  }
+
+  public var status: Value? {
+    get { Value(ifPresent: Pod(raw).status.raw) }
+    set { raw.setField("status", newValue) }
+  }
+
+  /// The entries of `status.conditions`.
+  public var conditions: ListView<Condition> {
+    get { Service(raw).status.conditions }
+    set { raw = raw.with(path: ["status", "conditions"], newValue.isEmpty ? nil : newValue.raw) }
+  }
+}
+
+extension Value {
+  /// The metadata of an object of any kind.
+  package var metadata: ObjectMeta {
+    get { GenericObject(self).metadata }
+    set { setField("metadata", newValue.raw) }
+  }
+}

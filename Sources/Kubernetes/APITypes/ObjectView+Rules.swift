@@ -1,0 +1,29 @@
+package import Documents
+package import Primitives
+
+// What the server's rules do with views of any type.
+extension ObjectView {
+  /// Returns an integer field, or 0.
+  package func number(_ field: PartialKeyPath<Self>) -> Int64 { self[field]?.integerValue ?? 0 }
+
+  /// Returns a string field, or the empty string.
+  package func string(_ field: PartialKeyPath<Self>) -> ByteString { self[field]?.string ?? "" }
+
+  /// Returns a copy with the changes that `change` makes.
+  @inline(__always)
+  package func changed(_ change: (inout Self) -> Void) -> Self {
+    var copy = self
+    change(&copy)
+    return copy
+  }
+
+  /// Sets those of the fields that are absent.
+  package mutating func setDefaults(_ values: KeyValuePairs<PartialKeyPath<Self>, Value>) {
+    for (field, value) in values where self[field] == nil { self[field] = value }
+  }
+
+  /// Returns whether `status.conditions` has an entry of this type and status.
+  package func hasCondition(_ type: ByteString, _ status: ByteString = "True") -> Bool {
+    GenericObject(raw).conditions.contains { $0.type == type && $0.status == status }
+  }
+}

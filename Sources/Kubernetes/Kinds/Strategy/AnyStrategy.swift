@@ -1,0 +1,170 @@
+package import APIMachinery
+internal import APITypes
+package import Documents
+package import Primitives
+
+/// Calls a kind's strategy with the untyped objects of generic code. The strategy protocols document its members.
+package final class AnyStrategy: Sendable {
+  package let traits: KindTraits
+  private let base: any ResourceStrategy
+  private let immutableFields: [ImmutableField<GenericObject>]
+  private let requests: (any RequestStrategy)?
+  private let subresources: (any SubresourceStrategy)?
+
+  package init(_ strategy: some ResourceStrategy) {
+    (base, traits) = (strategy, strategy.traits)
+    immutableFields = strategy.immutableFields.map(ImmutableField.init)
+    requests = strategy as? any RequestStrategy
+    subresources = strategy as? any SubresourceStrategy
+  }
+
+  package func normalize(_ object: Value) -> Value {
+    func call(_ kind: some ResourceStrategy) -> Value { kind.normalize(.init(object)).raw }
+    return call(base)
+  }
+
+  package func defaultMetadata(of object: Value) -> Value {
+    func call(_ kind: some ResourceStrategy) -> Value {
+      kind.defaultMetadata(of: .init(object)).raw
+    }
+    return call(base)
+  }
+
+  package func prepareForCreate(_ object: inout Value.Object, now: Value) {
+    func call(_ kind: some ResourceStrategy) {
+      object.change { kind.prepareForCreate(&$0, now: ByteString(raw: now)) }
+    }
+    call(base)
+  }
+
+  package func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+    func call(_ kind: some ResourceStrategy) {
+      object.change { kind.prepareForUpdate(&$0, from: .init(old), now: ByteString(raw: now)) }
+    }
+    call(base)
+  }
+
+  /// Includes the changes of immutable fields.
+  package func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+    func call(_ kind: some ResourceStrategy) -> [FieldError] {
+      kind.validateUpdate(from: .init(old), to: .init(new))
+    }
+    return immutableFields.compactMap { $0.validate(from: .init(old), to: .init(new)) } + call(base)
+  }
+
+  package func validateContent(of new: Value, replacing old: Value?, subresource: ByteString?)
+    -> [FieldError]
+  {
+    func call(_ kind: some ResourceStrategy) -> [FieldError] {
+      kind.validateContent(
+        of: .init(new), replacing: old.map { .init($0) }, subresource: subresource)
+    }
+    return call(base)
+  }
+
+  package func warnings(for object: Value, replacing old: Value?) -> [ByteString] {
+    func call(_ kind: some ResourceStrategy) -> [ByteString] {
+      kind.warnings(for: .init(object), replacing: old.map { .init($0) })
+    }
+    return call(base)
+  }
+
+  // MARK: Requests
+
+  package func conversionError(in request: Value) -> ByteString? {
+    func call(_ kind: some RequestStrategy) -> ByteString? {
+      kind.conversionError(in: .init(request))
+    }
+    return requests.flatMap { call($0) }
+  }
+
+  package func validateEmptyLists(in request: Value) -> [FieldError] {
+    func call(_ kind: some RequestStrategy) -> [FieldError] {
+      kind.validateEmptyLists(in: .init(request))
+    }
+    return requests.map { call($0) } ?? []
+  }
+
+  package func validatesMetadataLast(in apiVersion: ByteString) -> Bool {
+    requests?.validatesMetadataLast(in: apiVersion) ?? false
+  }
+
+  package func keepUnlistedElements(in object: inout Value.Object, of old: Value) {
+    func call(_ kind: some RequestStrategy) {
+      object.change { kind.keepUnlistedElements(in: &$0, of: .init(old)) }
+    }
+    if let requests { call(requests) }
+  }
+
+  // MARK: Subresources
+
+  private static let specAndMetadata = [
+    \GenericObject.spec, \.metadata.annotations, \.metadata.finalizers, \.metadata.labels,
+    \.metadata.ownerReferences,
+  ].map { (field: PartialKeyPath<GenericObject>) in field.fieldNames }
+
+  package func resetFields(for subresource: ByteString) -> [[ByteString]]? {
+    if let old = base as? any UntypedStrategy { return old.resetFields(for: subresource) }  // UNTYPED
+    func call(_ kind: some SubresourceStrategy) -> [[ByteString]]? {
+      kind.resetFields(for: subresource)?.map { $0.fieldNames }
+    }
+    return subresources.flatMap { call($0) }
+      ?? (subresource == "status" && !traits.statusWritesMetadata ? Self.specAndMetadata : nil)
+  }
+
+  package func merge(_ subresource: ByteString, of proposed: Value, into old: Value, now: Value)
+    -> Value?
+  {
+    func call(_ kind: some SubresourceStrategy) -> Value? {
+      kind.merge(subresource, of: .init(proposed), into: .init(old), now: ByteString(raw: now))?.raw
+    }
+    return subresources.flatMap { call($0) }
+  }
+
+  /// Returns the names of members of `spec`.
+  package func specFields(writtenBy subresource: ByteString) -> [ByteString] {
+    if let old = base as? any UntypedStrategy { return old.specFields(writtenBy: subresource) }  // UNTYPED
+    func call(_ kind: some SubresourceStrategy) -> [ByteString] {
+      kind.specFields(writtenBy: subresource).compactMap { $0.fieldNames.last }
+    }
+    return subresources.map { call($0) } ?? []
+  }
+
+  package func validateStatus(of object: Value) -> [FieldError] {
+    func call(_ kind: some SubresourceStrategy) -> [FieldError] {
+      kind.validateStatus(of: .init(object))
+    }
+    return subresources.map { call($0) } ?? []
+  }
+
+  package func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
+    func call(_ kind: some SubresourceStrategy) -> [FieldError] {
+      kind.validate(subresource, from: .init(old), to: .init(new))
+    }
+    return subresources.map { call($0) } ?? []
+  }
+
+  // MARK: Deletion and reads
+
+  package func hasOwnFinalizers(_ object: Value) -> Bool {
+    func call(_ kind: some DeletionStrategy) -> Bool { kind.hasOwnFinalizers(.init(object)) }
+    return (base as? any DeletionStrategy).map { call($0) } ?? false
+  }
+
+  package func deletion(of object: Value, _ context: DeletionContext) -> Deletion {
+    func call(_ kind: some DeletionStrategy) -> Deletion {
+      kind.deletion(of: .init(object), context)
+    }
+    return (base as? any DeletionStrategy).map { call($0) } ?? context.finalize(object)
+  }
+
+  package var selectors: (any SelectorStrategy)? { base as? any SelectorStrategy }
+
+  package func cell(_ title: ByteString) -> Cell? {
+    func call(_ kind: some TableStrategy) -> Cell? {
+      guard let cell = kind.cells[title] else { return nil }
+      return { cell(.init($0), $1) }
+    }
+    return (base as? any TableStrategy).flatMap { call($0) }
+  }
+}

@@ -1,0 +1,171 @@
+internal import APIMachinery
+internal import APITypes
+internal import Documents
+internal import Primitives
+
+// Rules for a field of `owner`. Errors name it by its key path, relative to the current field path.
+extension RuleChecker {
+  /// Runs `body` with the field as the current field path.
+  mutating func inside(_ field: AnyKeyPath, body: (inout RuleChecker) -> Void) {
+    path.push(.field(field))
+    body(&self)
+    path.pop()
+  }
+
+  /// Runs `body` for a field that is set, with the field as the current field path.
+  mutating func ifSet<View: ObjectView, Content: FieldContent>(
+    _ field: KeyPath<View, Content?>, of owner: View, _ body: (inout RuleChecker, Content) -> Void
+  ) {
+    if let member = owner[field] { inside(field) { body(&$0, Content(raw: member)) } }
+  }
+
+  mutating func ifSet<View: ObjectView, Content: FieldContent>(
+    _ field: KeyPath<View, Content>, of owner: View, _ body: (inout RuleChecker, Content) -> Void
+  ) {
+    if let member = owner[field] { inside(field) { body(&$0, Content(raw: member)) } }
+  }
+
+  /// Runs `body` for each element of a list, with the element as the current field path.
+  mutating func each<View: ObjectView, Element>(
+    _ field: KeyPath<View, ListView<Element>>, of owner: View,
+    _ body: (inout RuleChecker, Int, Element) -> Void
+  ) {
+    guard let elements = owner[field]?.elements else { return }
+    each(elements, at: field.fieldPath) { body(&$0, $1, Element(raw: $2)) }
+  }
+
+  @inline(never)
+  mutating func each(
+    _ elements: [Value], at field: ByteString, _ body: (inout RuleChecker, Int, Value) -> Void
+  ) {
+    path.push(.field(field))
+    for (index, element) in elements.enumerated() {
+      guard WorkBudget.spend(steps: 20) else { break }
+      path.push(.element(index))
+      body(&self, index, element)
+      path.pop()
+    }
+    path.pop()
+  }
+
+  /// Keeps the traversal from validating the contents of a field of the current type.
+  mutating func skip(_ field: AnyKeyPath) { skippedFields.append(field.fieldPath) }
+
+  /// Reports the field's value as invalid.
+  mutating func invalid<View: ObjectView>(
+    _ field: PartialKeyPath<View>, of owner: View, _ detail: ByteString
+  ) {
+    invalid(field, owner[field], detail)
+  }
+
+  mutating func immutable<View: ObjectView>(
+    _ field: PartialKeyPath<View>, of old: View, and new: View
+  ) {
+    immutable(field, from: old[field], to: new[field])
+  }
+
+  mutating func check(_ value: Value?, _ rule: FieldRule, at field: AnyKeyPath) {
+    check(value, rule, at: field.fieldPath)
+  }
+
+  mutating func check<View: ObjectView>(
+    _ field: PartialKeyPath<View>, of owner: View, _ rule: FieldRule
+  ) {
+    check(owner[field], rule, at: field)
+  }
+
+  /// Applies a rule to a field that may be absent, but for which an empty string is a value like any other.
+  mutating func check<View: ObjectView>(
+    ifSet field: PartialKeyPath<View>, of owner: View, _ rule: @autoclosure () -> FieldRule
+  ) {
+    guard let value = owner[field] else { return }
+    switch rule() {
+    case .label:
+      invalid(field, value.string ?? "", NameRules.errorMessages(label: value.string ?? ""))
+    case let rule: check(value, rule, at: field)
+    }
+  }
+
+  mutating func checkMembers<View: ObjectView>(
+    of owner: View, _ rules: KeyValuePairs<PartialKeyPath<View>, FieldRule>
+  ) {
+    for (field, rule) in rules { check(field, of: owner, rule) }
+  }
+
+  /// Validates an optional enumeration, for which an empty string is not the same as no value.
+  mutating func allowChoice<View: ObjectView>(
+    _ field: PartialKeyPath<View>, of owner: View, _ supported: [ByteString]
+  ) {
+    if let value = owner[field] { check(value, .alwaysOneOf(supported), at: field) }
+  }
+
+  mutating func requireChoice<View: ObjectView>(
+    _ field: PartialKeyPath<View>, of owner: View, _ supported: [ByteString],
+    _ detail: ByteString = ""
+  ) {
+    if Value.isMissing(owner[field]) { return required(field, detail) }
+    allowChoice(field, of: owner, supported)
+  }
+
+  /// Validates a required name. `detail` explains the error for a missing one.
+  mutating func requireName<View: ObjectView>(
+    _ field: PartialKeyPath<View>, of owner: View, _ rule: NameRules.Rule, _ detail: ByteString = ""
+  ) {
+    guard let name = owner[field]?.string, !name.isEmpty else { return required(field, detail) }
+    invalid(field, name, NameRules.errorMessages(name: name, rule: rule))
+  }
+
+  /// Reports each of the string fields that is absent or empty.
+  mutating func require<View: ObjectView>(strings fields: PartialKeyPath<View>..., of owner: View) {
+    for field in fields where Value.isMissing(owner[field]) { required(field) }
+  }
+
+  /// Validates fields that become segments of a URL path.
+  mutating func check<View: ObjectView>(
+    pathSegments fields: PartialKeyPath<View>..., of owner: View
+  ) {
+    for field in fields {
+      let text = owner[field]?.string ?? ""
+      invalid(field, text, NameRules.errorMessages(name: text, rule: .pathSegment))
+    }
+  }
+
+  /// Reports each element of a list whose key an earlier one has. A nil key is ignored.
+  /// - Parameter member: the field of the element that errors name.
+  mutating func rejectRepeats(_ keys: [Value?], in list: AnyKeyPath, member: AnyKeyPath? = nil) {
+    var seen: Set<Value> = []
+    for case (let index, let key?) in keys.enumerated() where !seen.insert(key).inserted {
+      duplicate("\(list)[\(index)]" + (member.map { ".\($0)" } ?? ""), key)
+    }
+  }
+
+  /// Validates a required list in which `*` must be the only element. `title` names the elements.
+  mutating func requireWildcardList<View: ObjectView>(
+    _ field: KeyPath<View, ListView<ByteString>>, of owner: View, _ title: ByteString,
+    _ detail: ByteString = ""
+  ) {
+    let elements = owner[field]?.elements ?? []
+    if elements.isEmpty { required(field, detail) }
+    if elements.count > 1, elements.contains("*") {
+      invalid(field, of: owner, "if '*' is present, must not specify other \(title)")
+    }
+  }
+}
+
+extension ResourceStrategy {
+  /// Drops a field whose feature is disabled, unless the stored object uses it.
+  func drop(disabled field: PartialKeyPath<Object>, of object: inout Object, _ old: Object?) {
+    if object[field] != nil, old?[field] == nil { object[field] = nil }
+  }
+
+  /// Increments `metadata.generation` for a change that the kind's `GenerationPolicy` does not count.
+  func incrementGeneration(of object: inout Object, from old: Object) {
+    object.raw.metadata.generation = old.raw.metadata.generation &+ 1
+  }
+
+  /// Returns selectable fields whose selector names are also their paths.
+  func selectable(_ fields: PartialKeyPath<Object>...) -> [ByteString: SelectableField] {
+    Dictionary(
+      uniqueKeysWithValues: fields.map { ($0.fieldPath, SelectableField(paths: [$0.fieldNames])) })
+  }
+}
