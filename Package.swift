@@ -40,10 +40,12 @@ func optimization(_ path: String) -> [SwiftSetting] {
 }
 
 /// A module of ours, by its folder below Sources.
-func module(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
+func module(
+  _ path: String, _ dependencies: [Target.Dependency] = [], settings: [SwiftSetting] = shipped
+) -> Target {
   .target(
     name: name(path), dependencies: dependencies, path: "Sources/" + path,
-    swiftSettings: shipped + optimization(path))
+    swiftSettings: settings + optimization(path))
 }
 
 /// A C target, by its folder below Sources.
@@ -100,6 +102,7 @@ let package = Package(
   products: [
     .library(name: "KeelsonClient", targets: ["KeelsonClient"]),
     .library(name: "KeelsonClientService", targets: ["KeelsonClientService"]),
+    .library(name: "KeelsonKubernetes", targets: ["KeelsonKubernetes"]),
     .executable(name: "keelson", targets: ["keelson"]),
     .executable(name: "keelsonctl", targets: ["keelsonctl"]),
   ],
@@ -145,6 +148,7 @@ let package = Package(
     module(
       "Base/Simulation",
       ["Primitives", "Environment", heap]),
+    module("Base/Processes", ["Primitives", "Descriptors", "Environment", "LinuxEnvironment"]),
     module("Base/ClientHistory", ["Primitives"]),
     module(
       "Base/Telemetry",
@@ -181,7 +185,8 @@ let package = Package(
 
     // Kubernetes: the behaviour of kube-apiserver and its controllers, without I/O.
     module("Kubernetes/Documents", ["CYAML", "Primitives"]),
-    module("Kubernetes/APITypes", ["Primitives", "Documents"]),
+    // Its accessors are compiled, and optimised, in the modules that use them.
+    module("Kubernetes/APITypes", ["Primitives", "Documents"], settings: unoptimized),
     module("Kubernetes/CEL", ["Primitives", "Documents"]),
     module("Kubernetes/APIMachinery", ["Certificates", "Primitives", "Documents", "CEL"]),
     module(
@@ -252,6 +257,7 @@ let package = Package(
         .product(name: "NIOWebSocket", package: "swift-nio"),
         .product(name: "NIOSSL", package: "swift-nio-ssl"),
       ]),
+    module("Wire/URLs", ["Primitives", "Documents", "HTTPTransport"]),
     .target(
       name: "EtcdProtocol",
       dependencies: [protobuf],
@@ -324,7 +330,7 @@ let package = Package(
       "Edges/S3",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Certificates", "Documents",
-        "HTTPTransport", "Archive", "Ciphers", "COpenSSL", "CExpat",
+        "HTTPTransport", "Archive", "Ciphers", "COpenSSL", "CExpat", "URLs",
       ]),
     module(
       "Edges/JobObjects",
@@ -347,6 +353,15 @@ let package = Package(
         .product(name: "Tracing", package: "swift-distributed-tracing"),
         .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
       ]),
+    module(
+      "Edges/KubernetesConnection",
+      ["Primitives", "Descriptors", "Processes", "Documents", "HTTPTransport", "URLs"]),
+    module(
+      "Edges/KeelsonKubernetes",
+      [
+        "Primitives", "Processes", "Documents", "APITypes", "HTTPTransport", "URLs",
+        "KubernetesConnection",
+      ]),
 
     // Programs.
     program(
@@ -354,7 +369,7 @@ let package = Package(
       nio + [
         "Primitives", "MVCC", "Member", "EtcdAPI", "HTTPTransport", "PeerTransport", "Telemetry",
         "Jobs", "JobObjects", "Archive", "S3", "Identity", "Certificates", "ServiceRecords",
-        "KeelsonClient", "KubernetesAPI", "Encryption", "Proxy",
+        "KeelsonClient", "KubernetesAPI", "Encryption", "Proxy", "URLs",
         "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore", "Documents", "Authorization",
         "Controllers", "APIMachinery", "Admission", "Registry", "Requests", "Storage",
         .product(name: "Logging", package: "swift-log"),
@@ -362,7 +377,8 @@ let package = Package(
     program(
       "Programs/keelsonctl",
       [
-        "AccessReview", "Access", "CConsole", "ReplicaCore",
+        "AccessReview", "Access", "CConsole", "KubernetesConnection", "Processes", "URLs",
+        "ReplicaCore",
         "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member",
         "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs",
         "Archive", "S3", "Environment", "LinuxEnvironment", "Encryption", "Ciphers",
@@ -389,6 +405,9 @@ let package = Package(
     .executableTarget(
       name: "ClientExample", dependencies: ["KeelsonClient"], path: "examples/clients/swift",
       swiftSettings: shipped),
+    .executableTarget(
+      name: "ControllerExample", dependencies: ["KeelsonKubernetes"], path: "examples/controller",
+      exclude: ["crd.yaml"], swiftSettings: shipped),
 
     // Tests.
     support("TestSupport"),
@@ -559,7 +578,8 @@ let package = Package(
     tests(
       "System/Kubernetes",
       nio + [
-        "ProcessHarness", "KubernetesRecordings", "EtcdProtocol", "Primitives", "Documents",
+        "KeelsonKubernetes", "ProcessHarness", "KubernetesRecordings", "EtcdProtocol", "Primitives",
+        "Documents",
         "Encryption", "KMSPluginMock",
         "APIMachinery", "Serialization", .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOSSL", package: "swift-nio-ssl"),

@@ -5,6 +5,7 @@ internal import HTTPTransport
 internal import LinuxEnvironment
 internal import Primitives
 internal import Synchronization
+internal import URLs
 
 /// Sends HTTP requests from threads that may block.
 final class BlockingHTTPClient: Sendable {

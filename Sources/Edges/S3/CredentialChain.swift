@@ -4,6 +4,7 @@ internal import Glibc
 internal import HTTPTransport
 internal import Primitives
 internal import Synchronization
+internal import URLs
 
 struct Credentials: Hashable, Sendable {
   var keyID: String

@@ -4,6 +4,7 @@ internal import Glibc
 internal import HTTPTransport
 internal import Primitives
 internal import Synchronization
+internal import URLs
 
 /// An error response of the storage.
 struct S3Error: Error, CustomStringConvertible {

@@ -3,6 +3,7 @@ internal import Documents
 internal import HTTPTransport
 internal import Primitives
 internal import Synchronization
+internal import URLs
 
 /// A backup target below a prefix of an S3 bucket.
 final class S3Target: BackupTarget {

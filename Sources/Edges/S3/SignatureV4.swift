@@ -5,6 +5,7 @@ internal import Certificates
 internal import Documents
 internal import HTTPTransport
 internal import Primitives
+internal import URLs
 
 /// Signs requests with AWS Signature Version 4.
 ///

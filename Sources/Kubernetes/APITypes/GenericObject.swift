@@ -9,33 +9,33 @@ public struct GenericObject: ObjectView {
 
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @inlinable public var apiVersion: ByteString {
     get { Pod(raw).apiVersion }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
 
-  public var kind: ByteString {
+  @inlinable public var kind: ByteString {
     get { Pod(raw).kind }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
 
-  public var metadata: ObjectMeta {
+  @inlinable public var metadata: ObjectMeta {
     get { Pod(raw).metadata }
     set { raw.setField("metadata", newValue.raw) }
   }
 
-  public var spec: Value? {
+  @inlinable public var spec: Value? {
     get { Value(ifPresent: Pod(raw).spec.raw) }
     set { raw.setField("spec", newValue) }
   }
 
-  public var status: Value? {
+  @inlinable public var status: Value? {
     get { Value(ifPresent: Pod(raw).status.raw) }
     set { raw.setField("status", newValue) }
   }
 
   /// The entries of `status.conditions`.
-  public var conditions: ListView<Condition> {
+  @inlinable public var conditions: ListView<Condition> {
     get { Service(raw).status.conditions }
     set { raw = raw.with(path: ["status", "conditions"], newValue.isEmpty ? nil : newValue.raw) }
   }
@@ -43,7 +43,7 @@ public struct GenericObject: ObjectView {
 
 extension Value {
   /// The metadata of an object of any kind.
-  package var metadata: ObjectMeta {
+  @inlinable package var metadata: ObjectMeta {
     get { GenericObject(self).metadata }
     set { setField("metadata", newValue.raw) }
   }

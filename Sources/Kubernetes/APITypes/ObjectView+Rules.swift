@@ -1,16 +1,18 @@
-package import Documents
-package import Primitives
+public import Documents
+public import Primitives
 
 // What the server's rules do with views of any type.
 extension ObjectView {
   /// Returns an integer field, or 0.
+  @inlinable
   package func number(_ field: PartialKeyPath<Self>) -> Int64 { self[field]?.integerValue ?? 0 }
 
   /// Returns a string field, or the empty string.
+  @inlinable
   package func string(_ field: PartialKeyPath<Self>) -> ByteString { self[field]?.string ?? "" }
 
   /// Returns a copy with the changes that `change` makes.
-  @inline(__always)
+  @inlinable
   package func changed(_ change: (inout Self) -> Void) -> Self {
     var copy = self
     change(&copy)
@@ -18,11 +20,13 @@ extension ObjectView {
   }
 
   /// Sets those of the fields that are absent.
+  @inlinable
   package mutating func setDefaults(_ values: KeyValuePairs<PartialKeyPath<Self>, Value>) {
     for (field, value) in values where self[field] == nil { self[field] = value }
   }
 
   /// Returns whether `status.conditions` has an entry of this type and status.
+  @inlinable
   package func hasCondition(_ type: ByteString, _ status: ByteString = "True") -> Bool {
     GenericObject(raw).conditions.contains { $0.type == type && $0.status == status }
   }

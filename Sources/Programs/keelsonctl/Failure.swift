@@ -1,5 +1,6 @@
 internal import Glibc
 internal import KeelsonClient
+internal import KubernetesConnection
 
 /// The exit codes, which are the same as etcdctl's.
 enum ExitStatus: Int32 {
@@ -48,6 +49,8 @@ struct Failure: Error, Equatable {
       case .authenticationFailed: self.init(.badConnection, error.message)
       default: self.init(.error, error.message)
       }
+    case let error as ConnectionError where error.kind != .other:
+      self.init(error.kind == .file ? .inputOutput : .badConnection, error.description)
     default: self.init(.error, "\(error)")
     }
   }

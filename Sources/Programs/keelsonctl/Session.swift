@@ -1,5 +1,6 @@
 internal import Glibc
 internal import KeelsonClient
+internal import Processes
 
 /// The settings, client and output format of a command.
 struct Session {
@@ -51,17 +52,7 @@ struct Session {
     return urls.sorted()
   }
 
-  static var environment: [String: String] {
-    var environment: [String: String] = [:]
-    var entry = unsafe environ
-    while let text = unsafe entry.pointee {
-      let pair = unsafe String(cString: text).split(
-        separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      if pair.count == 2 { environment[String(pair[0])] = String(pair[1]) }
-      unsafe entry += 1
-    }
-    return environment
-  }
+  static var environment: [String: String] { Subprocess.environment }
 }
 
 /// Runs `body` for all items concurrently, and returns the results in the items' order.

@@ -2,6 +2,7 @@ import Archive
 import HTTPTransport
 import Primitives
 import Testing
+import URLs
 
 @testable import S3
 

@@ -18,8 +18,6 @@ struct ListChunks: ResponseChunks {
   private var unmeasured: RecordSource?
   private var byteCount = 0
   private let page: ListPage?
-  /// The rest of a batch that did not fit into the last chunk.
-  private var unsent: RecordSource.Batch?
 
   init(
     _ source: RecordSource, _ selector: ObjectSelector?, _ writer: ResponseEncoder,
@@ -41,13 +39,13 @@ struct ListChunks: ResponseChunks {
       ?? ListResponse(
         writer, page ?? ListPage(revision: source.revision), itemByteCount: byteCount, to: &chunk)
     for _ in 0..<ChunkLimits.batchesPerSlice where chunk.count < ChunkLimits.bytes {
-      guard let (records, isLast) = try unsent.take() ?? source.next() else {
+      guard let (records, isLast) = try source.next() else {
         self.list = list
         return .unconverted
       }
       let count = try append(records, to: &list, &chunk)
       if count < records.count {
-        unsent = (Array(records[count...]), isLast)
+        source.putBack(records[count...], isLast: isLast)
       } else if isLast {
         list.end(to: &chunk)
         return .complete

@@ -39,6 +39,11 @@ struct RecordSource: Sendable {
     return next
   }
 
+  /// Makes the unused rest of a batch the next one.
+  mutating func putBack(_ records: ArraySlice<Record>, isLast: Bool) {
+    (batch, isConverted) = ((Array(records), isLast), true)
+  }
+
   /// Converts the pending batch. May block on disk I/O.
   func convert(completion: @escaping RecordConverter.Completion) {
     guard let converter, let batch else { fatalError("there is nothing to convert") }

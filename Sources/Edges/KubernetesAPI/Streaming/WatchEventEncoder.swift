@@ -102,15 +102,13 @@ struct InitialEventChunks: ResponseChunks {
   var changes: WatchEventEncoder
   /// Whether a bookmark marks the end of the initial events.
   var marksEnd: Bool
-  /// The rest of a batch that did not fit into the last chunk.
-  var unsent: RecordSource.Batch?
 
   mutating func appendNext(to chunk: inout Bytes) throws(APIError) -> ResponseProgress {
     for _ in 0..<ChunkLimits.batchesPerSlice where chunk.count < ChunkLimits.bytes {
-      guard let batch = try unsent.take() ?? source.next() else { return .unconverted }
+      guard let batch = try source.next() else { return .unconverted }
       for (count, record) in batch.records.enumerated() {
         if chunk.count >= 2 * ChunkLimits.bytes {
-          unsent = (Array(batch.records[count...]), batch.isLast)
+          source.putBack(batch.records[count...], isLast: batch.isLast)
           return .partial
         }
         try changes.append(StoredRecord(record), to: &chunk)

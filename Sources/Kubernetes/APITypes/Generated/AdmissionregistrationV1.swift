@@ -9,7 +9,7 @@ public struct ApplyConfiguration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var expression: ByteString {
+  @_alwaysEmitIntoClient public var expression: ByteString {
     get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
     set { raw.setField("expression", unlessEmpty: newValue.raw) }
   }
@@ -20,11 +20,11 @@ public struct AuditAnnotation: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  public var valueExpression: ByteString {
+  @_alwaysEmitIntoClient public var valueExpression: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565457870, 0x72657373696f6e0f, "valueExpression")) }
     set { raw.setField("valueExpression", newValue.raw) }
   }
@@ -35,11 +35,11 @@ public struct ExpressionWarning: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fieldRef: ByteString {
+  @_alwaysEmitIntoClient public var fieldRef: ByteString {
     get { ByteString(raw: raw.field(0x6669656c64526566, 0x0000000000000008, "fieldRef")) }
     set { raw.setField("fieldRef", newValue.raw) }
   }
-  public var warning: ByteString {
+  @_alwaysEmitIntoClient public var warning: ByteString {
     get { ByteString(raw: raw.field(0x7761726e696e6700, 0x0000000000000007, "warning")) }
     set { raw.setField("warning", newValue.raw) }
   }
@@ -50,7 +50,7 @@ public struct AdmissionregistrationV1JSONPatch: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var expression: ByteString {
+  @_alwaysEmitIntoClient public var expression: ByteString {
     get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
     set { raw.setField("expression", unlessEmpty: newValue.raw) }
   }
@@ -61,11 +61,11 @@ public struct MatchCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var expression: ByteString {
+  @_alwaysEmitIntoClient public var expression: ByteString {
     get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
     set { raw.setField("expression", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -76,23 +76,23 @@ public struct MatchResources: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var excludeResourceRules: ListView<NamedRuleWithOperations> {
+  @_alwaysEmitIntoClient public var excludeResourceRules: ListView<NamedRuleWithOperations> {
     get { ListView<NamedRuleWithOperations>(raw: raw.field(0x6578636c75646552, 0x65736f75726365ff, "excludeResourceRules")) }
     set { raw.setField("excludeResourceRules", unlessEmpty: newValue.raw) }
   }
-  public var matchPolicy: MatchPolicy? {
+  @_alwaysEmitIntoClient public var matchPolicy: MatchPolicy? {
     get { MatchPolicy(ifPresent: raw.field(0x6d61746368506f6c, 0x696379000000000b, "matchPolicy")) }
     set { raw.setField("matchPolicy", newValue?.raw) }
   }
-  public var namespaceSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var namespaceSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6e616d6573706163, 0x6553656c656374ff, "namespaceSelector")) }
     set { raw.setField("namespaceSelector", newValue?.raw) }
   }
-  public var objectSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var objectSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6f626a6563745365, 0x6c6563746f72000e, "objectSelector")) }
     set { raw.setField("objectSelector", newValue?.raw) }
   }
-  public var resourceRules: ListView<NamedRuleWithOperations> {
+  @_alwaysEmitIntoClient public var resourceRules: ListView<NamedRuleWithOperations> {
     get { ListView<NamedRuleWithOperations>(raw: raw.field(0x7265736f75726365, 0x52756c657300000d, "resourceRules")) }
     set { raw.setField("resourceRules", unlessEmpty: newValue.raw) }
   }
@@ -103,19 +103,19 @@ public struct MutatingAdmissionPolicy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: MutatingAdmissionPolicySpec {
+  @_alwaysEmitIntoClient public var spec: MutatingAdmissionPolicySpec {
     get { MutatingAdmissionPolicySpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -126,19 +126,19 @@ public struct MutatingAdmissionPolicyBinding: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: MutatingAdmissionPolicyBindingSpec {
+  @_alwaysEmitIntoClient public var spec: MutatingAdmissionPolicyBindingSpec {
     get { MutatingAdmissionPolicyBindingSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -149,15 +149,15 @@ public struct MutatingAdmissionPolicyBindingSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var matchResources: MatchResources? {
+  @_alwaysEmitIntoClient public var matchResources: MatchResources? {
     get { MatchResources(ifPresent: raw.field(0x6d61746368526573, 0x6f7572636573000e, "matchResources")) }
     set { raw.setField("matchResources", newValue?.raw) }
   }
-  public var paramRef: ParamRef? {
+  @_alwaysEmitIntoClient public var paramRef: ParamRef? {
     get { ParamRef(ifPresent: raw.field(0x706172616d526566, 0x0000000000000008, "paramRef")) }
     set { raw.setField("paramRef", newValue?.raw) }
   }
-  public var policyName: ByteString {
+  @_alwaysEmitIntoClient public var policyName: ByteString {
     get { ByteString(raw: raw.field(0x706f6c6963794e61, 0x6d6500000000000a, "policyName")) }
     set { raw.setField("policyName", unlessEmpty: newValue.raw) }
   }
@@ -168,31 +168,31 @@ public struct MutatingAdmissionPolicySpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var failurePolicy: FailurePolicy? {
+  @_alwaysEmitIntoClient public var failurePolicy: FailurePolicy? {
     get { FailurePolicy(ifPresent: raw.field(0x6661696c75726550, 0x6f6c69637900000d, "failurePolicy")) }
     set { raw.setField("failurePolicy", newValue?.raw) }
   }
-  public var matchConditions: ListView<MatchCondition> {
+  @_alwaysEmitIntoClient public var matchConditions: ListView<MatchCondition> {
     get { ListView<MatchCondition>(raw: raw.field(0x6d61746368436f6e, 0x646974696f6e730f, "matchConditions")) }
     set { raw.setField("matchConditions", unlessEmpty: newValue.raw) }
   }
-  public var matchConstraints: MatchResources? {
+  @_alwaysEmitIntoClient public var matchConstraints: MatchResources? {
     get { MatchResources(ifPresent: raw.field(0x6d61746368436f6e, 0x73747261696e74ff, "matchConstraints")) }
     set { raw.setField("matchConstraints", newValue?.raw) }
   }
-  public var mutations: ListView<Mutation> {
+  @_alwaysEmitIntoClient public var mutations: ListView<Mutation> {
     get { ListView<Mutation>(raw: raw.field(0x6d75746174696f6e, 0x7300000000000009, "mutations")) }
     set { raw.setField("mutations", unlessEmpty: newValue.raw) }
   }
-  public var paramKind: ParamKind? {
+  @_alwaysEmitIntoClient public var paramKind: ParamKind? {
     get { ParamKind(ifPresent: raw.field(0x706172616d4b696e, 0x6400000000000009, "paramKind")) }
     set { raw.setField("paramKind", newValue?.raw) }
   }
-  public var reinvocationPolicy: ReinvocationPolicy {
+  @_alwaysEmitIntoClient public var reinvocationPolicy: ReinvocationPolicy {
     get { ReinvocationPolicy(raw: raw.field(0x7265696e766f6361, 0x74696f6e506f6cff, "reinvocationPolicy")) }
     set { raw.setField("reinvocationPolicy", unlessEmpty: newValue.raw) }
   }
-  public var variables: ListView<Variable> {
+  @_alwaysEmitIntoClient public var variables: ListView<Variable> {
     get { ListView<Variable>(raw: raw.field(0x7661726961626c65, 0x7300000000000009, "variables")) }
     set { raw.setField("variables", unlessEmpty: newValue.raw) }
   }
@@ -203,51 +203,51 @@ public struct MutatingWebhook: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var admissionReviewVersions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var admissionReviewVersions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x61646d697373696f, 0x6e526576696577ff, "admissionReviewVersions")) }
     set { raw.setField("admissionReviewVersions", unlessEmpty: newValue.raw) }
   }
-  public var clientConfig: WebhookClientConfig {
+  @_alwaysEmitIntoClient public var clientConfig: WebhookClientConfig {
     get { WebhookClientConfig(raw: raw.field(0x636c69656e74436f, 0x6e6669670000000c, "clientConfig")) }
     set { raw.setField("clientConfig", newValue.raw) }
   }
-  public var failurePolicy: FailurePolicy? {
+  @_alwaysEmitIntoClient public var failurePolicy: FailurePolicy? {
     get { FailurePolicy(ifPresent: raw.field(0x6661696c75726550, 0x6f6c69637900000d, "failurePolicy")) }
     set { raw.setField("failurePolicy", newValue?.raw) }
   }
-  public var matchConditions: ListView<MatchCondition> {
+  @_alwaysEmitIntoClient public var matchConditions: ListView<MatchCondition> {
     get { ListView<MatchCondition>(raw: raw.field(0x6d61746368436f6e, 0x646974696f6e730f, "matchConditions")) }
     set { raw.setField("matchConditions", unlessEmpty: newValue.raw) }
   }
-  public var matchPolicy: MatchPolicy? {
+  @_alwaysEmitIntoClient public var matchPolicy: MatchPolicy? {
     get { MatchPolicy(ifPresent: raw.field(0x6d61746368506f6c, 0x696379000000000b, "matchPolicy")) }
     set { raw.setField("matchPolicy", newValue?.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var namespaceSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var namespaceSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6e616d6573706163, 0x6553656c656374ff, "namespaceSelector")) }
     set { raw.setField("namespaceSelector", newValue?.raw) }
   }
-  public var objectSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var objectSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6f626a6563745365, 0x6c6563746f72000e, "objectSelector")) }
     set { raw.setField("objectSelector", newValue?.raw) }
   }
-  public var reinvocationPolicy: ReinvocationPolicy? {
+  @_alwaysEmitIntoClient public var reinvocationPolicy: ReinvocationPolicy? {
     get { ReinvocationPolicy(ifPresent: raw.field(0x7265696e766f6361, 0x74696f6e506f6cff, "reinvocationPolicy")) }
     set { raw.setField("reinvocationPolicy", newValue?.raw) }
   }
-  public var rules: ListView<RuleWithOperations> {
+  @_alwaysEmitIntoClient public var rules: ListView<RuleWithOperations> {
     get { ListView<RuleWithOperations>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
     set { raw.setField("rules", unlessEmpty: newValue.raw) }
   }
-  public var sideEffects: SideEffectClass? {
+  @_alwaysEmitIntoClient public var sideEffects: SideEffectClass? {
     get { SideEffectClass(ifPresent: raw.field(0x7369646545666665, 0x637473000000000b, "sideEffects")) }
     set { raw.setField("sideEffects", newValue?.raw) }
   }
-  public var timeoutSeconds: Int64? {
+  @_alwaysEmitIntoClient public var timeoutSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x74696d656f757453, 0x65636f6e6473000e, "timeoutSeconds")) }
     set { raw.setField("timeoutSeconds", newValue?.raw) }
   }
@@ -258,19 +258,19 @@ public struct MutatingWebhookConfiguration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var webhooks: ListView<MutatingWebhook> {
+  @_alwaysEmitIntoClient public var webhooks: ListView<MutatingWebhook> {
     get { ListView<MutatingWebhook>(raw: raw.field(0x776562686f6f6b73, 0x0000000000000008, "webhooks")) }
     set { raw.setField("webhooks", unlessEmpty: newValue.raw) }
   }
@@ -281,15 +281,15 @@ public struct Mutation: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var applyConfiguration: ApplyConfiguration? {
+  @_alwaysEmitIntoClient public var applyConfiguration: ApplyConfiguration? {
     get { ApplyConfiguration(ifPresent: raw.field(0x6170706c79436f6e, 0x66696775726174ff, "applyConfiguration")) }
     set { raw.setField("applyConfiguration", newValue?.raw) }
   }
-  public var jsonPatch: AdmissionregistrationV1JSONPatch? {
+  @_alwaysEmitIntoClient public var jsonPatch: AdmissionregistrationV1JSONPatch? {
     get { AdmissionregistrationV1JSONPatch(ifPresent: raw.field(0x6a736f6e50617463, 0x6800000000000009, "jsonPatch")) }
     set { raw.setField("jsonPatch", newValue?.raw) }
   }
-  public var patchType: MutationPatchType {
+  @_alwaysEmitIntoClient public var patchType: MutationPatchType {
     get { MutationPatchType(raw: raw.field(0x7061746368547970, 0x6500000000000009, "patchType")) }
     set { raw.setField("patchType", newValue.raw) }
   }
@@ -300,27 +300,27 @@ public struct NamedRuleWithOperations: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiGroups: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var apiGroups: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x61706947726f7570, 0x7300000000000009, "apiGroups")) }
     set { raw.setField("apiGroups", unlessEmpty: newValue.raw) }
   }
-  public var apiVersions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var apiVersions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6170695665727369, 0x6f6e73000000000b, "apiVersions")) }
     set { raw.setField("apiVersions", unlessEmpty: newValue.raw) }
   }
-  public var operations: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var operations: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6f7065726174696f, 0x6e7300000000000a, "operations")) }
     set { raw.setField("operations", unlessEmpty: newValue.raw) }
   }
-  public var resourceNames: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var resourceNames: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x4e616d657300000d, "resourceNames")) }
     set { raw.setField("resourceNames", unlessEmpty: newValue.raw) }
   }
-  public var resources: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var resources: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", unlessEmpty: newValue.raw) }
   }
-  public var scope: RuleScope? {
+  @_alwaysEmitIntoClient public var scope: RuleScope? {
     get { RuleScope(ifPresent: raw.field(0x73636f7065000000, 0x0000000000000005, "scope")) }
     set { raw.setField("scope", newValue?.raw) }
   }
@@ -331,11 +331,11 @@ public struct ParamKind: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
@@ -346,19 +346,19 @@ public struct ParamRef: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
-  public var parameterNotFoundAction: ByteString? {
+  @_alwaysEmitIntoClient public var parameterNotFoundAction: ByteString? {
     get { ByteString(ifPresent: raw.field(0x706172616d657465, 0x724e6f74466f75ff, "parameterNotFoundAction")) }
     set { raw.setField("parameterNotFoundAction", newValue?.raw) }
   }
-  public var selector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue?.raw) }
   }
@@ -369,23 +369,23 @@ public struct RuleWithOperations: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiGroups: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var apiGroups: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x61706947726f7570, 0x7300000000000009, "apiGroups")) }
     set { raw.setField("apiGroups", unlessEmpty: newValue.raw) }
   }
-  public var apiVersions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var apiVersions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6170695665727369, 0x6f6e73000000000b, "apiVersions")) }
     set { raw.setField("apiVersions", unlessEmpty: newValue.raw) }
   }
-  public var operations: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var operations: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6f7065726174696f, 0x6e7300000000000a, "operations")) }
     set { raw.setField("operations", unlessEmpty: newValue.raw) }
   }
-  public var resources: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var resources: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", unlessEmpty: newValue.raw) }
   }
-  public var scope: RuleScope? {
+  @_alwaysEmitIntoClient public var scope: RuleScope? {
     get { RuleScope(ifPresent: raw.field(0x73636f7065000000, 0x0000000000000005, "scope")) }
     set { raw.setField("scope", newValue?.raw) }
   }
@@ -396,19 +396,19 @@ public struct ServiceReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", newValue.raw) }
   }
-  public var path: ByteString? {
+  @_alwaysEmitIntoClient public var path: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue?.raw) }
   }
-  public var port: Int64? {
+  @_alwaysEmitIntoClient public var port: Int64? {
     get { Int64(ifPresent: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue?.raw) }
   }
@@ -419,7 +419,7 @@ public struct TypeChecking: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var expressionWarnings: ListView<ExpressionWarning> {
+  @_alwaysEmitIntoClient public var expressionWarnings: ListView<ExpressionWarning> {
     get { ListView<ExpressionWarning>(raw: raw.field(0x6578707265737369, 0x6f6e5761726e69ff, "expressionWarnings")) }
     set { raw.setField("expressionWarnings", unlessEmpty: newValue.raw) }
   }
@@ -430,23 +430,23 @@ public struct ValidatingAdmissionPolicy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ValidatingAdmissionPolicySpec {
+  @_alwaysEmitIntoClient public var spec: ValidatingAdmissionPolicySpec {
     get { ValidatingAdmissionPolicySpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: ValidatingAdmissionPolicyStatus {
+  @_alwaysEmitIntoClient public var status: ValidatingAdmissionPolicyStatus {
     get { ValidatingAdmissionPolicyStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -457,19 +457,19 @@ public struct ValidatingAdmissionPolicyBinding: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ValidatingAdmissionPolicyBindingSpec {
+  @_alwaysEmitIntoClient public var spec: ValidatingAdmissionPolicyBindingSpec {
     get { ValidatingAdmissionPolicyBindingSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -480,19 +480,19 @@ public struct ValidatingAdmissionPolicyBindingSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var matchResources: MatchResources? {
+  @_alwaysEmitIntoClient public var matchResources: MatchResources? {
     get { MatchResources(ifPresent: raw.field(0x6d61746368526573, 0x6f7572636573000e, "matchResources")) }
     set { raw.setField("matchResources", newValue?.raw) }
   }
-  public var paramRef: ParamRef? {
+  @_alwaysEmitIntoClient public var paramRef: ParamRef? {
     get { ParamRef(ifPresent: raw.field(0x706172616d526566, 0x0000000000000008, "paramRef")) }
     set { raw.setField("paramRef", newValue?.raw) }
   }
-  public var policyName: ByteString {
+  @_alwaysEmitIntoClient public var policyName: ByteString {
     get { ByteString(raw: raw.field(0x706f6c6963794e61, 0x6d6500000000000a, "policyName")) }
     set { raw.setField("policyName", unlessEmpty: newValue.raw) }
   }
-  public var validationActions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var validationActions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x76616c6964617469, 0x6f6e416374696fff, "validationActions")) }
     set { raw.setField("validationActions", unlessEmpty: newValue.raw) }
   }
@@ -503,31 +503,31 @@ public struct ValidatingAdmissionPolicySpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var auditAnnotations: ListView<AuditAnnotation> {
+  @_alwaysEmitIntoClient public var auditAnnotations: ListView<AuditAnnotation> {
     get { ListView<AuditAnnotation>(raw: raw.field(0x6175646974416e6e, 0x6f746174696f6eff, "auditAnnotations")) }
     set { raw.setField("auditAnnotations", unlessEmpty: newValue.raw) }
   }
-  public var failurePolicy: FailurePolicy? {
+  @_alwaysEmitIntoClient public var failurePolicy: FailurePolicy? {
     get { FailurePolicy(ifPresent: raw.field(0x6661696c75726550, 0x6f6c69637900000d, "failurePolicy")) }
     set { raw.setField("failurePolicy", newValue?.raw) }
   }
-  public var matchConditions: ListView<MatchCondition> {
+  @_alwaysEmitIntoClient public var matchConditions: ListView<MatchCondition> {
     get { ListView<MatchCondition>(raw: raw.field(0x6d61746368436f6e, 0x646974696f6e730f, "matchConditions")) }
     set { raw.setField("matchConditions", unlessEmpty: newValue.raw) }
   }
-  public var matchConstraints: MatchResources? {
+  @_alwaysEmitIntoClient public var matchConstraints: MatchResources? {
     get { MatchResources(ifPresent: raw.field(0x6d61746368436f6e, 0x73747261696e74ff, "matchConstraints")) }
     set { raw.setField("matchConstraints", newValue?.raw) }
   }
-  public var paramKind: ParamKind? {
+  @_alwaysEmitIntoClient public var paramKind: ParamKind? {
     get { ParamKind(ifPresent: raw.field(0x706172616d4b696e, 0x6400000000000009, "paramKind")) }
     set { raw.setField("paramKind", newValue?.raw) }
   }
-  public var validations: ListView<Validation> {
+  @_alwaysEmitIntoClient public var validations: ListView<Validation> {
     get { ListView<Validation>(raw: raw.field(0x76616c6964617469, 0x6f6e73000000000b, "validations")) }
     set { raw.setField("validations", unlessEmpty: newValue.raw) }
   }
-  public var variables: ListView<Variable> {
+  @_alwaysEmitIntoClient public var variables: ListView<Variable> {
     get { ListView<Variable>(raw: raw.field(0x7661726961626c65, 0x7300000000000009, "variables")) }
     set { raw.setField("variables", unlessEmpty: newValue.raw) }
   }
@@ -538,15 +538,15 @@ public struct ValidatingAdmissionPolicyStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var conditions: ListView<Condition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
     get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var observedGeneration: Int64 {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
     get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
-  public var typeChecking: TypeChecking? {
+  @_alwaysEmitIntoClient public var typeChecking: TypeChecking? {
     get { TypeChecking(ifPresent: raw.field(0x7479706543686563, 0x6b696e670000000c, "typeChecking")) }
     set { raw.setField("typeChecking", newValue?.raw) }
   }
@@ -557,47 +557,47 @@ public struct ValidatingWebhook: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var admissionReviewVersions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var admissionReviewVersions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x61646d697373696f, 0x6e526576696577ff, "admissionReviewVersions")) }
     set { raw.setField("admissionReviewVersions", unlessEmpty: newValue.raw) }
   }
-  public var clientConfig: WebhookClientConfig {
+  @_alwaysEmitIntoClient public var clientConfig: WebhookClientConfig {
     get { WebhookClientConfig(raw: raw.field(0x636c69656e74436f, 0x6e6669670000000c, "clientConfig")) }
     set { raw.setField("clientConfig", newValue.raw) }
   }
-  public var failurePolicy: FailurePolicy? {
+  @_alwaysEmitIntoClient public var failurePolicy: FailurePolicy? {
     get { FailurePolicy(ifPresent: raw.field(0x6661696c75726550, 0x6f6c69637900000d, "failurePolicy")) }
     set { raw.setField("failurePolicy", newValue?.raw) }
   }
-  public var matchConditions: ListView<MatchCondition> {
+  @_alwaysEmitIntoClient public var matchConditions: ListView<MatchCondition> {
     get { ListView<MatchCondition>(raw: raw.field(0x6d61746368436f6e, 0x646974696f6e730f, "matchConditions")) }
     set { raw.setField("matchConditions", unlessEmpty: newValue.raw) }
   }
-  public var matchPolicy: MatchPolicy? {
+  @_alwaysEmitIntoClient public var matchPolicy: MatchPolicy? {
     get { MatchPolicy(ifPresent: raw.field(0x6d61746368506f6c, 0x696379000000000b, "matchPolicy")) }
     set { raw.setField("matchPolicy", newValue?.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var namespaceSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var namespaceSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6e616d6573706163, 0x6553656c656374ff, "namespaceSelector")) }
     set { raw.setField("namespaceSelector", newValue?.raw) }
   }
-  public var objectSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var objectSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6f626a6563745365, 0x6c6563746f72000e, "objectSelector")) }
     set { raw.setField("objectSelector", newValue?.raw) }
   }
-  public var rules: ListView<RuleWithOperations> {
+  @_alwaysEmitIntoClient public var rules: ListView<RuleWithOperations> {
     get { ListView<RuleWithOperations>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
     set { raw.setField("rules", unlessEmpty: newValue.raw) }
   }
-  public var sideEffects: SideEffectClass? {
+  @_alwaysEmitIntoClient public var sideEffects: SideEffectClass? {
     get { SideEffectClass(ifPresent: raw.field(0x7369646545666665, 0x637473000000000b, "sideEffects")) }
     set { raw.setField("sideEffects", newValue?.raw) }
   }
-  public var timeoutSeconds: Int64? {
+  @_alwaysEmitIntoClient public var timeoutSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x74696d656f757453, 0x65636f6e6473000e, "timeoutSeconds")) }
     set { raw.setField("timeoutSeconds", newValue?.raw) }
   }
@@ -608,19 +608,19 @@ public struct ValidatingWebhookConfiguration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var webhooks: ListView<ValidatingWebhook> {
+  @_alwaysEmitIntoClient public var webhooks: ListView<ValidatingWebhook> {
     get { ListView<ValidatingWebhook>(raw: raw.field(0x776562686f6f6b73, 0x0000000000000008, "webhooks")) }
     set { raw.setField("webhooks", unlessEmpty: newValue.raw) }
   }
@@ -631,19 +631,19 @@ public struct Validation: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var expression: ByteString {
+  @_alwaysEmitIntoClient public var expression: ByteString {
     get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
     set { raw.setField("expression", newValue.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var messageExpression: ByteString {
+  @_alwaysEmitIntoClient public var messageExpression: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676545, 0x78707265737369ff, "messageExpression")) }
     set { raw.setField("messageExpression", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString? {
+  @_alwaysEmitIntoClient public var reason: ByteString? {
     get { ByteString(ifPresent: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", newValue?.raw) }
   }
@@ -654,11 +654,11 @@ public struct Variable: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var expression: ByteString {
+  @_alwaysEmitIntoClient public var expression: ByteString {
     get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
     set { raw.setField("expression", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -669,15 +669,15 @@ public struct WebhookClientConfig: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var caBundle: ByteString {
+  @_alwaysEmitIntoClient public var caBundle: ByteString {
     get { ByteString(raw: raw.field(0x636142756e646c65, 0x0000000000000008, "caBundle")) }
     set { raw.setField("caBundle", unlessEmpty: newValue.raw) }
   }
-  public var service: ServiceReference? {
+  @_alwaysEmitIntoClient public var service: ServiceReference? {
     get { ServiceReference(ifPresent: raw.field(0x7365727669636500, 0x0000000000000007, "service")) }
     set { raw.setField("service", newValue?.raw) }
   }
-  public var url: ByteString? {
+  @_alwaysEmitIntoClient public var url: ByteString? {
     get { ByteString(ifPresent: raw.field(0x75726c0000000000, 0x0000000000000003, "url")) }
     set { raw.setField("url", newValue?.raw) }
   }

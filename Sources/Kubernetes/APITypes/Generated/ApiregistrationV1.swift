@@ -9,23 +9,23 @@ public struct APIService: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: APIServiceSpec {
+  @_alwaysEmitIntoClient public var spec: APIServiceSpec {
     get { APIServiceSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: APIServiceStatus {
+  @_alwaysEmitIntoClient public var status: APIServiceStatus {
     get { APIServiceStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -36,23 +36,23 @@ public struct APIServiceCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -63,31 +63,31 @@ public struct APIServiceSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var caBundle: ByteString {
+  @_alwaysEmitIntoClient public var caBundle: ByteString {
     get { ByteString(raw: raw.field(0x636142756e646c65, 0x0000000000000008, "caBundle")) }
     set { raw.setField("caBundle", unlessEmpty: newValue.raw) }
   }
-  public var group: ByteString {
+  @_alwaysEmitIntoClient public var group: ByteString {
     get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
     set { raw.setField("group", unlessEmpty: newValue.raw) }
   }
-  public var groupPriorityMinimum: Int64 {
+  @_alwaysEmitIntoClient public var groupPriorityMinimum: Int64 {
     get { Int64(raw: raw.field(0x67726f7570507269, 0x6f726974794d69ff, "groupPriorityMinimum")) }
     set { raw.setField("groupPriorityMinimum", newValue.raw) }
   }
-  public var insecureSkipTLSVerify: Bool {
+  @_alwaysEmitIntoClient public var insecureSkipTLSVerify: Bool {
     get { Bool(raw: raw.field(0x696e736563757265, 0x536b6970544c53ff, "insecureSkipTLSVerify")) }
     set { raw.setField("insecureSkipTLSVerify", unlessEmpty: newValue.raw) }
   }
-  public var service: ApiregistrationV1ServiceReference? {
+  @_alwaysEmitIntoClient public var service: ApiregistrationV1ServiceReference? {
     get { ApiregistrationV1ServiceReference(ifPresent: raw.field(0x7365727669636500, 0x0000000000000007, "service")) }
     set { raw.setField("service", newValue?.raw) }
   }
-  public var version: ByteString {
+  @_alwaysEmitIntoClient public var version: ByteString {
     get { ByteString(raw: raw.field(0x76657273696f6e00, 0x0000000000000007, "version")) }
     set { raw.setField("version", unlessEmpty: newValue.raw) }
   }
-  public var versionPriority: Int64 {
+  @_alwaysEmitIntoClient public var versionPriority: Int64 {
     get { Int64(raw: raw.field(0x76657273696f6e50, 0x72696f726974790f, "versionPriority")) }
     set { raw.setField("versionPriority", newValue.raw) }
   }
@@ -98,7 +98,7 @@ public struct APIServiceStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var conditions: ListView<APIServiceCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<APIServiceCondition> {
     get { ListView<APIServiceCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
@@ -109,15 +109,15 @@ public struct ApiregistrationV1ServiceReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
-  public var port: Int64? {
+  @_alwaysEmitIntoClient public var port: Int64? {
     get { Int64(ifPresent: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue?.raw) }
   }

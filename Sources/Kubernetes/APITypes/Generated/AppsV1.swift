@@ -9,23 +9,23 @@ public struct ControllerRevision: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var data: Value? {
+  @_alwaysEmitIntoClient public var data: Value? {
     get { Value(ifPresent: raw.field(0x6461746100000000, 0x0000000000000004, "data")) }
     set { raw.setField("data", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var revision: Int64 {
+  @_alwaysEmitIntoClient public var revision: Int64 {
     get { Int64(raw: raw.field(0x7265766973696f6e, 0x0000000000000008, "revision")) }
     set { raw.setField("revision", newValue.raw) }
   }
@@ -36,23 +36,23 @@ public struct DaemonSet: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: DaemonSetSpec {
+  @_alwaysEmitIntoClient public var spec: DaemonSetSpec {
     get { DaemonSetSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: DaemonSetStatus {
+  @_alwaysEmitIntoClient public var status: DaemonSetStatus {
     get { DaemonSetStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -63,23 +63,23 @@ public struct DaemonSetCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -90,23 +90,23 @@ public struct DaemonSetSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var minReadySeconds: Int64 {
+  @_alwaysEmitIntoClient public var minReadySeconds: Int64 {
     get { Int64(raw: raw.field(0x6d696e5265616479, 0x5365636f6e64730f, "minReadySeconds")) }
     set { raw.setField("minReadySeconds", unlessEmpty: newValue.raw) }
   }
-  public var revisionHistoryLimit: Int64? {
+  @_alwaysEmitIntoClient public var revisionHistoryLimit: Int64? {
     get { Int64(ifPresent: raw.field(0x7265766973696f6e, 0x486973746f7279ff, "revisionHistoryLimit")) }
     set { raw.setField("revisionHistoryLimit", newValue?.raw) }
   }
-  public var selector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue?.raw) }
   }
-  public var template: PodTemplateSpec {
+  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
     get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
     set { raw.setField("template", newValue.raw) }
   }
-  public var updateStrategy: DaemonSetUpdateStrategy {
+  @_alwaysEmitIntoClient public var updateStrategy: DaemonSetUpdateStrategy {
     get { DaemonSetUpdateStrategy(raw: raw.field(0x7570646174655374, 0x726174656779000e, "updateStrategy")) }
     set { raw.setField("updateStrategy", newValue.raw) }
   }
@@ -117,43 +117,43 @@ public struct DaemonSetStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var collisionCount: Int64? {
+  @_alwaysEmitIntoClient public var collisionCount: Int64? {
     get { Int64(ifPresent: raw.field(0x636f6c6c6973696f, 0x6e436f756e74000e, "collisionCount")) }
     set { raw.setField("collisionCount", newValue?.raw) }
   }
-  public var conditions: ListView<DaemonSetCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<DaemonSetCondition> {
     get { ListView<DaemonSetCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var currentNumberScheduled: Int64 {
+  @_alwaysEmitIntoClient public var currentNumberScheduled: Int64 {
     get { Int64(raw: raw.field(0x63757272656e744e, 0x756d6265725363ff, "currentNumberScheduled")) }
     set { raw.setField("currentNumberScheduled", newValue.raw) }
   }
-  public var desiredNumberScheduled: Int64 {
+  @_alwaysEmitIntoClient public var desiredNumberScheduled: Int64 {
     get { Int64(raw: raw.field(0x646573697265644e, 0x756d6265725363ff, "desiredNumberScheduled")) }
     set { raw.setField("desiredNumberScheduled", newValue.raw) }
   }
-  public var numberAvailable: Int64 {
+  @_alwaysEmitIntoClient public var numberAvailable: Int64 {
     get { Int64(raw: raw.field(0x6e756d6265724176, 0x61696c61626c650f, "numberAvailable")) }
     set { raw.setField("numberAvailable", unlessEmpty: newValue.raw) }
   }
-  public var numberMisscheduled: Int64 {
+  @_alwaysEmitIntoClient public var numberMisscheduled: Int64 {
     get { Int64(raw: raw.field(0x6e756d6265724d69, 0x73736368656475ff, "numberMisscheduled")) }
     set { raw.setField("numberMisscheduled", newValue.raw) }
   }
-  public var numberReady: Int64 {
+  @_alwaysEmitIntoClient public var numberReady: Int64 {
     get { Int64(raw: raw.field(0x6e756d6265725265, 0x616479000000000b, "numberReady")) }
     set { raw.setField("numberReady", newValue.raw) }
   }
-  public var numberUnavailable: Int64 {
+  @_alwaysEmitIntoClient public var numberUnavailable: Int64 {
     get { Int64(raw: raw.field(0x6e756d626572556e, 0x617661696c6162ff, "numberUnavailable")) }
     set { raw.setField("numberUnavailable", unlessEmpty: newValue.raw) }
   }
-  public var observedGeneration: Int64 {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
     get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
-  public var updatedNumberScheduled: Int64 {
+  @_alwaysEmitIntoClient public var updatedNumberScheduled: Int64 {
     get { Int64(raw: raw.field(0x757064617465644e, 0x756d6265725363ff, "updatedNumberScheduled")) }
     set { raw.setField("updatedNumberScheduled", unlessEmpty: newValue.raw) }
   }
@@ -164,11 +164,11 @@ public struct DaemonSetUpdateStrategy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var rollingUpdate: RollingUpdateDaemonSet? {
+  @_alwaysEmitIntoClient public var rollingUpdate: RollingUpdateDaemonSet? {
     get { RollingUpdateDaemonSet(ifPresent: raw.field(0x726f6c6c696e6755, 0x706461746500000d, "rollingUpdate")) }
     set { raw.setField("rollingUpdate", newValue?.raw) }
   }
-  public var type: UpdateStrategyType {
+  @_alwaysEmitIntoClient public var type: UpdateStrategyType {
     get { UpdateStrategyType(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
@@ -179,23 +179,23 @@ public struct Deployment: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: DeploymentSpec {
+  @_alwaysEmitIntoClient public var spec: DeploymentSpec {
     get { DeploymentSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: DeploymentStatus {
+  @_alwaysEmitIntoClient public var status: DeploymentStatus {
     get { DeploymentStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -206,27 +206,27 @@ public struct DeploymentCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var lastUpdateTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastUpdateTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737455706461, 0x746554696d65000e, "lastUpdateTime")) }
     set { raw.setField("lastUpdateTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -237,35 +237,35 @@ public struct DeploymentSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var minReadySeconds: Int64 {
+  @_alwaysEmitIntoClient public var minReadySeconds: Int64 {
     get { Int64(raw: raw.field(0x6d696e5265616479, 0x5365636f6e64730f, "minReadySeconds")) }
     set { raw.setField("minReadySeconds", unlessEmpty: newValue.raw) }
   }
-  public var paused: Bool {
+  @_alwaysEmitIntoClient public var paused: Bool {
     get { Bool(raw: raw.field(0x7061757365640000, 0x0000000000000006, "paused")) }
     set { raw.setField("paused", unlessEmpty: newValue.raw) }
   }
-  public var progressDeadlineSeconds: Int64? {
+  @_alwaysEmitIntoClient public var progressDeadlineSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x70726f6772657373, 0x446561646c696eff, "progressDeadlineSeconds")) }
     set { raw.setField("progressDeadlineSeconds", newValue?.raw) }
   }
-  public var replicas: Int64? {
+  @_alwaysEmitIntoClient public var replicas: Int64? {
     get { Int64(ifPresent: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
     set { raw.setField("replicas", newValue?.raw) }
   }
-  public var revisionHistoryLimit: Int64? {
+  @_alwaysEmitIntoClient public var revisionHistoryLimit: Int64? {
     get { Int64(ifPresent: raw.field(0x7265766973696f6e, 0x486973746f7279ff, "revisionHistoryLimit")) }
     set { raw.setField("revisionHistoryLimit", newValue?.raw) }
   }
-  public var selector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue?.raw) }
   }
-  public var strategy: AppsV1DeploymentStrategy {
+  @_alwaysEmitIntoClient public var strategy: AppsV1DeploymentStrategy {
     get { AppsV1DeploymentStrategy(raw: raw.field(0x7374726174656779, 0x0000000000000008, "strategy")) }
     set { raw.setField("strategy", newValue.raw) }
   }
-  public var template: PodTemplateSpec {
+  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
     get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
     set { raw.setField("template", newValue.raw) }
   }
@@ -276,39 +276,39 @@ public struct DeploymentStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var availableReplicas: Int64 {
+  @_alwaysEmitIntoClient public var availableReplicas: Int64 {
     get { Int64(raw: raw.field(0x617661696c61626c, 0x655265706c6963ff, "availableReplicas")) }
     set { raw.setField("availableReplicas", unlessEmpty: newValue.raw) }
   }
-  public var collisionCount: Int64? {
+  @_alwaysEmitIntoClient public var collisionCount: Int64? {
     get { Int64(ifPresent: raw.field(0x636f6c6c6973696f, 0x6e436f756e74000e, "collisionCount")) }
     set { raw.setField("collisionCount", newValue?.raw) }
   }
-  public var conditions: ListView<DeploymentCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<DeploymentCondition> {
     get { ListView<DeploymentCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var observedGeneration: Int64 {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
     get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
-  public var readyReplicas: Int64 {
+  @_alwaysEmitIntoClient public var readyReplicas: Int64 {
     get { Int64(raw: raw.field(0x7265616479526570, 0x6c6963617300000d, "readyReplicas")) }
     set { raw.setField("readyReplicas", unlessEmpty: newValue.raw) }
   }
-  public var replicas: Int64 {
+  @_alwaysEmitIntoClient public var replicas: Int64 {
     get { Int64(raw: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
     set { raw.setField("replicas", unlessEmpty: newValue.raw) }
   }
-  public var terminatingReplicas: Int64? {
+  @_alwaysEmitIntoClient public var terminatingReplicas: Int64? {
     get { Int64(ifPresent: raw.field(0x7465726d696e6174, 0x696e675265706cff, "terminatingReplicas")) }
     set { raw.setField("terminatingReplicas", newValue?.raw) }
   }
-  public var unavailableReplicas: Int64 {
+  @_alwaysEmitIntoClient public var unavailableReplicas: Int64 {
     get { Int64(raw: raw.field(0x756e617661696c61, 0x626c655265706cff, "unavailableReplicas")) }
     set { raw.setField("unavailableReplicas", unlessEmpty: newValue.raw) }
   }
-  public var updatedReplicas: Int64 {
+  @_alwaysEmitIntoClient public var updatedReplicas: Int64 {
     get { Int64(raw: raw.field(0x7570646174656452, 0x65706c696361730f, "updatedReplicas")) }
     set { raw.setField("updatedReplicas", unlessEmpty: newValue.raw) }
   }
@@ -319,11 +319,11 @@ public struct AppsV1DeploymentStrategy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var rollingUpdate: RollingUpdateDeployment? {
+  @_alwaysEmitIntoClient public var rollingUpdate: RollingUpdateDeployment? {
     get { RollingUpdateDeployment(ifPresent: raw.field(0x726f6c6c696e6755, 0x706461746500000d, "rollingUpdate")) }
     set { raw.setField("rollingUpdate", newValue?.raw) }
   }
-  public var type: DeploymentStrategyType {
+  @_alwaysEmitIntoClient public var type: DeploymentStrategyType {
     get { DeploymentStrategyType(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
@@ -334,23 +334,23 @@ public struct ReplicaSet: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ReplicaSetSpec {
+  @_alwaysEmitIntoClient public var spec: ReplicaSetSpec {
     get { ReplicaSetSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: ReplicaSetStatus {
+  @_alwaysEmitIntoClient public var status: ReplicaSetStatus {
     get { ReplicaSetStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -361,23 +361,23 @@ public struct ReplicaSetCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -388,19 +388,19 @@ public struct ReplicaSetSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var minReadySeconds: Int64 {
+  @_alwaysEmitIntoClient public var minReadySeconds: Int64 {
     get { Int64(raw: raw.field(0x6d696e5265616479, 0x5365636f6e64730f, "minReadySeconds")) }
     set { raw.setField("minReadySeconds", unlessEmpty: newValue.raw) }
   }
-  public var replicas: Int64? {
+  @_alwaysEmitIntoClient public var replicas: Int64? {
     get { Int64(ifPresent: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
     set { raw.setField("replicas", newValue?.raw) }
   }
-  public var selector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue?.raw) }
   }
-  public var template: PodTemplateSpec {
+  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
     get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
     set { raw.setField("template", newValue.raw) }
   }
@@ -411,31 +411,31 @@ public struct ReplicaSetStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var availableReplicas: Int64 {
+  @_alwaysEmitIntoClient public var availableReplicas: Int64 {
     get { Int64(raw: raw.field(0x617661696c61626c, 0x655265706c6963ff, "availableReplicas")) }
     set { raw.setField("availableReplicas", unlessEmpty: newValue.raw) }
   }
-  public var conditions: ListView<ReplicaSetCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<ReplicaSetCondition> {
     get { ListView<ReplicaSetCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var fullyLabeledReplicas: Int64 {
+  @_alwaysEmitIntoClient public var fullyLabeledReplicas: Int64 {
     get { Int64(raw: raw.field(0x66756c6c794c6162, 0x656c6564526570ff, "fullyLabeledReplicas")) }
     set { raw.setField("fullyLabeledReplicas", unlessEmpty: newValue.raw) }
   }
-  public var observedGeneration: Int64 {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
     get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
-  public var readyReplicas: Int64 {
+  @_alwaysEmitIntoClient public var readyReplicas: Int64 {
     get { Int64(raw: raw.field(0x7265616479526570, 0x6c6963617300000d, "readyReplicas")) }
     set { raw.setField("readyReplicas", unlessEmpty: newValue.raw) }
   }
-  public var replicas: Int64 {
+  @_alwaysEmitIntoClient public var replicas: Int64 {
     get { Int64(raw: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
     set { raw.setField("replicas", newValue.raw) }
   }
-  public var terminatingReplicas: Int64? {
+  @_alwaysEmitIntoClient public var terminatingReplicas: Int64? {
     get { Int64(ifPresent: raw.field(0x7465726d696e6174, 0x696e675265706cff, "terminatingReplicas")) }
     set { raw.setField("terminatingReplicas", newValue?.raw) }
   }
@@ -446,11 +446,11 @@ public struct RollingUpdateDaemonSet: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var maxSurge: Value? {
+  @_alwaysEmitIntoClient public var maxSurge: Value? {
     get { Value(ifPresent: raw.field(0x6d61785375726765, 0x0000000000000008, "maxSurge")) }
     set { raw.setField("maxSurge", newValue?.raw) }
   }
-  public var maxUnavailable: Value? {
+  @_alwaysEmitIntoClient public var maxUnavailable: Value? {
     get { Value(ifPresent: raw.field(0x6d6178556e617661, 0x696c61626c65000e, "maxUnavailable")) }
     set { raw.setField("maxUnavailable", newValue?.raw) }
   }
@@ -461,11 +461,11 @@ public struct RollingUpdateDeployment: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var maxSurge: Value? {
+  @_alwaysEmitIntoClient public var maxSurge: Value? {
     get { Value(ifPresent: raw.field(0x6d61785375726765, 0x0000000000000008, "maxSurge")) }
     set { raw.setField("maxSurge", newValue?.raw) }
   }
-  public var maxUnavailable: Value? {
+  @_alwaysEmitIntoClient public var maxUnavailable: Value? {
     get { Value(ifPresent: raw.field(0x6d6178556e617661, 0x696c61626c65000e, "maxUnavailable")) }
     set { raw.setField("maxUnavailable", newValue?.raw) }
   }
@@ -476,11 +476,11 @@ public struct RollingUpdateStatefulSetStrategy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var maxUnavailable: Value? {
+  @_alwaysEmitIntoClient public var maxUnavailable: Value? {
     get { Value(ifPresent: raw.field(0x6d6178556e617661, 0x696c61626c65000e, "maxUnavailable")) }
     set { raw.setField("maxUnavailable", newValue?.raw) }
   }
-  public var partition: Int64? {
+  @_alwaysEmitIntoClient public var partition: Int64? {
     get { Int64(ifPresent: raw.field(0x706172746974696f, 0x6e00000000000009, "partition")) }
     set { raw.setField("partition", newValue?.raw) }
   }
@@ -491,23 +491,23 @@ public struct StatefulSet: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: StatefulSetSpec {
+  @_alwaysEmitIntoClient public var spec: StatefulSetSpec {
     get { StatefulSetSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: StatefulSetStatus {
+  @_alwaysEmitIntoClient public var status: StatefulSetStatus {
     get { StatefulSetStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -518,23 +518,23 @@ public struct StatefulSetCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -545,7 +545,7 @@ public struct StatefulSetOrdinals: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var start: Int64 {
+  @_alwaysEmitIntoClient public var start: Int64 {
     get { Int64(raw: raw.field(0x7374617274000000, 0x0000000000000005, "start")) }
     set { raw.setField("start", newValue.raw) }
   }
@@ -556,11 +556,11 @@ public struct StatefulSetPersistentVolumeClaimRetentionPolicy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var whenDeleted: ByteString {
+  @_alwaysEmitIntoClient public var whenDeleted: ByteString {
     get { ByteString(raw: raw.field(0x7768656e44656c65, 0x746564000000000b, "whenDeleted")) }
     set { raw.setField("whenDeleted", unlessEmpty: newValue.raw) }
   }
-  public var whenScaled: ByteString {
+  @_alwaysEmitIntoClient public var whenScaled: ByteString {
     get { ByteString(raw: raw.field(0x7768656e5363616c, 0x656400000000000a, "whenScaled")) }
     set { raw.setField("whenScaled", unlessEmpty: newValue.raw) }
   }
@@ -571,47 +571,47 @@ public struct StatefulSetSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var minReadySeconds: Int64 {
+  @_alwaysEmitIntoClient public var minReadySeconds: Int64 {
     get { Int64(raw: raw.field(0x6d696e5265616479, 0x5365636f6e64730f, "minReadySeconds")) }
     set { raw.setField("minReadySeconds", unlessEmpty: newValue.raw) }
   }
-  public var ordinals: StatefulSetOrdinals? {
+  @_alwaysEmitIntoClient public var ordinals: StatefulSetOrdinals? {
     get { StatefulSetOrdinals(ifPresent: raw.field(0x6f7264696e616c73, 0x0000000000000008, "ordinals")) }
     set { raw.setField("ordinals", newValue?.raw) }
   }
-  public var persistentVolumeClaimRetentionPolicy: StatefulSetPersistentVolumeClaimRetentionPolicy? {
+  @_alwaysEmitIntoClient public var persistentVolumeClaimRetentionPolicy: StatefulSetPersistentVolumeClaimRetentionPolicy? {
     get { StatefulSetPersistentVolumeClaimRetentionPolicy(ifPresent: raw.field(0x7065727369737465, 0x6e74566f6c756dff, "persistentVolumeClaimRetentionPolicy")) }
     set { raw.setField("persistentVolumeClaimRetentionPolicy", newValue?.raw) }
   }
-  public var podManagementPolicy: StatefulSetPodManagementPolicy {
+  @_alwaysEmitIntoClient public var podManagementPolicy: StatefulSetPodManagementPolicy {
     get { StatefulSetPodManagementPolicy(raw: raw.field(0x706f644d616e6167, 0x656d656e74506fff, "podManagementPolicy")) }
     set { raw.setField("podManagementPolicy", unlessEmpty: newValue.raw) }
   }
-  public var replicas: Int64? {
+  @_alwaysEmitIntoClient public var replicas: Int64? {
     get { Int64(ifPresent: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
     set { raw.setField("replicas", newValue?.raw) }
   }
-  public var revisionHistoryLimit: Int64? {
+  @_alwaysEmitIntoClient public var revisionHistoryLimit: Int64? {
     get { Int64(ifPresent: raw.field(0x7265766973696f6e, 0x486973746f7279ff, "revisionHistoryLimit")) }
     set { raw.setField("revisionHistoryLimit", newValue?.raw) }
   }
-  public var selector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue?.raw) }
   }
-  public var serviceName: ByteString {
+  @_alwaysEmitIntoClient public var serviceName: ByteString {
     get { ByteString(raw: raw.field(0x736572766963654e, 0x616d65000000000b, "serviceName")) }
     set { raw.setField("serviceName", newValue.raw) }
   }
-  public var template: PodTemplateSpec {
+  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
     get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
     set { raw.setField("template", newValue.raw) }
   }
-  public var updateStrategy: StatefulSetUpdateStrategy {
+  @_alwaysEmitIntoClient public var updateStrategy: StatefulSetUpdateStrategy {
     get { StatefulSetUpdateStrategy(raw: raw.field(0x7570646174655374, 0x726174656779000e, "updateStrategy")) }
     set { raw.setField("updateStrategy", newValue.raw) }
   }
-  public var volumeClaimTemplates: ListView<PersistentVolumeClaim> {
+  @_alwaysEmitIntoClient public var volumeClaimTemplates: ListView<PersistentVolumeClaim> {
     get { ListView<PersistentVolumeClaim>(raw: raw.field(0x766f6c756d65436c, 0x61696d54656d70ff, "volumeClaimTemplates")) }
     set { raw.setField("volumeClaimTemplates", unlessEmpty: newValue.raw) }
   }
@@ -622,43 +622,43 @@ public struct StatefulSetStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var availableReplicas: Int64 {
+  @_alwaysEmitIntoClient public var availableReplicas: Int64 {
     get { Int64(raw: raw.field(0x617661696c61626c, 0x655265706c6963ff, "availableReplicas")) }
     set { raw.setField("availableReplicas", newValue.raw) }
   }
-  public var collisionCount: Int64? {
+  @_alwaysEmitIntoClient public var collisionCount: Int64? {
     get { Int64(ifPresent: raw.field(0x636f6c6c6973696f, 0x6e436f756e74000e, "collisionCount")) }
     set { raw.setField("collisionCount", newValue?.raw) }
   }
-  public var conditions: ListView<StatefulSetCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<StatefulSetCondition> {
     get { ListView<StatefulSetCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var currentReplicas: Int64 {
+  @_alwaysEmitIntoClient public var currentReplicas: Int64 {
     get { Int64(raw: raw.field(0x63757272656e7452, 0x65706c696361730f, "currentReplicas")) }
     set { raw.setField("currentReplicas", unlessEmpty: newValue.raw) }
   }
-  public var currentRevision: ByteString {
+  @_alwaysEmitIntoClient public var currentRevision: ByteString {
     get { ByteString(raw: raw.field(0x63757272656e7452, 0x65766973696f6e0f, "currentRevision")) }
     set { raw.setField("currentRevision", unlessEmpty: newValue.raw) }
   }
-  public var observedGeneration: Int64 {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
     get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
-  public var readyReplicas: Int64 {
+  @_alwaysEmitIntoClient public var readyReplicas: Int64 {
     get { Int64(raw: raw.field(0x7265616479526570, 0x6c6963617300000d, "readyReplicas")) }
     set { raw.setField("readyReplicas", unlessEmpty: newValue.raw) }
   }
-  public var replicas: Int64 {
+  @_alwaysEmitIntoClient public var replicas: Int64 {
     get { Int64(raw: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
     set { raw.setField("replicas", newValue.raw) }
   }
-  public var updateRevision: ByteString {
+  @_alwaysEmitIntoClient public var updateRevision: ByteString {
     get { ByteString(raw: raw.field(0x7570646174655265, 0x766973696f6e000e, "updateRevision")) }
     set { raw.setField("updateRevision", unlessEmpty: newValue.raw) }
   }
-  public var updatedReplicas: Int64 {
+  @_alwaysEmitIntoClient public var updatedReplicas: Int64 {
     get { Int64(raw: raw.field(0x7570646174656452, 0x65706c696361730f, "updatedReplicas")) }
     set { raw.setField("updatedReplicas", unlessEmpty: newValue.raw) }
   }
@@ -669,11 +669,11 @@ public struct StatefulSetUpdateStrategy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var rollingUpdate: RollingUpdateStatefulSetStrategy? {
+  @_alwaysEmitIntoClient public var rollingUpdate: RollingUpdateStatefulSetStrategy? {
     get { RollingUpdateStatefulSetStrategy(ifPresent: raw.field(0x726f6c6c696e6755, 0x706461746500000d, "rollingUpdate")) }
     set { raw.setField("rollingUpdate", newValue?.raw) }
   }
-  public var type: UpdateStrategyType {
+  @_alwaysEmitIntoClient public var type: UpdateStrategyType {
     get { UpdateStrategyType(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }

@@ -9,19 +9,19 @@ public struct BoundObjectReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var uid: ByteString {
+  @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
@@ -32,23 +32,23 @@ public struct AuthenticationV1TokenRequest: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: TokenRequestSpec {
+  @_alwaysEmitIntoClient public var spec: TokenRequestSpec {
     get { TokenRequestSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: TokenRequestStatus {
+  @_alwaysEmitIntoClient public var status: TokenRequestStatus {
     get { TokenRequestStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -59,15 +59,15 @@ public struct TokenRequestSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var audiences: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var audiences: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x61756469656e6365, 0x7300000000000009, "audiences")) }
     set { raw.setField("audiences", unlessEmpty: newValue.raw) }
   }
-  public var boundObjectRef: BoundObjectReference? {
+  @_alwaysEmitIntoClient public var boundObjectRef: BoundObjectReference? {
     get { BoundObjectReference(ifPresent: raw.field(0x626f756e644f626a, 0x656374526566000e, "boundObjectRef")) }
     set { raw.setField("boundObjectRef", newValue?.raw) }
   }
-  public var expirationSeconds: Int64? {
+  @_alwaysEmitIntoClient public var expirationSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x6578706972617469, 0x6f6e5365636f6eff, "expirationSeconds")) }
     set { raw.setField("expirationSeconds", newValue?.raw) }
   }
@@ -78,11 +78,11 @@ public struct TokenRequestStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var expirationTimestamp: ByteString? {
+  @_alwaysEmitIntoClient public var expirationTimestamp: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6578706972617469, 0x6f6e54696d6573ff, "expirationTimestamp")) }
     set { raw.setField("expirationTimestamp", newValue?.raw) }
   }
-  public var token: ByteString {
+  @_alwaysEmitIntoClient public var token: ByteString {
     get { ByteString(raw: raw.field(0x746f6b656e000000, 0x0000000000000005, "token")) }
     set { raw.setField("token", newValue.raw) }
   }
@@ -93,19 +93,19 @@ public struct SelfSubjectReview: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var status: SelfSubjectReviewStatus {
+  @_alwaysEmitIntoClient public var status: SelfSubjectReviewStatus {
     get { SelfSubjectReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -116,7 +116,7 @@ public struct SelfSubjectReviewStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var userInfo: AuthenticationV1UserInfo {
+  @_alwaysEmitIntoClient public var userInfo: AuthenticationV1UserInfo {
     get { AuthenticationV1UserInfo(raw: raw.field(0x75736572496e666f, 0x0000000000000008, "userInfo")) }
     set { raw.setField("userInfo", newValue.raw) }
   }
@@ -127,23 +127,23 @@ public struct TokenReview: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: TokenReviewSpec {
+  @_alwaysEmitIntoClient public var spec: TokenReviewSpec {
     get { TokenReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: TokenReviewStatus {
+  @_alwaysEmitIntoClient public var status: TokenReviewStatus {
     get { TokenReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -154,11 +154,11 @@ public struct TokenReviewSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var audiences: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var audiences: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x61756469656e6365, 0x7300000000000009, "audiences")) }
     set { raw.setField("audiences", unlessEmpty: newValue.raw) }
   }
-  public var token: ByteString {
+  @_alwaysEmitIntoClient public var token: ByteString {
     get { ByteString(raw: raw.field(0x746f6b656e000000, 0x0000000000000005, "token")) }
     set { raw.setField("token", unlessEmpty: newValue.raw) }
   }
@@ -169,19 +169,19 @@ public struct TokenReviewStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var audiences: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var audiences: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x61756469656e6365, 0x7300000000000009, "audiences")) }
     set { raw.setField("audiences", unlessEmpty: newValue.raw) }
   }
-  public var authenticated: Bool {
+  @_alwaysEmitIntoClient public var authenticated: Bool {
     get { Bool(raw: raw.field(0x61757468656e7469, 0x636174656400000d, "authenticated")) }
     set { raw.setField("authenticated", unlessEmpty: newValue.raw) }
   }
-  public var error: ByteString {
+  @_alwaysEmitIntoClient public var error: ByteString {
     get { ByteString(raw: raw.field(0x6572726f72000000, 0x0000000000000005, "error")) }
     set { raw.setField("error", unlessEmpty: newValue.raw) }
   }
-  public var user: AuthenticationV1UserInfo {
+  @_alwaysEmitIntoClient public var user: AuthenticationV1UserInfo {
     get { AuthenticationV1UserInfo(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
     set { raw.setField("user", newValue.raw) }
   }
@@ -192,19 +192,19 @@ public struct AuthenticationV1UserInfo: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var extra: MapView<ListView<ByteString>> {
+  @_alwaysEmitIntoClient public var extra: MapView<ListView<ByteString>> {
     get { MapView<ListView<ByteString>>(raw: raw.field(0x6578747261000000, 0x0000000000000005, "extra")) }
     set { raw.setField("extra", unlessEmpty: newValue.raw) }
   }
-  public var groups: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var groups: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x67726f7570730000, 0x0000000000000006, "groups")) }
     set { raw.setField("groups", unlessEmpty: newValue.raw) }
   }
-  public var uid: ByteString {
+  @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
-  public var username: ByteString {
+  @_alwaysEmitIntoClient public var username: ByteString {
     get { ByteString(raw: raw.field(0x757365726e616d65, 0x0000000000000008, "username")) }
     set { raw.setField("username", unlessEmpty: newValue.raw) }
   }

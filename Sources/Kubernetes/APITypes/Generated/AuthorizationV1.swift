@@ -9,11 +9,11 @@ public struct FieldSelectorAttributes: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var rawSelector: ByteString {
+  @_alwaysEmitIntoClient public var rawSelector: ByteString {
     get { ByteString(raw: raw.field(0x72617753656c6563, 0x746f72000000000b, "rawSelector")) }
     set { raw.setField("rawSelector", unlessEmpty: newValue.raw) }
   }
-  public var requirements: ListView<FieldSelectorRequirement> {
+  @_alwaysEmitIntoClient public var requirements: ListView<FieldSelectorRequirement> {
     get { ListView<FieldSelectorRequirement>(raw: raw.field(0x726571756972656d, 0x656e74730000000c, "requirements")) }
     set { raw.setField("requirements", unlessEmpty: newValue.raw) }
   }
@@ -24,11 +24,11 @@ public struct LabelSelectorAttributes: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var rawSelector: ByteString {
+  @_alwaysEmitIntoClient public var rawSelector: ByteString {
     get { ByteString(raw: raw.field(0x72617753656c6563, 0x746f72000000000b, "rawSelector")) }
     set { raw.setField("rawSelector", unlessEmpty: newValue.raw) }
   }
-  public var requirements: ListView<LabelSelectorRequirement> {
+  @_alwaysEmitIntoClient public var requirements: ListView<LabelSelectorRequirement> {
     get { ListView<LabelSelectorRequirement>(raw: raw.field(0x726571756972656d, 0x656e74730000000c, "requirements")) }
     set { raw.setField("requirements", unlessEmpty: newValue.raw) }
   }
@@ -39,23 +39,23 @@ public struct LocalSubjectAccessReview: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: SubjectAccessReviewSpec {
+  @_alwaysEmitIntoClient public var spec: SubjectAccessReviewSpec {
     get { SubjectAccessReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: SubjectAccessReviewStatus {
+  @_alwaysEmitIntoClient public var status: SubjectAccessReviewStatus {
     get { SubjectAccessReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -66,11 +66,11 @@ public struct NonResourceAttributes: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", unlessEmpty: newValue.raw) }
   }
-  public var verb: ByteString {
+  @_alwaysEmitIntoClient public var verb: ByteString {
     get { ByteString(raw: raw.field(0x7665726200000000, 0x0000000000000004, "verb")) }
     set { raw.setField("verb", unlessEmpty: newValue.raw) }
   }
@@ -81,11 +81,11 @@ public struct NonResourceRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var nonResourceURLs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var nonResourceURLs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6e6f6e5265736f75, 0x72636555524c730f, "nonResourceURLs")) }
     set { raw.setField("nonResourceURLs", unlessEmpty: newValue.raw) }
   }
-  public var verbs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
     set { raw.setField("verbs", unlessEmpty: newValue.raw) }
   }
@@ -96,39 +96,39 @@ public struct ResourceAttributes: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fieldSelector: FieldSelectorAttributes? {
+  @_alwaysEmitIntoClient public var fieldSelector: FieldSelectorAttributes? {
     get { FieldSelectorAttributes(ifPresent: raw.field(0x6669656c6453656c, 0x6563746f7200000d, "fieldSelector")) }
     set { raw.setField("fieldSelector", newValue?.raw) }
   }
-  public var group: ByteString {
+  @_alwaysEmitIntoClient public var group: ByteString {
     get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
     set { raw.setField("group", unlessEmpty: newValue.raw) }
   }
-  public var labelSelector: LabelSelectorAttributes? {
+  @_alwaysEmitIntoClient public var labelSelector: LabelSelectorAttributes? {
     get { LabelSelectorAttributes(ifPresent: raw.field(0x6c6162656c53656c, 0x6563746f7200000d, "labelSelector")) }
     set { raw.setField("labelSelector", newValue?.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
-  public var resource: ByteString {
+  @_alwaysEmitIntoClient public var resource: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
     set { raw.setField("resource", unlessEmpty: newValue.raw) }
   }
-  public var subresource: ByteString {
+  @_alwaysEmitIntoClient public var subresource: ByteString {
     get { ByteString(raw: raw.field(0x7375627265736f75, 0x726365000000000b, "subresource")) }
     set { raw.setField("subresource", unlessEmpty: newValue.raw) }
   }
-  public var verb: ByteString {
+  @_alwaysEmitIntoClient public var verb: ByteString {
     get { ByteString(raw: raw.field(0x7665726200000000, 0x0000000000000004, "verb")) }
     set { raw.setField("verb", unlessEmpty: newValue.raw) }
   }
-  public var version: ByteString {
+  @_alwaysEmitIntoClient public var version: ByteString {
     get { ByteString(raw: raw.field(0x76657273696f6e00, 0x0000000000000007, "version")) }
     set { raw.setField("version", unlessEmpty: newValue.raw) }
   }
@@ -139,19 +139,19 @@ public struct ResourceRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiGroups: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var apiGroups: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x61706947726f7570, 0x7300000000000009, "apiGroups")) }
     set { raw.setField("apiGroups", unlessEmpty: newValue.raw) }
   }
-  public var resourceNames: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var resourceNames: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x4e616d657300000d, "resourceNames")) }
     set { raw.setField("resourceNames", unlessEmpty: newValue.raw) }
   }
-  public var resources: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var resources: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", unlessEmpty: newValue.raw) }
   }
-  public var verbs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
     set { raw.setField("verbs", unlessEmpty: newValue.raw) }
   }
@@ -162,23 +162,23 @@ public struct SelfSubjectAccessReview: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: SelfSubjectAccessReviewSpec {
+  @_alwaysEmitIntoClient public var spec: SelfSubjectAccessReviewSpec {
     get { SelfSubjectAccessReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: SubjectAccessReviewStatus {
+  @_alwaysEmitIntoClient public var status: SubjectAccessReviewStatus {
     get { SubjectAccessReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -189,11 +189,11 @@ public struct SelfSubjectAccessReviewSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var nonResourceAttributes: NonResourceAttributes? {
+  @_alwaysEmitIntoClient public var nonResourceAttributes: NonResourceAttributes? {
     get { NonResourceAttributes(ifPresent: raw.field(0x6e6f6e5265736f75, 0x72636541747472ff, "nonResourceAttributes")) }
     set { raw.setField("nonResourceAttributes", newValue?.raw) }
   }
-  public var resourceAttributes: ResourceAttributes? {
+  @_alwaysEmitIntoClient public var resourceAttributes: ResourceAttributes? {
     get { ResourceAttributes(ifPresent: raw.field(0x7265736f75726365, 0x41747472696275ff, "resourceAttributes")) }
     set { raw.setField("resourceAttributes", newValue?.raw) }
   }
@@ -204,23 +204,23 @@ public struct SelfSubjectRulesReview: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: SelfSubjectRulesReviewSpec {
+  @_alwaysEmitIntoClient public var spec: SelfSubjectRulesReviewSpec {
     get { SelfSubjectRulesReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: SubjectRulesReviewStatus {
+  @_alwaysEmitIntoClient public var status: SubjectRulesReviewStatus {
     get { SubjectRulesReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -231,7 +231,7 @@ public struct SelfSubjectRulesReviewSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
@@ -242,23 +242,23 @@ public struct SubjectAccessReview: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: SubjectAccessReviewSpec {
+  @_alwaysEmitIntoClient public var spec: SubjectAccessReviewSpec {
     get { SubjectAccessReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: SubjectAccessReviewStatus {
+  @_alwaysEmitIntoClient public var status: SubjectAccessReviewStatus {
     get { SubjectAccessReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -269,27 +269,27 @@ public struct SubjectAccessReviewSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var extra: MapView<ListView<ByteString>> {
+  @_alwaysEmitIntoClient public var extra: MapView<ListView<ByteString>> {
     get { MapView<ListView<ByteString>>(raw: raw.field(0x6578747261000000, 0x0000000000000005, "extra")) }
     set { raw.setField("extra", unlessEmpty: newValue.raw) }
   }
-  public var groups: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var groups: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x67726f7570730000, 0x0000000000000006, "groups")) }
     set { raw.setField("groups", unlessEmpty: newValue.raw) }
   }
-  public var nonResourceAttributes: NonResourceAttributes? {
+  @_alwaysEmitIntoClient public var nonResourceAttributes: NonResourceAttributes? {
     get { NonResourceAttributes(ifPresent: raw.field(0x6e6f6e5265736f75, 0x72636541747472ff, "nonResourceAttributes")) }
     set { raw.setField("nonResourceAttributes", newValue?.raw) }
   }
-  public var resourceAttributes: ResourceAttributes? {
+  @_alwaysEmitIntoClient public var resourceAttributes: ResourceAttributes? {
     get { ResourceAttributes(ifPresent: raw.field(0x7265736f75726365, 0x41747472696275ff, "resourceAttributes")) }
     set { raw.setField("resourceAttributes", newValue?.raw) }
   }
-  public var uid: ByteString {
+  @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
-  public var user: ByteString {
+  @_alwaysEmitIntoClient public var user: ByteString {
     get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
     set { raw.setField("user", unlessEmpty: newValue.raw) }
   }
@@ -300,19 +300,19 @@ public struct SubjectAccessReviewStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allowed: Bool {
+  @_alwaysEmitIntoClient public var allowed: Bool {
     get { Bool(raw: raw.field(0x616c6c6f77656400, 0x0000000000000007, "allowed")) }
     set { raw.setField("allowed", newValue.raw) }
   }
-  public var denied: Bool {
+  @_alwaysEmitIntoClient public var denied: Bool {
     get { Bool(raw: raw.field(0x64656e6965640000, 0x0000000000000006, "denied")) }
     set { raw.setField("denied", unlessEmpty: newValue.raw) }
   }
-  public var evaluationError: ByteString {
+  @_alwaysEmitIntoClient public var evaluationError: ByteString {
     get { ByteString(raw: raw.field(0x6576616c75617469, 0x6f6e4572726f720f, "evaluationError")) }
     set { raw.setField("evaluationError", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
@@ -323,19 +323,19 @@ public struct SubjectRulesReviewStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var evaluationError: ByteString {
+  @_alwaysEmitIntoClient public var evaluationError: ByteString {
     get { ByteString(raw: raw.field(0x6576616c75617469, 0x6f6e4572726f720f, "evaluationError")) }
     set { raw.setField("evaluationError", unlessEmpty: newValue.raw) }
   }
-  public var incomplete: Bool {
+  @_alwaysEmitIntoClient public var incomplete: Bool {
     get { Bool(raw: raw.field(0x696e636f6d706c65, 0x746500000000000a, "incomplete")) }
     set { raw.setField("incomplete", newValue.raw) }
   }
-  public var nonResourceRules: ListView<NonResourceRule> {
+  @_alwaysEmitIntoClient public var nonResourceRules: ListView<NonResourceRule> {
     get { ListView<NonResourceRule>(raw: raw.field(0x6e6f6e5265736f75, 0x72636552756c65ff, "nonResourceRules")) }
     set { raw.setField("nonResourceRules", unlessEmpty: newValue.raw) }
   }
-  public var resourceRules: ListView<ResourceRule> {
+  @_alwaysEmitIntoClient public var resourceRules: ListView<ResourceRule> {
     get { ListView<ResourceRule>(raw: raw.field(0x7265736f75726365, 0x52756c657300000d, "resourceRules")) }
     set { raw.setField("resourceRules", unlessEmpty: newValue.raw) }
   }

@@ -9,23 +9,23 @@ public struct AutoscalingV1Scale: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ScaleSpec {
+  @_alwaysEmitIntoClient public var spec: ScaleSpec {
     get { ScaleSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: ScaleStatus {
+  @_alwaysEmitIntoClient public var status: ScaleStatus {
     get { ScaleStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -36,7 +36,7 @@ public struct ScaleSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var replicas: Int64 {
+  @_alwaysEmitIntoClient public var replicas: Int64 {
     get { Int64(raw: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
     set { raw.setField("replicas", newValue.raw) }
   }
@@ -47,11 +47,11 @@ public struct ScaleStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var replicas: Int64 {
+  @_alwaysEmitIntoClient public var replicas: Int64 {
     get { Int64(raw: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
     set { raw.setField("replicas", newValue.raw) }
   }
-  public var selector: ByteString {
+  @_alwaysEmitIntoClient public var selector: ByteString {
     get { ByteString(raw: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", unlessEmpty: newValue.raw) }
   }
@@ -62,15 +62,15 @@ public struct AutoscalingV1CrossVersionObjectReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -81,23 +81,23 @@ public struct AutoscalingV1HorizontalPodAutoscaler: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: AutoscalingV1HorizontalPodAutoscalerSpec {
+  @_alwaysEmitIntoClient public var spec: AutoscalingV1HorizontalPodAutoscalerSpec {
     get { AutoscalingV1HorizontalPodAutoscalerSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: AutoscalingV1HorizontalPodAutoscalerStatus {
+  @_alwaysEmitIntoClient public var status: AutoscalingV1HorizontalPodAutoscalerStatus {
     get { AutoscalingV1HorizontalPodAutoscalerStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -108,19 +108,19 @@ public struct AutoscalingV1HorizontalPodAutoscalerSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var maxReplicas: Int64 {
+  @_alwaysEmitIntoClient public var maxReplicas: Int64 {
     get { Int64(raw: raw.field(0x6d61785265706c69, 0x636173000000000b, "maxReplicas")) }
     set { raw.setField("maxReplicas", newValue.raw) }
   }
-  public var minReplicas: Int64? {
+  @_alwaysEmitIntoClient public var minReplicas: Int64? {
     get { Int64(ifPresent: raw.field(0x6d696e5265706c69, 0x636173000000000b, "minReplicas")) }
     set { raw.setField("minReplicas", newValue?.raw) }
   }
-  public var scaleTargetRef: AutoscalingV1CrossVersionObjectReference {
+  @_alwaysEmitIntoClient public var scaleTargetRef: AutoscalingV1CrossVersionObjectReference {
     get { AutoscalingV1CrossVersionObjectReference(raw: raw.field(0x7363616c65546172, 0x676574526566000e, "scaleTargetRef")) }
     set { raw.setField("scaleTargetRef", newValue.raw) }
   }
-  public var targetCPUUtilizationPercentage: Int64? {
+  @_alwaysEmitIntoClient public var targetCPUUtilizationPercentage: Int64? {
     get { Int64(ifPresent: raw.field(0x7461726765744350, 0x555574696c697aff, "targetCPUUtilizationPercentage")) }
     set { raw.setField("targetCPUUtilizationPercentage", newValue?.raw) }
   }
@@ -131,23 +131,23 @@ public struct AutoscalingV1HorizontalPodAutoscalerStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var currentCPUUtilizationPercentage: Int64? {
+  @_alwaysEmitIntoClient public var currentCPUUtilizationPercentage: Int64? {
     get { Int64(ifPresent: raw.field(0x63757272656e7443, 0x50555574696c69ff, "currentCPUUtilizationPercentage")) }
     set { raw.setField("currentCPUUtilizationPercentage", newValue?.raw) }
   }
-  public var currentReplicas: Int64 {
+  @_alwaysEmitIntoClient public var currentReplicas: Int64 {
     get { Int64(raw: raw.field(0x63757272656e7452, 0x65706c696361730f, "currentReplicas")) }
     set { raw.setField("currentReplicas", newValue.raw) }
   }
-  public var desiredReplicas: Int64 {
+  @_alwaysEmitIntoClient public var desiredReplicas: Int64 {
     get { Int64(raw: raw.field(0x6465736972656452, 0x65706c696361730f, "desiredReplicas")) }
     set { raw.setField("desiredReplicas", newValue.raw) }
   }
-  public var lastScaleTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastScaleTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745363616c, 0x6554696d6500000d, "lastScaleTime")) }
     set { raw.setField("lastScaleTime", newValue?.raw) }
   }
-  public var observedGeneration: Int64? {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64? {
     get { Int64(ifPresent: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", newValue?.raw) }
   }

@@ -9,15 +9,15 @@ public struct ContainerResourceMetricSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var container: ByteString {
+  @_alwaysEmitIntoClient public var container: ByteString {
     get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x7200000000000009, "container")) }
     set { raw.setField("container", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var target: MetricTarget {
+  @_alwaysEmitIntoClient public var target: MetricTarget {
     get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
     set { raw.setField("target", newValue.raw) }
   }
@@ -28,15 +28,15 @@ public struct ContainerResourceMetricStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var container: ByteString {
+  @_alwaysEmitIntoClient public var container: ByteString {
     get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x7200000000000009, "container")) }
     set { raw.setField("container", newValue.raw) }
   }
-  public var current: MetricValueStatus {
+  @_alwaysEmitIntoClient public var current: MetricValueStatus {
     get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
     set { raw.setField("current", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -47,15 +47,15 @@ public struct CrossVersionObjectReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -66,11 +66,11 @@ public struct ExternalMetricSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var metric: MetricIdentifier {
+  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
     get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
     set { raw.setField("metric", newValue.raw) }
   }
-  public var target: MetricTarget {
+  @_alwaysEmitIntoClient public var target: MetricTarget {
     get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
     set { raw.setField("target", newValue.raw) }
   }
@@ -81,11 +81,11 @@ public struct ExternalMetricStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var current: MetricValueStatus {
+  @_alwaysEmitIntoClient public var current: MetricValueStatus {
     get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
     set { raw.setField("current", newValue.raw) }
   }
-  public var metric: MetricIdentifier {
+  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
     get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
     set { raw.setField("metric", newValue.raw) }
   }
@@ -96,15 +96,15 @@ public struct HPAScalingPolicy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var periodSeconds: Int64 {
+  @_alwaysEmitIntoClient public var periodSeconds: Int64 {
     get { Int64(raw: raw.field(0x706572696f645365, 0x636f6e647300000d, "periodSeconds")) }
     set { raw.setField("periodSeconds", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
-  public var value: Int64 {
+  @_alwaysEmitIntoClient public var value: Int64 {
     get { Int64(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", newValue.raw) }
   }
@@ -115,19 +115,19 @@ public struct HPAScalingRules: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var policies: ListView<HPAScalingPolicy> {
+  @_alwaysEmitIntoClient public var policies: ListView<HPAScalingPolicy> {
     get { ListView<HPAScalingPolicy>(raw: raw.field(0x706f6c6963696573, 0x0000000000000008, "policies")) }
     set { raw.setField("policies", unlessEmpty: newValue.raw) }
   }
-  public var selectPolicy: ByteString? {
+  @_alwaysEmitIntoClient public var selectPolicy: ByteString? {
     get { ByteString(ifPresent: raw.field(0x73656c656374506f, 0x6c6963790000000c, "selectPolicy")) }
     set { raw.setField("selectPolicy", newValue?.raw) }
   }
-  public var stabilizationWindowSeconds: Int64? {
+  @_alwaysEmitIntoClient public var stabilizationWindowSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x73746162696c697a, 0x6174696f6e5769ff, "stabilizationWindowSeconds")) }
     set { raw.setField("stabilizationWindowSeconds", newValue?.raw) }
   }
-  public var tolerance: Value? {
+  @_alwaysEmitIntoClient public var tolerance: Value? {
     get { Value(ifPresent: raw.field(0x746f6c6572616e63, 0x6500000000000009, "tolerance")) }
     set { raw.setField("tolerance", newValue?.raw) }
   }
@@ -138,23 +138,23 @@ public struct HorizontalPodAutoscaler: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: HorizontalPodAutoscalerSpec {
+  @_alwaysEmitIntoClient public var spec: HorizontalPodAutoscalerSpec {
     get { HorizontalPodAutoscalerSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: HorizontalPodAutoscalerStatus {
+  @_alwaysEmitIntoClient public var status: HorizontalPodAutoscalerStatus {
     get { HorizontalPodAutoscalerStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -165,11 +165,11 @@ public struct HorizontalPodAutoscalerBehavior: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var scaleDown: HPAScalingRules? {
+  @_alwaysEmitIntoClient public var scaleDown: HPAScalingRules? {
     get { HPAScalingRules(ifPresent: raw.field(0x7363616c65446f77, 0x6e00000000000009, "scaleDown")) }
     set { raw.setField("scaleDown", newValue?.raw) }
   }
-  public var scaleUp: HPAScalingRules? {
+  @_alwaysEmitIntoClient public var scaleUp: HPAScalingRules? {
     get { HPAScalingRules(ifPresent: raw.field(0x7363616c65557000, 0x0000000000000007, "scaleUp")) }
     set { raw.setField("scaleUp", newValue?.raw) }
   }
@@ -180,23 +180,23 @@ public struct HorizontalPodAutoscalerCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -207,23 +207,23 @@ public struct HorizontalPodAutoscalerSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var behavior: HorizontalPodAutoscalerBehavior? {
+  @_alwaysEmitIntoClient public var behavior: HorizontalPodAutoscalerBehavior? {
     get { HorizontalPodAutoscalerBehavior(ifPresent: raw.field(0x6265686176696f72, 0x0000000000000008, "behavior")) }
     set { raw.setField("behavior", newValue?.raw) }
   }
-  public var maxReplicas: Int64 {
+  @_alwaysEmitIntoClient public var maxReplicas: Int64 {
     get { Int64(raw: raw.field(0x6d61785265706c69, 0x636173000000000b, "maxReplicas")) }
     set { raw.setField("maxReplicas", newValue.raw) }
   }
-  public var metrics: ListView<MetricSpec> {
+  @_alwaysEmitIntoClient public var metrics: ListView<MetricSpec> {
     get { ListView<MetricSpec>(raw: raw.field(0x6d65747269637300, 0x0000000000000007, "metrics")) }
     set { raw.setField("metrics", unlessEmpty: newValue.raw) }
   }
-  public var minReplicas: Int64? {
+  @_alwaysEmitIntoClient public var minReplicas: Int64? {
     get { Int64(ifPresent: raw.field(0x6d696e5265706c69, 0x636173000000000b, "minReplicas")) }
     set { raw.setField("minReplicas", newValue?.raw) }
   }
-  public var scaleTargetRef: CrossVersionObjectReference {
+  @_alwaysEmitIntoClient public var scaleTargetRef: CrossVersionObjectReference {
     get { CrossVersionObjectReference(raw: raw.field(0x7363616c65546172, 0x676574526566000e, "scaleTargetRef")) }
     set { raw.setField("scaleTargetRef", newValue.raw) }
   }
@@ -234,27 +234,27 @@ public struct HorizontalPodAutoscalerStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var conditions: ListView<HorizontalPodAutoscalerCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<HorizontalPodAutoscalerCondition> {
     get { ListView<HorizontalPodAutoscalerCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var currentMetrics: ListView<MetricStatus> {
+  @_alwaysEmitIntoClient public var currentMetrics: ListView<MetricStatus> {
     get { ListView<MetricStatus>(raw: raw.field(0x63757272656e744d, 0x657472696373000e, "currentMetrics")) }
     set { raw.setField("currentMetrics", unlessEmpty: newValue.raw) }
   }
-  public var currentReplicas: Int64 {
+  @_alwaysEmitIntoClient public var currentReplicas: Int64 {
     get { Int64(raw: raw.field(0x63757272656e7452, 0x65706c696361730f, "currentReplicas")) }
     set { raw.setField("currentReplicas", unlessEmpty: newValue.raw) }
   }
-  public var desiredReplicas: Int64 {
+  @_alwaysEmitIntoClient public var desiredReplicas: Int64 {
     get { Int64(raw: raw.field(0x6465736972656452, 0x65706c696361730f, "desiredReplicas")) }
     set { raw.setField("desiredReplicas", newValue.raw) }
   }
-  public var lastScaleTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastScaleTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745363616c, 0x6554696d6500000d, "lastScaleTime")) }
     set { raw.setField("lastScaleTime", newValue?.raw) }
   }
-  public var observedGeneration: Int64? {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64? {
     get { Int64(ifPresent: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", newValue?.raw) }
   }
@@ -265,11 +265,11 @@ public struct MetricIdentifier: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var selector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue?.raw) }
   }
@@ -280,27 +280,27 @@ public struct MetricSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var containerResource: ContainerResourceMetricSource? {
+  @_alwaysEmitIntoClient public var containerResource: ContainerResourceMetricSource? {
     get { ContainerResourceMetricSource(ifPresent: raw.field(0x636f6e7461696e65, 0x725265736f7572ff, "containerResource")) }
     set { raw.setField("containerResource", newValue?.raw) }
   }
-  public var external: ExternalMetricSource? {
+  @_alwaysEmitIntoClient public var external: ExternalMetricSource? {
     get { ExternalMetricSource(ifPresent: raw.field(0x65787465726e616c, 0x0000000000000008, "external")) }
     set { raw.setField("external", newValue?.raw) }
   }
-  public var object: ObjectMetricSource? {
+  @_alwaysEmitIntoClient public var object: ObjectMetricSource? {
     get { ObjectMetricSource(ifPresent: raw.field(0x6f626a6563740000, 0x0000000000000006, "object")) }
     set { raw.setField("object", newValue?.raw) }
   }
-  public var pods: PodsMetricSource? {
+  @_alwaysEmitIntoClient public var pods: PodsMetricSource? {
     get { PodsMetricSource(ifPresent: raw.field(0x706f647300000000, 0x0000000000000004, "pods")) }
     set { raw.setField("pods", newValue?.raw) }
   }
-  public var resource: ResourceMetricSource? {
+  @_alwaysEmitIntoClient public var resource: ResourceMetricSource? {
     get { ResourceMetricSource(ifPresent: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
     set { raw.setField("resource", newValue?.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -311,27 +311,27 @@ public struct MetricStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var containerResource: ContainerResourceMetricStatus? {
+  @_alwaysEmitIntoClient public var containerResource: ContainerResourceMetricStatus? {
     get { ContainerResourceMetricStatus(ifPresent: raw.field(0x636f6e7461696e65, 0x725265736f7572ff, "containerResource")) }
     set { raw.setField("containerResource", newValue?.raw) }
   }
-  public var external: ExternalMetricStatus? {
+  @_alwaysEmitIntoClient public var external: ExternalMetricStatus? {
     get { ExternalMetricStatus(ifPresent: raw.field(0x65787465726e616c, 0x0000000000000008, "external")) }
     set { raw.setField("external", newValue?.raw) }
   }
-  public var object: ObjectMetricStatus? {
+  @_alwaysEmitIntoClient public var object: ObjectMetricStatus? {
     get { ObjectMetricStatus(ifPresent: raw.field(0x6f626a6563740000, 0x0000000000000006, "object")) }
     set { raw.setField("object", newValue?.raw) }
   }
-  public var pods: PodsMetricStatus? {
+  @_alwaysEmitIntoClient public var pods: PodsMetricStatus? {
     get { PodsMetricStatus(ifPresent: raw.field(0x706f647300000000, 0x0000000000000004, "pods")) }
     set { raw.setField("pods", newValue?.raw) }
   }
-  public var resource: ResourceMetricStatus? {
+  @_alwaysEmitIntoClient public var resource: ResourceMetricStatus? {
     get { ResourceMetricStatus(ifPresent: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
     set { raw.setField("resource", newValue?.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -342,19 +342,19 @@ public struct MetricTarget: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var averageUtilization: Int64? {
+  @_alwaysEmitIntoClient public var averageUtilization: Int64? {
     get { Int64(ifPresent: raw.field(0x6176657261676555, 0x74696c697a6174ff, "averageUtilization")) }
     set { raw.setField("averageUtilization", newValue?.raw) }
   }
-  public var averageValue: Value? {
+  @_alwaysEmitIntoClient public var averageValue: Value? {
     get { Value(ifPresent: raw.field(0x6176657261676556, 0x616c75650000000c, "averageValue")) }
     set { raw.setField("averageValue", newValue?.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
-  public var value: Value? {
+  @_alwaysEmitIntoClient public var value: Value? {
     get { Value(ifPresent: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", newValue?.raw) }
   }
@@ -365,15 +365,15 @@ public struct MetricValueStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var averageUtilization: Int64? {
+  @_alwaysEmitIntoClient public var averageUtilization: Int64? {
     get { Int64(ifPresent: raw.field(0x6176657261676555, 0x74696c697a6174ff, "averageUtilization")) }
     set { raw.setField("averageUtilization", newValue?.raw) }
   }
-  public var averageValue: Value? {
+  @_alwaysEmitIntoClient public var averageValue: Value? {
     get { Value(ifPresent: raw.field(0x6176657261676556, 0x616c75650000000c, "averageValue")) }
     set { raw.setField("averageValue", newValue?.raw) }
   }
-  public var value: Value? {
+  @_alwaysEmitIntoClient public var value: Value? {
     get { Value(ifPresent: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", newValue?.raw) }
   }
@@ -384,15 +384,15 @@ public struct ObjectMetricSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var describedObject: CrossVersionObjectReference {
+  @_alwaysEmitIntoClient public var describedObject: CrossVersionObjectReference {
     get { CrossVersionObjectReference(raw: raw.field(0x6465736372696265, 0x644f626a6563740f, "describedObject")) }
     set { raw.setField("describedObject", newValue.raw) }
   }
-  public var metric: MetricIdentifier {
+  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
     get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
     set { raw.setField("metric", newValue.raw) }
   }
-  public var target: MetricTarget {
+  @_alwaysEmitIntoClient public var target: MetricTarget {
     get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
     set { raw.setField("target", newValue.raw) }
   }
@@ -403,15 +403,15 @@ public struct ObjectMetricStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var current: MetricValueStatus {
+  @_alwaysEmitIntoClient public var current: MetricValueStatus {
     get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
     set { raw.setField("current", newValue.raw) }
   }
-  public var describedObject: CrossVersionObjectReference {
+  @_alwaysEmitIntoClient public var describedObject: CrossVersionObjectReference {
     get { CrossVersionObjectReference(raw: raw.field(0x6465736372696265, 0x644f626a6563740f, "describedObject")) }
     set { raw.setField("describedObject", newValue.raw) }
   }
-  public var metric: MetricIdentifier {
+  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
     get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
     set { raw.setField("metric", newValue.raw) }
   }
@@ -422,11 +422,11 @@ public struct PodsMetricSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var metric: MetricIdentifier {
+  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
     get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
     set { raw.setField("metric", newValue.raw) }
   }
-  public var target: MetricTarget {
+  @_alwaysEmitIntoClient public var target: MetricTarget {
     get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
     set { raw.setField("target", newValue.raw) }
   }
@@ -437,11 +437,11 @@ public struct PodsMetricStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var current: MetricValueStatus {
+  @_alwaysEmitIntoClient public var current: MetricValueStatus {
     get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
     set { raw.setField("current", newValue.raw) }
   }
-  public var metric: MetricIdentifier {
+  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
     get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
     set { raw.setField("metric", newValue.raw) }
   }
@@ -452,11 +452,11 @@ public struct ResourceMetricSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var target: MetricTarget {
+  @_alwaysEmitIntoClient public var target: MetricTarget {
     get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
     set { raw.setField("target", newValue.raw) }
   }
@@ -467,11 +467,11 @@ public struct ResourceMetricStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var current: MetricValueStatus {
+  @_alwaysEmitIntoClient public var current: MetricValueStatus {
     get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
     set { raw.setField("current", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }

@@ -9,23 +9,23 @@ public struct CronJob: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: CronJobSpec {
+  @_alwaysEmitIntoClient public var spec: CronJobSpec {
     get { CronJobSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: CronJobStatus {
+  @_alwaysEmitIntoClient public var status: CronJobStatus {
     get { CronJobStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -36,35 +36,35 @@ public struct CronJobSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var concurrencyPolicy: CronJobConcurrencyPolicy {
+  @_alwaysEmitIntoClient public var concurrencyPolicy: CronJobConcurrencyPolicy {
     get { CronJobConcurrencyPolicy(raw: raw.field(0x636f6e6375727265, 0x6e6379506f6c69ff, "concurrencyPolicy")) }
     set { raw.setField("concurrencyPolicy", unlessEmpty: newValue.raw) }
   }
-  public var failedJobsHistoryLimit: Int64? {
+  @_alwaysEmitIntoClient public var failedJobsHistoryLimit: Int64? {
     get { Int64(ifPresent: raw.field(0x6661696c65644a6f, 0x6273486973746fff, "failedJobsHistoryLimit")) }
     set { raw.setField("failedJobsHistoryLimit", newValue?.raw) }
   }
-  public var jobTemplate: JobTemplateSpec {
+  @_alwaysEmitIntoClient public var jobTemplate: JobTemplateSpec {
     get { JobTemplateSpec(raw: raw.field(0x6a6f6254656d706c, 0x617465000000000b, "jobTemplate")) }
     set { raw.setField("jobTemplate", newValue.raw) }
   }
-  public var schedule: ByteString {
+  @_alwaysEmitIntoClient public var schedule: ByteString {
     get { ByteString(raw: raw.field(0x7363686564756c65, 0x0000000000000008, "schedule")) }
     set { raw.setField("schedule", newValue.raw) }
   }
-  public var startingDeadlineSeconds: Int64? {
+  @_alwaysEmitIntoClient public var startingDeadlineSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x7374617274696e67, 0x446561646c696eff, "startingDeadlineSeconds")) }
     set { raw.setField("startingDeadlineSeconds", newValue?.raw) }
   }
-  public var successfulJobsHistoryLimit: Int64? {
+  @_alwaysEmitIntoClient public var successfulJobsHistoryLimit: Int64? {
     get { Int64(ifPresent: raw.field(0x7375636365737366, 0x756c4a6f627348ff, "successfulJobsHistoryLimit")) }
     set { raw.setField("successfulJobsHistoryLimit", newValue?.raw) }
   }
-  public var suspend: Bool? {
+  @_alwaysEmitIntoClient public var suspend: Bool? {
     get { Bool(ifPresent: raw.field(0x73757370656e6400, 0x0000000000000007, "suspend")) }
     set { raw.setField("suspend", newValue?.raw) }
   }
-  public var timeZone: ByteString? {
+  @_alwaysEmitIntoClient public var timeZone: ByteString? {
     get { ByteString(ifPresent: raw.field(0x74696d655a6f6e65, 0x0000000000000008, "timeZone")) }
     set { raw.setField("timeZone", newValue?.raw) }
   }
@@ -75,15 +75,15 @@ public struct CronJobStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var active: ListView<ObjectReference> {
+  @_alwaysEmitIntoClient public var active: ListView<ObjectReference> {
     get { ListView<ObjectReference>(raw: raw.field(0x6163746976650000, 0x0000000000000006, "active")) }
     set { raw.setField("active", unlessEmpty: newValue.raw) }
   }
-  public var lastScheduleTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastScheduleTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737453636865, 0x64756c6554696dff, "lastScheduleTime")) }
     set { raw.setField("lastScheduleTime", newValue?.raw) }
   }
-  public var lastSuccessfulTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastSuccessfulTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737453756363, 0x65737366756c54ff, "lastSuccessfulTime")) }
     set { raw.setField("lastSuccessfulTime", newValue?.raw) }
   }
@@ -94,23 +94,23 @@ public struct Job: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: JobSpec {
+  @_alwaysEmitIntoClient public var spec: JobSpec {
     get { JobSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: JobStatus {
+  @_alwaysEmitIntoClient public var status: JobStatus {
     get { JobStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -121,27 +121,27 @@ public struct JobCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastProbeTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastProbeTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737450726f62, 0x6554696d6500000d, "lastProbeTime")) }
     set { raw.setField("lastProbeTime", newValue?.raw) }
   }
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -152,67 +152,67 @@ public struct JobSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var activeDeadlineSeconds: Int64? {
+  @_alwaysEmitIntoClient public var activeDeadlineSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x6163746976654465, 0x61646c696e6553ff, "activeDeadlineSeconds")) }
     set { raw.setField("activeDeadlineSeconds", newValue?.raw) }
   }
-  public var backoffLimit: Int64? {
+  @_alwaysEmitIntoClient public var backoffLimit: Int64? {
     get { Int64(ifPresent: raw.field(0x6261636b6f66664c, 0x696d69740000000c, "backoffLimit")) }
     set { raw.setField("backoffLimit", newValue?.raw) }
   }
-  public var backoffLimitPerIndex: Int64? {
+  @_alwaysEmitIntoClient public var backoffLimitPerIndex: Int64? {
     get { Int64(ifPresent: raw.field(0x6261636b6f66664c, 0x696d6974506572ff, "backoffLimitPerIndex")) }
     set { raw.setField("backoffLimitPerIndex", newValue?.raw) }
   }
-  public var completionMode: JobCompletionMode? {
+  @_alwaysEmitIntoClient public var completionMode: JobCompletionMode? {
     get { JobCompletionMode(ifPresent: raw.field(0x636f6d706c657469, 0x6f6e4d6f6465000e, "completionMode")) }
     set { raw.setField("completionMode", newValue?.raw) }
   }
-  public var completions: Int64? {
+  @_alwaysEmitIntoClient public var completions: Int64? {
     get { Int64(ifPresent: raw.field(0x636f6d706c657469, 0x6f6e73000000000b, "completions")) }
     set { raw.setField("completions", newValue?.raw) }
   }
-  public var managedBy: ByteString? {
+  @_alwaysEmitIntoClient public var managedBy: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6d616e6167656442, 0x7900000000000009, "managedBy")) }
     set { raw.setField("managedBy", newValue?.raw) }
   }
-  public var manualSelector: Bool? {
+  @_alwaysEmitIntoClient public var manualSelector: Bool? {
     get { Bool(ifPresent: raw.field(0x6d616e75616c5365, 0x6c6563746f72000e, "manualSelector")) }
     set { raw.setField("manualSelector", newValue?.raw) }
   }
-  public var maxFailedIndexes: Int64? {
+  @_alwaysEmitIntoClient public var maxFailedIndexes: Int64? {
     get { Int64(ifPresent: raw.field(0x6d61784661696c65, 0x64496e64657865ff, "maxFailedIndexes")) }
     set { raw.setField("maxFailedIndexes", newValue?.raw) }
   }
-  public var parallelism: Int64? {
+  @_alwaysEmitIntoClient public var parallelism: Int64? {
     get { Int64(ifPresent: raw.field(0x706172616c6c656c, 0x69736d000000000b, "parallelism")) }
     set { raw.setField("parallelism", newValue?.raw) }
   }
-  public var podFailurePolicy: PodFailurePolicy? {
+  @_alwaysEmitIntoClient public var podFailurePolicy: PodFailurePolicy? {
     get { PodFailurePolicy(ifPresent: raw.field(0x706f644661696c75, 0x7265506f6c6963ff, "podFailurePolicy")) }
     set { raw.setField("podFailurePolicy", newValue?.raw) }
   }
-  public var podReplacementPolicy: JobPodReplacementPolicy? {
+  @_alwaysEmitIntoClient public var podReplacementPolicy: JobPodReplacementPolicy? {
     get { JobPodReplacementPolicy(ifPresent: raw.field(0x706f645265706c61, 0x63656d656e7450ff, "podReplacementPolicy")) }
     set { raw.setField("podReplacementPolicy", newValue?.raw) }
   }
-  public var selector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue?.raw) }
   }
-  public var successPolicy: SuccessPolicy? {
+  @_alwaysEmitIntoClient public var successPolicy: SuccessPolicy? {
     get { SuccessPolicy(ifPresent: raw.field(0x7375636365737350, 0x6f6c69637900000d, "successPolicy")) }
     set { raw.setField("successPolicy", newValue?.raw) }
   }
-  public var suspend: Bool? {
+  @_alwaysEmitIntoClient public var suspend: Bool? {
     get { Bool(ifPresent: raw.field(0x73757370656e6400, 0x0000000000000007, "suspend")) }
     set { raw.setField("suspend", newValue?.raw) }
   }
-  public var template: PodTemplateSpec {
+  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
     get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
     set { raw.setField("template", newValue.raw) }
   }
-  public var ttlSecondsAfterFinished: Int64? {
+  @_alwaysEmitIntoClient public var ttlSecondsAfterFinished: Int64? {
     get { Int64(ifPresent: raw.field(0x74746c5365636f6e, 0x64734166746572ff, "ttlSecondsAfterFinished")) }
     set { raw.setField("ttlSecondsAfterFinished", newValue?.raw) }
   }
@@ -223,47 +223,47 @@ public struct JobStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var active: Int64 {
+  @_alwaysEmitIntoClient public var active: Int64 {
     get { Int64(raw: raw.field(0x6163746976650000, 0x0000000000000006, "active")) }
     set { raw.setField("active", unlessEmpty: newValue.raw) }
   }
-  public var completedIndexes: ByteString {
+  @_alwaysEmitIntoClient public var completedIndexes: ByteString {
     get { ByteString(raw: raw.field(0x636f6d706c657465, 0x64496e64657865ff, "completedIndexes")) }
     set { raw.setField("completedIndexes", unlessEmpty: newValue.raw) }
   }
-  public var completionTime: ByteString? {
+  @_alwaysEmitIntoClient public var completionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x636f6d706c657469, 0x6f6e54696d65000e, "completionTime")) }
     set { raw.setField("completionTime", newValue?.raw) }
   }
-  public var conditions: ListView<JobCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<JobCondition> {
     get { ListView<JobCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var failed: Int64 {
+  @_alwaysEmitIntoClient public var failed: Int64 {
     get { Int64(raw: raw.field(0x6661696c65640000, 0x0000000000000006, "failed")) }
     set { raw.setField("failed", unlessEmpty: newValue.raw) }
   }
-  public var failedIndexes: ByteString? {
+  @_alwaysEmitIntoClient public var failedIndexes: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6661696c6564496e, 0x646578657300000d, "failedIndexes")) }
     set { raw.setField("failedIndexes", newValue?.raw) }
   }
-  public var ready: Int64? {
+  @_alwaysEmitIntoClient public var ready: Int64? {
     get { Int64(ifPresent: raw.field(0x7265616479000000, 0x0000000000000005, "ready")) }
     set { raw.setField("ready", newValue?.raw) }
   }
-  public var startTime: ByteString? {
+  @_alwaysEmitIntoClient public var startTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x737461727454696d, 0x6500000000000009, "startTime")) }
     set { raw.setField("startTime", newValue?.raw) }
   }
-  public var succeeded: Int64 {
+  @_alwaysEmitIntoClient public var succeeded: Int64 {
     get { Int64(raw: raw.field(0x7375636365656465, 0x6400000000000009, "succeeded")) }
     set { raw.setField("succeeded", unlessEmpty: newValue.raw) }
   }
-  public var terminating: Int64? {
+  @_alwaysEmitIntoClient public var terminating: Int64? {
     get { Int64(ifPresent: raw.field(0x7465726d696e6174, 0x696e67000000000b, "terminating")) }
     set { raw.setField("terminating", newValue?.raw) }
   }
-  public var uncountedTerminatedPods: UncountedTerminatedPods? {
+  @_alwaysEmitIntoClient public var uncountedTerminatedPods: UncountedTerminatedPods? {
     get { UncountedTerminatedPods(ifPresent: raw.field(0x756e636f756e7465, 0x645465726d696eff, "uncountedTerminatedPods")) }
     set { raw.setField("uncountedTerminatedPods", newValue?.raw) }
   }
@@ -274,11 +274,11 @@ public struct JobTemplateSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: JobSpec {
+  @_alwaysEmitIntoClient public var spec: JobSpec {
     get { JobSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -289,7 +289,7 @@ public struct PodFailurePolicy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var rules: ListView<PodFailurePolicyRule> {
+  @_alwaysEmitIntoClient public var rules: ListView<PodFailurePolicyRule> {
     get { ListView<PodFailurePolicyRule>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
     set { raw.setField("rules", unlessEmpty: newValue.raw) }
   }
@@ -300,15 +300,15 @@ public struct PodFailurePolicyOnExitCodesRequirement: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var containerName: ByteString? {
+  @_alwaysEmitIntoClient public var containerName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x636f6e7461696e65, 0x724e616d6500000d, "containerName")) }
     set { raw.setField("containerName", newValue?.raw) }
   }
-  public var `operator`: PodFailurePolicyOnExitCodesRequirementOperator {
+  @_alwaysEmitIntoClient public var `operator`: PodFailurePolicyOnExitCodesRequirementOperator {
     get { PodFailurePolicyOnExitCodesRequirementOperator(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
     set { raw.setField("operator", newValue.raw) }
   }
-  public var values: ListView<Int64> {
+  @_alwaysEmitIntoClient public var values: ListView<Int64> {
     get { ListView<Int64>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
     set { raw.setField("values", unlessEmpty: newValue.raw) }
   }
@@ -319,11 +319,11 @@ public struct PodFailurePolicyOnPodConditionsPattern: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -334,15 +334,15 @@ public struct PodFailurePolicyRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var action: PodFailurePolicyRuleAction {
+  @_alwaysEmitIntoClient public var action: PodFailurePolicyRuleAction {
     get { PodFailurePolicyRuleAction(raw: raw.field(0x616374696f6e0000, 0x0000000000000006, "action")) }
     set { raw.setField("action", newValue.raw) }
   }
-  public var onExitCodes: PodFailurePolicyOnExitCodesRequirement? {
+  @_alwaysEmitIntoClient public var onExitCodes: PodFailurePolicyOnExitCodesRequirement? {
     get { PodFailurePolicyOnExitCodesRequirement(ifPresent: raw.field(0x6f6e45786974436f, 0x646573000000000b, "onExitCodes")) }
     set { raw.setField("onExitCodes", newValue?.raw) }
   }
-  public var onPodConditions: ListView<PodFailurePolicyOnPodConditionsPattern> {
+  @_alwaysEmitIntoClient public var onPodConditions: ListView<PodFailurePolicyOnPodConditionsPattern> {
     get { ListView<PodFailurePolicyOnPodConditionsPattern>(raw: raw.field(0x6f6e506f64436f6e, 0x646974696f6e730f, "onPodConditions")) }
     set { raw.setField("onPodConditions", unlessEmpty: newValue.raw) }
   }
@@ -353,7 +353,7 @@ public struct SuccessPolicy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var rules: ListView<SuccessPolicyRule> {
+  @_alwaysEmitIntoClient public var rules: ListView<SuccessPolicyRule> {
     get { ListView<SuccessPolicyRule>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
     set { raw.setField("rules", unlessEmpty: newValue.raw) }
   }
@@ -364,11 +364,11 @@ public struct SuccessPolicyRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var succeededCount: Int64? {
+  @_alwaysEmitIntoClient public var succeededCount: Int64? {
     get { Int64(ifPresent: raw.field(0x7375636365656465, 0x64436f756e74000e, "succeededCount")) }
     set { raw.setField("succeededCount", newValue?.raw) }
   }
-  public var succeededIndexes: ByteString? {
+  @_alwaysEmitIntoClient public var succeededIndexes: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7375636365656465, 0x64496e64657865ff, "succeededIndexes")) }
     set { raw.setField("succeededIndexes", newValue?.raw) }
   }
@@ -379,11 +379,11 @@ public struct UncountedTerminatedPods: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var failed: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var failed: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6661696c65640000, 0x0000000000000006, "failed")) }
     set { raw.setField("failed", unlessEmpty: newValue.raw) }
   }
-  public var succeeded: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var succeeded: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7375636365656465, 0x6400000000000009, "succeeded")) }
     set { raw.setField("succeeded", unlessEmpty: newValue.raw) }
   }

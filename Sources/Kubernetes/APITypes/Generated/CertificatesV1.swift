@@ -9,23 +9,23 @@ public struct CertificateSigningRequest: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: CertificateSigningRequestSpec {
+  @_alwaysEmitIntoClient public var spec: CertificateSigningRequestSpec {
     get { CertificateSigningRequestSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: CertificateSigningRequestStatus {
+  @_alwaysEmitIntoClient public var status: CertificateSigningRequestStatus {
     get { CertificateSigningRequestStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -36,27 +36,27 @@ public struct CertificateSigningRequestCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var lastUpdateTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastUpdateTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737455706461, 0x746554696d65000e, "lastUpdateTime")) }
     set { raw.setField("lastUpdateTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -67,35 +67,35 @@ public struct CertificateSigningRequestSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var expirationSeconds: Int64? {
+  @_alwaysEmitIntoClient public var expirationSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x6578706972617469, 0x6f6e5365636f6eff, "expirationSeconds")) }
     set { raw.setField("expirationSeconds", newValue?.raw) }
   }
-  public var extra: MapView<ListView<ByteString>> {
+  @_alwaysEmitIntoClient public var extra: MapView<ListView<ByteString>> {
     get { MapView<ListView<ByteString>>(raw: raw.field(0x6578747261000000, 0x0000000000000005, "extra")) }
     set { raw.setField("extra", unlessEmpty: newValue.raw) }
   }
-  public var groups: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var groups: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x67726f7570730000, 0x0000000000000006, "groups")) }
     set { raw.setField("groups", unlessEmpty: newValue.raw) }
   }
-  public var request: ByteString {
+  @_alwaysEmitIntoClient public var request: ByteString {
     get { ByteString(raw: raw.field(0x7265717565737400, 0x0000000000000007, "request")) }
     set { raw.setField("request", unlessEmpty: newValue.raw) }
   }
-  public var signerName: ByteString {
+  @_alwaysEmitIntoClient public var signerName: ByteString {
     get { ByteString(raw: raw.field(0x7369676e65724e61, 0x6d6500000000000a, "signerName")) }
     set { raw.setField("signerName", newValue.raw) }
   }
-  public var uid: ByteString {
+  @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
-  public var usages: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var usages: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7573616765730000, 0x0000000000000006, "usages")) }
     set { raw.setField("usages", unlessEmpty: newValue.raw) }
   }
-  public var username: ByteString {
+  @_alwaysEmitIntoClient public var username: ByteString {
     get { ByteString(raw: raw.field(0x757365726e616d65, 0x0000000000000008, "username")) }
     set { raw.setField("username", unlessEmpty: newValue.raw) }
   }
@@ -106,11 +106,11 @@ public struct CertificateSigningRequestStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var certificate: ByteString {
+  @_alwaysEmitIntoClient public var certificate: ByteString {
     get { ByteString(raw: raw.field(0x6365727469666963, 0x617465000000000b, "certificate")) }
     set { raw.setField("certificate", unlessEmpty: newValue.raw) }
   }
-  public var conditions: ListView<CertificateSigningRequestCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<CertificateSigningRequestCondition> {
     get { ListView<CertificateSigningRequestCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }

@@ -9,19 +9,19 @@ public struct Lease: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: LeaseSpec {
+  @_alwaysEmitIntoClient public var spec: LeaseSpec {
     get { LeaseSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -32,31 +32,31 @@ public struct LeaseSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var acquireTime: ByteString? {
+  @_alwaysEmitIntoClient public var acquireTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6163717569726554, 0x696d65000000000b, "acquireTime")) }
     set { raw.setField("acquireTime", newValue?.raw) }
   }
-  public var holderIdentity: ByteString? {
+  @_alwaysEmitIntoClient public var holderIdentity: ByteString? {
     get { ByteString(ifPresent: raw.field(0x686f6c6465724964, 0x656e74697479000e, "holderIdentity")) }
     set { raw.setField("holderIdentity", newValue?.raw) }
   }
-  public var leaseDurationSeconds: Int64? {
+  @_alwaysEmitIntoClient public var leaseDurationSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x6c65617365447572, 0x6174696f6e5365ff, "leaseDurationSeconds")) }
     set { raw.setField("leaseDurationSeconds", newValue?.raw) }
   }
-  public var leaseTransitions: Int64? {
+  @_alwaysEmitIntoClient public var leaseTransitions: Int64? {
     get { Int64(ifPresent: raw.field(0x6c65617365547261, 0x6e736974696f6eff, "leaseTransitions")) }
     set { raw.setField("leaseTransitions", newValue?.raw) }
   }
-  public var preferredHolder: ByteString? {
+  @_alwaysEmitIntoClient public var preferredHolder: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7072656665727265, 0x64486f6c6465720f, "preferredHolder")) }
     set { raw.setField("preferredHolder", newValue?.raw) }
   }
-  public var renewTime: ByteString? {
+  @_alwaysEmitIntoClient public var renewTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x72656e657754696d, 0x6500000000000009, "renewTime")) }
     set { raw.setField("renewTime", newValue?.raw) }
   }
-  public var strategy: ByteString? {
+  @_alwaysEmitIntoClient public var strategy: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7374726174656779, 0x0000000000000008, "strategy")) }
     set { raw.setField("strategy", newValue?.raw) }
   }

@@ -9,19 +9,19 @@ public struct AWSElasticBlockStoreVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var partition: Int64 {
+  @_alwaysEmitIntoClient public var partition: Int64 {
     get { Int64(raw: raw.field(0x706172746974696f, 0x6e00000000000009, "partition")) }
     set { raw.setField("partition", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var volumeID: ByteString {
+  @_alwaysEmitIntoClient public var volumeID: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654944, 0x0000000000000008, "volumeID")) }
     set { raw.setField("volumeID", newValue.raw) }
   }
@@ -32,15 +32,15 @@ public struct Affinity: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var nodeAffinity: NodeAffinity? {
+  @_alwaysEmitIntoClient public var nodeAffinity: NodeAffinity? {
     get { NodeAffinity(ifPresent: raw.field(0x6e6f646541666669, 0x6e6974790000000c, "nodeAffinity")) }
     set { raw.setField("nodeAffinity", newValue?.raw) }
   }
-  public var podAffinity: PodAffinity? {
+  @_alwaysEmitIntoClient public var podAffinity: PodAffinity? {
     get { PodAffinity(ifPresent: raw.field(0x706f64416666696e, 0x697479000000000b, "podAffinity")) }
     set { raw.setField("podAffinity", newValue?.raw) }
   }
-  public var podAntiAffinity: PodAntiAffinity? {
+  @_alwaysEmitIntoClient public var podAntiAffinity: PodAntiAffinity? {
     get { PodAntiAffinity(ifPresent: raw.field(0x706f64416e746941, 0x6666696e6974790f, "podAntiAffinity")) }
     set { raw.setField("podAntiAffinity", newValue?.raw) }
   }
@@ -51,11 +51,11 @@ public struct AppArmorProfile: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var localhostProfile: ByteString? {
+  @_alwaysEmitIntoClient public var localhostProfile: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6f63616c686f73, 0x7450726f66696cff, "localhostProfile")) }
     set { raw.setField("localhostProfile", newValue?.raw) }
   }
-  public var type: ProfileType {
+  @_alwaysEmitIntoClient public var type: ProfileType {
     get { ProfileType(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -66,11 +66,11 @@ public struct AttachedVolume: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var devicePath: ByteString {
+  @_alwaysEmitIntoClient public var devicePath: ByteString {
     get { ByteString(raw: raw.field(0x6465766963655061, 0x746800000000000a, "devicePath")) }
     set { raw.setField("devicePath", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -81,27 +81,27 @@ public struct AzureDiskVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var cachingMode: AzureDiskVolumeSourceCachingMode? {
+  @_alwaysEmitIntoClient public var cachingMode: AzureDiskVolumeSourceCachingMode? {
     get { AzureDiskVolumeSourceCachingMode(ifPresent: raw.field(0x63616368696e674d, 0x6f6465000000000b, "cachingMode")) }
     set { raw.setField("cachingMode", newValue?.raw) }
   }
-  public var diskName: ByteString {
+  @_alwaysEmitIntoClient public var diskName: ByteString {
     get { ByteString(raw: raw.field(0x6469736b4e616d65, 0x0000000000000008, "diskName")) }
     set { raw.setField("diskName", newValue.raw) }
   }
-  public var diskURI: ByteString {
+  @_alwaysEmitIntoClient public var diskURI: ByteString {
     get { ByteString(raw: raw.field(0x6469736b55524900, 0x0000000000000007, "diskURI")) }
     set { raw.setField("diskURI", newValue.raw) }
   }
-  public var fsType: ByteString? {
+  @_alwaysEmitIntoClient public var fsType: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", newValue?.raw) }
   }
-  public var kind: AzureDiskVolumeSourceKind? {
+  @_alwaysEmitIntoClient public var kind: AzureDiskVolumeSourceKind? {
     get { AzureDiskVolumeSourceKind(ifPresent: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue?.raw) }
   }
-  public var readOnly: Bool? {
+  @_alwaysEmitIntoClient public var readOnly: Bool? {
     get { Bool(ifPresent: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", newValue?.raw) }
   }
@@ -112,19 +112,19 @@ public struct AzureFilePersistentVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretName: ByteString {
+  @_alwaysEmitIntoClient public var secretName: ByteString {
     get { ByteString(raw: raw.field(0x7365637265744e61, 0x6d6500000000000a, "secretName")) }
     set { raw.setField("secretName", newValue.raw) }
   }
-  public var secretNamespace: ByteString? {
+  @_alwaysEmitIntoClient public var secretNamespace: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7365637265744e61, 0x6d6573706163650f, "secretNamespace")) }
     set { raw.setField("secretNamespace", newValue?.raw) }
   }
-  public var shareName: ByteString {
+  @_alwaysEmitIntoClient public var shareName: ByteString {
     get { ByteString(raw: raw.field(0x73686172654e616d, 0x6500000000000009, "shareName")) }
     set { raw.setField("shareName", newValue.raw) }
   }
@@ -135,15 +135,15 @@ public struct AzureFileVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretName: ByteString {
+  @_alwaysEmitIntoClient public var secretName: ByteString {
     get { ByteString(raw: raw.field(0x7365637265744e61, 0x6d6500000000000a, "secretName")) }
     set { raw.setField("secretName", newValue.raw) }
   }
-  public var shareName: ByteString {
+  @_alwaysEmitIntoClient public var shareName: ByteString {
     get { ByteString(raw: raw.field(0x73686172654e616d, 0x6500000000000009, "shareName")) }
     set { raw.setField("shareName", newValue.raw) }
   }
@@ -154,19 +154,19 @@ public struct Binding: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var target: ObjectReference {
+  @_alwaysEmitIntoClient public var target: ObjectReference {
     get { ObjectReference(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
     set { raw.setField("target", newValue.raw) }
   }
@@ -177,43 +177,43 @@ public struct CSIPersistentVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var controllerExpandSecretRef: SecretReference? {
+  @_alwaysEmitIntoClient public var controllerExpandSecretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x636f6e74726f6c6c, 0x6572457870616eff, "controllerExpandSecretRef")) }
     set { raw.setField("controllerExpandSecretRef", newValue?.raw) }
   }
-  public var controllerPublishSecretRef: SecretReference? {
+  @_alwaysEmitIntoClient public var controllerPublishSecretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x636f6e74726f6c6c, 0x65725075626c69ff, "controllerPublishSecretRef")) }
     set { raw.setField("controllerPublishSecretRef", newValue?.raw) }
   }
-  public var driver: ByteString {
+  @_alwaysEmitIntoClient public var driver: ByteString {
     get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
     set { raw.setField("driver", newValue.raw) }
   }
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var nodeExpandSecretRef: SecretReference? {
+  @_alwaysEmitIntoClient public var nodeExpandSecretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x6e6f646545787061, 0x6e645365637265ff, "nodeExpandSecretRef")) }
     set { raw.setField("nodeExpandSecretRef", newValue?.raw) }
   }
-  public var nodePublishSecretRef: SecretReference? {
+  @_alwaysEmitIntoClient public var nodePublishSecretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x6e6f64655075626c, 0x69736853656372ff, "nodePublishSecretRef")) }
     set { raw.setField("nodePublishSecretRef", newValue?.raw) }
   }
-  public var nodeStageSecretRef: SecretReference? {
+  @_alwaysEmitIntoClient public var nodeStageSecretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x6e6f646553746167, 0x65536563726574ff, "nodeStageSecretRef")) }
     set { raw.setField("nodeStageSecretRef", newValue?.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var volumeAttributes: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var volumeAttributes: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x766f6c756d654174, 0x74726962757465ff, "volumeAttributes")) }
     set { raw.setField("volumeAttributes", unlessEmpty: newValue.raw) }
   }
-  public var volumeHandle: ByteString {
+  @_alwaysEmitIntoClient public var volumeHandle: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654861, 0x6e646c650000000c, "volumeHandle")) }
     set { raw.setField("volumeHandle", newValue.raw) }
   }
@@ -224,23 +224,23 @@ public struct CSIVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var driver: ByteString {
+  @_alwaysEmitIntoClient public var driver: ByteString {
     get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
     set { raw.setField("driver", newValue.raw) }
   }
-  public var fsType: ByteString? {
+  @_alwaysEmitIntoClient public var fsType: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", newValue?.raw) }
   }
-  public var nodePublishSecretRef: LocalObjectReference? {
+  @_alwaysEmitIntoClient public var nodePublishSecretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x6e6f64655075626c, 0x69736853656372ff, "nodePublishSecretRef")) }
     set { raw.setField("nodePublishSecretRef", newValue?.raw) }
   }
-  public var readOnly: Bool? {
+  @_alwaysEmitIntoClient public var readOnly: Bool? {
     get { Bool(ifPresent: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", newValue?.raw) }
   }
-  public var volumeAttributes: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var volumeAttributes: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x766f6c756d654174, 0x74726962757465ff, "volumeAttributes")) }
     set { raw.setField("volumeAttributes", unlessEmpty: newValue.raw) }
   }
@@ -251,11 +251,11 @@ public struct Capabilities: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var add: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var add: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6164640000000000, 0x0000000000000003, "add")) }
     set { raw.setField("add", unlessEmpty: newValue.raw) }
   }
-  public var drop: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var drop: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x64726f7000000000, 0x0000000000000004, "drop")) }
     set { raw.setField("drop", unlessEmpty: newValue.raw) }
   }
@@ -266,27 +266,27 @@ public struct CephFSPersistentVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var monitors: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var monitors: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6d6f6e69746f7273, 0x0000000000000008, "monitors")) }
     set { raw.setField("monitors", unlessEmpty: newValue.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretFile: ByteString {
+  @_alwaysEmitIntoClient public var secretFile: ByteString {
     get { ByteString(raw: raw.field(0x7365637265744669, 0x6c6500000000000a, "secretFile")) }
     set { raw.setField("secretFile", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: SecretReference? {
+  @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var user: ByteString {
+  @_alwaysEmitIntoClient public var user: ByteString {
     get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
     set { raw.setField("user", unlessEmpty: newValue.raw) }
   }
@@ -297,27 +297,27 @@ public struct CephFSVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var monitors: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var monitors: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6d6f6e69746f7273, 0x0000000000000008, "monitors")) }
     set { raw.setField("monitors", unlessEmpty: newValue.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretFile: ByteString {
+  @_alwaysEmitIntoClient public var secretFile: ByteString {
     get { ByteString(raw: raw.field(0x7365637265744669, 0x6c6500000000000a, "secretFile")) }
     set { raw.setField("secretFile", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: LocalObjectReference? {
+  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var user: ByteString {
+  @_alwaysEmitIntoClient public var user: ByteString {
     get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
     set { raw.setField("user", unlessEmpty: newValue.raw) }
   }
@@ -328,19 +328,19 @@ public struct CinderPersistentVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: SecretReference? {
+  @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var volumeID: ByteString {
+  @_alwaysEmitIntoClient public var volumeID: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654944, 0x0000000000000008, "volumeID")) }
     set { raw.setField("volumeID", newValue.raw) }
   }
@@ -351,19 +351,19 @@ public struct CinderVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: LocalObjectReference? {
+  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var volumeID: ByteString {
+  @_alwaysEmitIntoClient public var volumeID: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654944, 0x0000000000000008, "volumeID")) }
     set { raw.setField("volumeID", newValue.raw) }
   }
@@ -374,7 +374,7 @@ public struct ClientIPConfig: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var timeoutSeconds: Int64? {
+  @_alwaysEmitIntoClient public var timeoutSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x74696d656f757453, 0x65636f6e6473000e, "timeoutSeconds")) }
     set { raw.setField("timeoutSeconds", newValue?.raw) }
   }
@@ -385,23 +385,23 @@ public struct ClusterTrustBundleProjection: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var labelSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var labelSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6c6162656c53656c, 0x6563746f7200000d, "labelSelector")) }
     set { raw.setField("labelSelector", newValue?.raw) }
   }
-  public var name: ByteString? {
+  @_alwaysEmitIntoClient public var name: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue?.raw) }
   }
-  public var optional: Bool? {
+  @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
   }
-  public var signerName: ByteString? {
+  @_alwaysEmitIntoClient public var signerName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7369676e65724e61, 0x6d6500000000000a, "signerName")) }
     set { raw.setField("signerName", newValue?.raw) }
   }
@@ -412,19 +412,19 @@ public struct ComponentCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var error: ByteString {
+  @_alwaysEmitIntoClient public var error: ByteString {
     get { ByteString(raw: raw.field(0x6572726f72000000, 0x0000000000000005, "error")) }
     set { raw.setField("error", unlessEmpty: newValue.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -435,19 +435,19 @@ public struct ComponentStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var conditions: ListView<ComponentCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<ComponentCondition> {
     get { ListView<ComponentCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
@@ -458,27 +458,27 @@ public struct ConfigMap: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var binaryData: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var binaryData: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x62696e6172794461, 0x746100000000000a, "binaryData")) }
     set { raw.setField("binaryData", unlessEmpty: newValue.raw) }
   }
-  public var data: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var data: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6461746100000000, 0x0000000000000004, "data")) }
     set { raw.setField("data", unlessEmpty: newValue.raw) }
   }
-  public var immutable: Bool? {
+  @_alwaysEmitIntoClient public var immutable: Bool? {
     get { Bool(ifPresent: raw.field(0x696d6d757461626c, 0x6500000000000009, "immutable")) }
     set { raw.setField("immutable", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
@@ -489,11 +489,11 @@ public struct ConfigMapEnvSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var optional: Bool? {
+  @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
@@ -504,15 +504,15 @@ public struct ConfigMapKeySelector: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var optional: Bool? {
+  @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
@@ -523,23 +523,23 @@ public struct ConfigMapNodeConfigSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var kubeletConfigKey: ByteString {
+  @_alwaysEmitIntoClient public var kubeletConfigKey: ByteString {
     get { ByteString(raw: raw.field(0x6b7562656c657443, 0x6f6e6669674b65ff, "kubeletConfigKey")) }
     set { raw.setField("kubeletConfigKey", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", newValue.raw) }
   }
-  public var resourceVersion: ByteString {
+  @_alwaysEmitIntoClient public var resourceVersion: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
     set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
   }
-  public var uid: ByteString {
+  @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
@@ -550,15 +550,15 @@ public struct ConfigMapProjection: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var items: ListView<KeyToPath> {
+  @_alwaysEmitIntoClient public var items: ListView<KeyToPath> {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var optional: Bool? {
+  @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
@@ -569,19 +569,19 @@ public struct ConfigMapVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var defaultMode: Int64? {
+  @_alwaysEmitIntoClient public var defaultMode: Int64? {
     get { Int64(ifPresent: raw.field(0x64656661756c744d, 0x6f6465000000000b, "defaultMode")) }
     set { raw.setField("defaultMode", newValue?.raw) }
   }
-  public var items: ListView<KeyToPath> {
+  @_alwaysEmitIntoClient public var items: ListView<KeyToPath> {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var optional: Bool? {
+  @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
@@ -592,103 +592,103 @@ public struct Container: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var args: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var args: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6172677300000000, 0x0000000000000004, "args")) }
     set { raw.setField("args", unlessEmpty: newValue.raw) }
   }
-  public var command: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var command: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x636f6d6d616e6400, 0x0000000000000007, "command")) }
     set { raw.setField("command", unlessEmpty: newValue.raw) }
   }
-  public var env: ListView<EnvVar> {
+  @_alwaysEmitIntoClient public var env: ListView<EnvVar> {
     get { ListView<EnvVar>(raw: raw.field(0x656e760000000000, 0x0000000000000003, "env")) }
     set { raw.setField("env", unlessEmpty: newValue.raw) }
   }
-  public var envFrom: ListView<EnvFromSource> {
+  @_alwaysEmitIntoClient public var envFrom: ListView<EnvFromSource> {
     get { ListView<EnvFromSource>(raw: raw.field(0x656e7646726f6d00, 0x0000000000000007, "envFrom")) }
     set { raw.setField("envFrom", unlessEmpty: newValue.raw) }
   }
-  public var image: ByteString {
+  @_alwaysEmitIntoClient public var image: ByteString {
     get { ByteString(raw: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
     set { raw.setField("image", unlessEmpty: newValue.raw) }
   }
-  public var imagePullPolicy: PullPolicy {
+  @_alwaysEmitIntoClient public var imagePullPolicy: PullPolicy {
     get { PullPolicy(raw: raw.field(0x696d61676550756c, 0x6c506f6c6963790f, "imagePullPolicy")) }
     set { raw.setField("imagePullPolicy", unlessEmpty: newValue.raw) }
   }
-  public var lifecycle: Lifecycle? {
+  @_alwaysEmitIntoClient public var lifecycle: Lifecycle? {
     get { Lifecycle(ifPresent: raw.field(0x6c6966656379636c, 0x6500000000000009, "lifecycle")) }
     set { raw.setField("lifecycle", newValue?.raw) }
   }
-  public var livenessProbe: Probe? {
+  @_alwaysEmitIntoClient public var livenessProbe: Probe? {
     get { Probe(ifPresent: raw.field(0x6c6976656e657373, 0x50726f626500000d, "livenessProbe")) }
     set { raw.setField("livenessProbe", newValue?.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var ports: ListView<ContainerPort> {
+  @_alwaysEmitIntoClient public var ports: ListView<ContainerPort> {
     get { ListView<ContainerPort>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
     set { raw.setField("ports", unlessEmpty: newValue.raw) }
   }
-  public var readinessProbe: Probe? {
+  @_alwaysEmitIntoClient public var readinessProbe: Probe? {
     get { Probe(ifPresent: raw.field(0x72656164696e6573, 0x7350726f6265000e, "readinessProbe")) }
     set { raw.setField("readinessProbe", newValue?.raw) }
   }
-  public var resizePolicy: ListView<ContainerResizePolicy> {
+  @_alwaysEmitIntoClient public var resizePolicy: ListView<ContainerResizePolicy> {
     get { ListView<ContainerResizePolicy>(raw: raw.field(0x726573697a65506f, 0x6c6963790000000c, "resizePolicy")) }
     set { raw.setField("resizePolicy", unlessEmpty: newValue.raw) }
   }
-  public var resources: ResourceRequirements {
+  @_alwaysEmitIntoClient public var resources: ResourceRequirements {
     get { ResourceRequirements(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", newValue.raw) }
   }
-  public var restartPolicy: ByteString? {
+  @_alwaysEmitIntoClient public var restartPolicy: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265737461727450, 0x6f6c69637900000d, "restartPolicy")) }
     set { raw.setField("restartPolicy", newValue?.raw) }
   }
-  public var restartPolicyRules: ListView<ContainerRestartRule> {
+  @_alwaysEmitIntoClient public var restartPolicyRules: ListView<ContainerRestartRule> {
     get { ListView<ContainerRestartRule>(raw: raw.field(0x7265737461727450, 0x6f6c6963795275ff, "restartPolicyRules")) }
     set { raw.setField("restartPolicyRules", unlessEmpty: newValue.raw) }
   }
-  public var securityContext: SecurityContext? {
+  @_alwaysEmitIntoClient public var securityContext: SecurityContext? {
     get { SecurityContext(ifPresent: raw.field(0x7365637572697479, 0x436f6e746578740f, "securityContext")) }
     set { raw.setField("securityContext", newValue?.raw) }
   }
-  public var startupProbe: Probe? {
+  @_alwaysEmitIntoClient public var startupProbe: Probe? {
     get { Probe(ifPresent: raw.field(0x7374617274757050, 0x726f62650000000c, "startupProbe")) }
     set { raw.setField("startupProbe", newValue?.raw) }
   }
-  public var stdin: Bool {
+  @_alwaysEmitIntoClient public var stdin: Bool {
     get { Bool(raw: raw.field(0x737464696e000000, 0x0000000000000005, "stdin")) }
     set { raw.setField("stdin", unlessEmpty: newValue.raw) }
   }
-  public var stdinOnce: Bool {
+  @_alwaysEmitIntoClient public var stdinOnce: Bool {
     get { Bool(raw: raw.field(0x737464696e4f6e63, 0x6500000000000009, "stdinOnce")) }
     set { raw.setField("stdinOnce", unlessEmpty: newValue.raw) }
   }
-  public var terminationMessagePath: ByteString {
+  @_alwaysEmitIntoClient public var terminationMessagePath: ByteString {
     get { ByteString(raw: raw.field(0x7465726d696e6174, 0x696f6e4d657373ff, "terminationMessagePath")) }
     set { raw.setField("terminationMessagePath", unlessEmpty: newValue.raw) }
   }
-  public var terminationMessagePolicy: ContainerTerminationMessagePolicy {
+  @_alwaysEmitIntoClient public var terminationMessagePolicy: ContainerTerminationMessagePolicy {
     get { ContainerTerminationMessagePolicy(raw: raw.field(0x7465726d696e6174, 0x696f6e4d657373ff, "terminationMessagePolicy")) }
     set { raw.setField("terminationMessagePolicy", unlessEmpty: newValue.raw) }
   }
-  public var tty: Bool {
+  @_alwaysEmitIntoClient public var tty: Bool {
     get { Bool(raw: raw.field(0x7474790000000000, 0x0000000000000003, "tty")) }
     set { raw.setField("tty", unlessEmpty: newValue.raw) }
   }
-  public var volumeDevices: ListView<VolumeDevice> {
+  @_alwaysEmitIntoClient public var volumeDevices: ListView<VolumeDevice> {
     get { ListView<VolumeDevice>(raw: raw.field(0x766f6c756d654465, 0x766963657300000d, "volumeDevices")) }
     set { raw.setField("volumeDevices", unlessEmpty: newValue.raw) }
   }
-  public var volumeMounts: ListView<VolumeMount> {
+  @_alwaysEmitIntoClient public var volumeMounts: ListView<VolumeMount> {
     get { ListView<VolumeMount>(raw: raw.field(0x766f6c756d654d6f, 0x756e74730000000c, "volumeMounts")) }
     set { raw.setField("volumeMounts", unlessEmpty: newValue.raw) }
   }
-  public var workingDir: ByteString {
+  @_alwaysEmitIntoClient public var workingDir: ByteString {
     get { ByteString(raw: raw.field(0x776f726b696e6744, 0x697200000000000a, "workingDir")) }
     set { raw.setField("workingDir", unlessEmpty: newValue.raw) }
   }
@@ -699,15 +699,15 @@ public struct ContainerExtendedResourceRequest: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var containerName: ByteString {
+  @_alwaysEmitIntoClient public var containerName: ByteString {
     get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x724e616d6500000d, "containerName")) }
     set { raw.setField("containerName", newValue.raw) }
   }
-  public var requestName: ByteString {
+  @_alwaysEmitIntoClient public var requestName: ByteString {
     get { ByteString(raw: raw.field(0x726571756573744e, 0x616d65000000000b, "requestName")) }
     set { raw.setField("requestName", newValue.raw) }
   }
-  public var resourceName: ByteString {
+  @_alwaysEmitIntoClient public var resourceName: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x4e616d650000000c, "resourceName")) }
     set { raw.setField("resourceName", newValue.raw) }
   }
@@ -718,11 +718,11 @@ public struct ContainerImage: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var names: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var names: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6e616d6573000000, 0x0000000000000005, "names")) }
     set { raw.setField("names", unlessEmpty: newValue.raw) }
   }
-  public var sizeBytes: Int64 {
+  @_alwaysEmitIntoClient public var sizeBytes: Int64 {
     get { Int64(raw: raw.field(0x73697a6542797465, 0x7300000000000009, "sizeBytes")) }
     set { raw.setField("sizeBytes", unlessEmpty: newValue.raw) }
   }
@@ -733,23 +733,23 @@ public struct ContainerPort: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var containerPort: Int64 {
+  @_alwaysEmitIntoClient public var containerPort: Int64 {
     get { Int64(raw: raw.field(0x636f6e7461696e65, 0x72506f727400000d, "containerPort")) }
     set { raw.setField("containerPort", newValue.raw) }
   }
-  public var hostIP: ByteString {
+  @_alwaysEmitIntoClient public var hostIP: ByteString {
     get { ByteString(raw: raw.field(0x686f737449500000, 0x0000000000000006, "hostIP")) }
     set { raw.setField("hostIP", unlessEmpty: newValue.raw) }
   }
-  public var hostPort: Int64 {
+  @_alwaysEmitIntoClient public var hostPort: Int64 {
     get { Int64(raw: raw.field(0x686f7374506f7274, 0x0000000000000008, "hostPort")) }
     set { raw.setField("hostPort", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var `protocol`: PortProtocol {
+  @_alwaysEmitIntoClient public var `protocol`: PortProtocol {
     get { PortProtocol(raw: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
     set { raw.setField("protocol", newValue.raw) }
   }
@@ -760,11 +760,11 @@ public struct ContainerResizePolicy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var resourceName: ByteString {
+  @_alwaysEmitIntoClient public var resourceName: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x4e616d650000000c, "resourceName")) }
     set { raw.setField("resourceName", newValue.raw) }
   }
-  public var restartPolicy: ByteString {
+  @_alwaysEmitIntoClient public var restartPolicy: ByteString {
     get { ByteString(raw: raw.field(0x7265737461727450, 0x6f6c69637900000d, "restartPolicy")) }
     set { raw.setField("restartPolicy", newValue.raw) }
   }
@@ -775,11 +775,11 @@ public struct ContainerRestartRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var action: ByteString {
+  @_alwaysEmitIntoClient public var action: ByteString {
     get { ByteString(raw: raw.field(0x616374696f6e0000, 0x0000000000000006, "action")) }
     set { raw.setField("action", unlessEmpty: newValue.raw) }
   }
-  public var exitCodes: ContainerRestartRuleOnExitCodes? {
+  @_alwaysEmitIntoClient public var exitCodes: ContainerRestartRuleOnExitCodes? {
     get { ContainerRestartRuleOnExitCodes(ifPresent: raw.field(0x65786974436f6465, 0x7300000000000009, "exitCodes")) }
     set { raw.setField("exitCodes", newValue?.raw) }
   }
@@ -790,11 +790,11 @@ public struct ContainerRestartRuleOnExitCodes: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var `operator`: ByteString {
+  @_alwaysEmitIntoClient public var `operator`: ByteString {
     get { ByteString(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
     set { raw.setField("operator", unlessEmpty: newValue.raw) }
   }
-  public var values: ListView<Int64> {
+  @_alwaysEmitIntoClient public var values: ListView<Int64> {
     get { ListView<Int64>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
     set { raw.setField("values", unlessEmpty: newValue.raw) }
   }
@@ -805,15 +805,15 @@ public struct ContainerState: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var running: ContainerStateRunning? {
+  @_alwaysEmitIntoClient public var running: ContainerStateRunning? {
     get { ContainerStateRunning(ifPresent: raw.field(0x72756e6e696e6700, 0x0000000000000007, "running")) }
     set { raw.setField("running", newValue?.raw) }
   }
-  public var terminated: ContainerStateTerminated? {
+  @_alwaysEmitIntoClient public var terminated: ContainerStateTerminated? {
     get { ContainerStateTerminated(ifPresent: raw.field(0x7465726d696e6174, 0x656400000000000a, "terminated")) }
     set { raw.setField("terminated", newValue?.raw) }
   }
-  public var waiting: ContainerStateWaiting? {
+  @_alwaysEmitIntoClient public var waiting: ContainerStateWaiting? {
     get { ContainerStateWaiting(ifPresent: raw.field(0x77616974696e6700, 0x0000000000000007, "waiting")) }
     set { raw.setField("waiting", newValue?.raw) }
   }
@@ -824,7 +824,7 @@ public struct ContainerStateRunning: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var startedAt: ByteString? {
+  @_alwaysEmitIntoClient public var startedAt: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7374617274656441, 0x7400000000000009, "startedAt")) }
     set { raw.setField("startedAt", newValue?.raw) }
   }
@@ -835,31 +835,31 @@ public struct ContainerStateTerminated: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var containerID: ByteString {
+  @_alwaysEmitIntoClient public var containerID: ByteString {
     get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x724944000000000b, "containerID")) }
     set { raw.setField("containerID", unlessEmpty: newValue.raw) }
   }
-  public var exitCode: Int64 {
+  @_alwaysEmitIntoClient public var exitCode: Int64 {
     get { Int64(raw: raw.field(0x65786974436f6465, 0x0000000000000008, "exitCode")) }
     set { raw.setField("exitCode", newValue.raw) }
   }
-  public var finishedAt: ByteString? {
+  @_alwaysEmitIntoClient public var finishedAt: ByteString? {
     get { ByteString(ifPresent: raw.field(0x66696e6973686564, 0x417400000000000a, "finishedAt")) }
     set { raw.setField("finishedAt", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var signal: Int64 {
+  @_alwaysEmitIntoClient public var signal: Int64 {
     get { Int64(raw: raw.field(0x7369676e616c0000, 0x0000000000000006, "signal")) }
     set { raw.setField("signal", unlessEmpty: newValue.raw) }
   }
-  public var startedAt: ByteString? {
+  @_alwaysEmitIntoClient public var startedAt: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7374617274656441, 0x7400000000000009, "startedAt")) }
     set { raw.setField("startedAt", newValue?.raw) }
   }
@@ -870,11 +870,11 @@ public struct ContainerStateWaiting: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
@@ -885,63 +885,63 @@ public struct ContainerStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allocatedResources: MapView<Value> {
+  @_alwaysEmitIntoClient public var allocatedResources: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x616c6c6f63617465, 0x645265736f7572ff, "allocatedResources")) }
     set { raw.setField("allocatedResources", unlessEmpty: newValue.raw) }
   }
-  public var allocatedResourcesStatus: ListView<ResourceStatus> {
+  @_alwaysEmitIntoClient public var allocatedResourcesStatus: ListView<ResourceStatus> {
     get { ListView<ResourceStatus>(raw: raw.field(0x616c6c6f63617465, 0x645265736f7572ff, "allocatedResourcesStatus")) }
     set { raw.setField("allocatedResourcesStatus", unlessEmpty: newValue.raw) }
   }
-  public var containerID: ByteString {
+  @_alwaysEmitIntoClient public var containerID: ByteString {
     get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x724944000000000b, "containerID")) }
     set { raw.setField("containerID", unlessEmpty: newValue.raw) }
   }
-  public var image: ByteString {
+  @_alwaysEmitIntoClient public var image: ByteString {
     get { ByteString(raw: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
     set { raw.setField("image", newValue.raw) }
   }
-  public var imageID: ByteString {
+  @_alwaysEmitIntoClient public var imageID: ByteString {
     get { ByteString(raw: raw.field(0x696d616765494400, 0x0000000000000007, "imageID")) }
     set { raw.setField("imageID", newValue.raw) }
   }
-  public var lastState: ContainerState {
+  @_alwaysEmitIntoClient public var lastState: ContainerState {
     get { ContainerState(raw: raw.field(0x6c61737453746174, 0x6500000000000009, "lastState")) }
     set { raw.setField("lastState", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var ready: Bool {
+  @_alwaysEmitIntoClient public var ready: Bool {
     get { Bool(raw: raw.field(0x7265616479000000, 0x0000000000000005, "ready")) }
     set { raw.setField("ready", newValue.raw) }
   }
-  public var resources: ResourceRequirements? {
+  @_alwaysEmitIntoClient public var resources: ResourceRequirements? {
     get { ResourceRequirements(ifPresent: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", newValue?.raw) }
   }
-  public var restartCount: Int64 {
+  @_alwaysEmitIntoClient public var restartCount: Int64 {
     get { Int64(raw: raw.field(0x7265737461727443, 0x6f756e740000000c, "restartCount")) }
     set { raw.setField("restartCount", newValue.raw) }
   }
-  public var started: Bool? {
+  @_alwaysEmitIntoClient public var started: Bool? {
     get { Bool(ifPresent: raw.field(0x7374617274656400, 0x0000000000000007, "started")) }
     set { raw.setField("started", newValue?.raw) }
   }
-  public var state: ContainerState {
+  @_alwaysEmitIntoClient public var state: ContainerState {
     get { ContainerState(raw: raw.field(0x7374617465000000, 0x0000000000000005, "state")) }
     set { raw.setField("state", newValue.raw) }
   }
-  public var stopSignal: ContainerStopSignal? {
+  @_alwaysEmitIntoClient public var stopSignal: ContainerStopSignal? {
     get { ContainerStopSignal(ifPresent: raw.field(0x73746f705369676e, 0x616c00000000000a, "stopSignal")) }
     set { raw.setField("stopSignal", newValue?.raw) }
   }
-  public var user: ContainerUser? {
+  @_alwaysEmitIntoClient public var user: ContainerUser? {
     get { ContainerUser(ifPresent: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
     set { raw.setField("user", newValue?.raw) }
   }
-  public var volumeMounts: ListView<VolumeMountStatus> {
+  @_alwaysEmitIntoClient public var volumeMounts: ListView<VolumeMountStatus> {
     get { ListView<VolumeMountStatus>(raw: raw.field(0x766f6c756d654d6f, 0x756e74730000000c, "volumeMounts")) }
     set { raw.setField("volumeMounts", unlessEmpty: newValue.raw) }
   }
@@ -952,7 +952,7 @@ public struct ContainerUser: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var linux: LinuxContainerUser? {
+  @_alwaysEmitIntoClient public var linux: LinuxContainerUser? {
     get { LinuxContainerUser(ifPresent: raw.field(0x6c696e7578000000, 0x0000000000000005, "linux")) }
     set { raw.setField("linux", newValue?.raw) }
   }
@@ -963,7 +963,7 @@ public struct DaemonEndpoint: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var port: Int64 {
+  @_alwaysEmitIntoClient public var port: Int64 {
     get { Int64(raw: raw.field(0x506f727400000000, 0x0000000000000004, "Port")) }
     set { raw.setField("Port", newValue.raw) }
   }
@@ -974,7 +974,7 @@ public struct DownwardAPIProjection: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var items: ListView<DownwardAPIVolumeFile> {
+  @_alwaysEmitIntoClient public var items: ListView<DownwardAPIVolumeFile> {
     get { ListView<DownwardAPIVolumeFile>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
@@ -985,19 +985,19 @@ public struct DownwardAPIVolumeFile: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fieldRef: ObjectFieldSelector? {
+  @_alwaysEmitIntoClient public var fieldRef: ObjectFieldSelector? {
     get { ObjectFieldSelector(ifPresent: raw.field(0x6669656c64526566, 0x0000000000000008, "fieldRef")) }
     set { raw.setField("fieldRef", newValue?.raw) }
   }
-  public var mode: Int64? {
+  @_alwaysEmitIntoClient public var mode: Int64? {
     get { Int64(ifPresent: raw.field(0x6d6f646500000000, 0x0000000000000004, "mode")) }
     set { raw.setField("mode", newValue?.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
   }
-  public var resourceFieldRef: ResourceFieldSelector? {
+  @_alwaysEmitIntoClient public var resourceFieldRef: ResourceFieldSelector? {
     get { ResourceFieldSelector(ifPresent: raw.field(0x7265736f75726365, 0x4669656c645265ff, "resourceFieldRef")) }
     set { raw.setField("resourceFieldRef", newValue?.raw) }
   }
@@ -1008,11 +1008,11 @@ public struct DownwardAPIVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var defaultMode: Int64? {
+  @_alwaysEmitIntoClient public var defaultMode: Int64? {
     get { Int64(ifPresent: raw.field(0x64656661756c744d, 0x6f6465000000000b, "defaultMode")) }
     set { raw.setField("defaultMode", newValue?.raw) }
   }
-  public var items: ListView<DownwardAPIVolumeFile> {
+  @_alwaysEmitIntoClient public var items: ListView<DownwardAPIVolumeFile> {
     get { ListView<DownwardAPIVolumeFile>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
@@ -1023,11 +1023,11 @@ public struct EmptyDirVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var medium: ByteString {
+  @_alwaysEmitIntoClient public var medium: ByteString {
     get { ByteString(raw: raw.field(0x6d656469756d0000, 0x0000000000000006, "medium")) }
     set { raw.setField("medium", unlessEmpty: newValue.raw) }
   }
-  public var sizeLimit: Value? {
+  @_alwaysEmitIntoClient public var sizeLimit: Value? {
     get { Value(ifPresent: raw.field(0x73697a654c696d69, 0x7400000000000009, "sizeLimit")) }
     set { raw.setField("sizeLimit", newValue?.raw) }
   }
@@ -1038,19 +1038,19 @@ public struct EndpointAddress: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var hostname: ByteString {
+  @_alwaysEmitIntoClient public var hostname: ByteString {
     get { ByteString(raw: raw.field(0x686f73746e616d65, 0x0000000000000008, "hostname")) }
     set { raw.setField("hostname", unlessEmpty: newValue.raw) }
   }
-  public var ip: ByteString {
+  @_alwaysEmitIntoClient public var ip: ByteString {
     get { ByteString(raw: raw.field(0x6970000000000000, 0x0000000000000002, "ip")) }
     set { raw.setField("ip", newValue.raw) }
   }
-  public var nodeName: ByteString? {
+  @_alwaysEmitIntoClient public var nodeName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e6f64654e616d65, 0x0000000000000008, "nodeName")) }
     set { raw.setField("nodeName", newValue?.raw) }
   }
-  public var targetRef: ObjectReference? {
+  @_alwaysEmitIntoClient public var targetRef: ObjectReference? {
     get { ObjectReference(ifPresent: raw.field(0x7461726765745265, 0x6600000000000009, "targetRef")) }
     set { raw.setField("targetRef", newValue?.raw) }
   }
@@ -1061,19 +1061,19 @@ public struct EndpointPort: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var appProtocol: ByteString? {
+  @_alwaysEmitIntoClient public var appProtocol: ByteString? {
     get { ByteString(ifPresent: raw.field(0x61707050726f746f, 0x636f6c000000000b, "appProtocol")) }
     set { raw.setField("appProtocol", newValue?.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var port: Int64 {
+  @_alwaysEmitIntoClient public var port: Int64 {
     get { Int64(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue.raw) }
   }
-  public var `protocol`: PortProtocol {
+  @_alwaysEmitIntoClient public var `protocol`: PortProtocol {
     get { PortProtocol(raw: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
     set { raw.setField("protocol", unlessEmpty: newValue.raw) }
   }
@@ -1084,15 +1084,15 @@ public struct EndpointSubset: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var addresses: ListView<EndpointAddress> {
+  @_alwaysEmitIntoClient public var addresses: ListView<EndpointAddress> {
     get { ListView<EndpointAddress>(raw: raw.field(0x6164647265737365, 0x7300000000000009, "addresses")) }
     set { raw.setField("addresses", unlessEmpty: newValue.raw) }
   }
-  public var notReadyAddresses: ListView<EndpointAddress> {
+  @_alwaysEmitIntoClient public var notReadyAddresses: ListView<EndpointAddress> {
     get { ListView<EndpointAddress>(raw: raw.field(0x6e6f745265616479, 0x41646472657373ff, "notReadyAddresses")) }
     set { raw.setField("notReadyAddresses", unlessEmpty: newValue.raw) }
   }
-  public var ports: ListView<EndpointPort> {
+  @_alwaysEmitIntoClient public var ports: ListView<EndpointPort> {
     get { ListView<EndpointPort>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
     set { raw.setField("ports", unlessEmpty: newValue.raw) }
   }
@@ -1103,19 +1103,19 @@ public struct Endpoints: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var subsets: ListView<EndpointSubset> {
+  @_alwaysEmitIntoClient public var subsets: ListView<EndpointSubset> {
     get { ListView<EndpointSubset>(raw: raw.field(0x7375627365747300, 0x0000000000000007, "subsets")) }
     set { raw.setField("subsets", unlessEmpty: newValue.raw) }
   }
@@ -1126,15 +1126,15 @@ public struct EnvFromSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var configMapRef: ConfigMapEnvSource? {
+  @_alwaysEmitIntoClient public var configMapRef: ConfigMapEnvSource? {
     get { ConfigMapEnvSource(ifPresent: raw.field(0x636f6e6669674d61, 0x705265660000000c, "configMapRef")) }
     set { raw.setField("configMapRef", newValue?.raw) }
   }
-  public var prefix: ByteString {
+  @_alwaysEmitIntoClient public var prefix: ByteString {
     get { ByteString(raw: raw.field(0x7072656669780000, 0x0000000000000006, "prefix")) }
     set { raw.setField("prefix", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: SecretEnvSource? {
+  @_alwaysEmitIntoClient public var secretRef: SecretEnvSource? {
     get { SecretEnvSource(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
@@ -1145,15 +1145,15 @@ public struct EnvVar: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var value: ByteString {
+  @_alwaysEmitIntoClient public var value: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", unlessEmpty: newValue.raw) }
   }
-  public var valueFrom: EnvVarSource? {
+  @_alwaysEmitIntoClient public var valueFrom: EnvVarSource? {
     get { EnvVarSource(ifPresent: raw.field(0x76616c756546726f, 0x6d00000000000009, "valueFrom")) }
     set { raw.setField("valueFrom", newValue?.raw) }
   }
@@ -1164,23 +1164,23 @@ public struct EnvVarSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var configMapKeyRef: ConfigMapKeySelector? {
+  @_alwaysEmitIntoClient public var configMapKeyRef: ConfigMapKeySelector? {
     get { ConfigMapKeySelector(ifPresent: raw.field(0x636f6e6669674d61, 0x704b65795265660f, "configMapKeyRef")) }
     set { raw.setField("configMapKeyRef", newValue?.raw) }
   }
-  public var fieldRef: ObjectFieldSelector? {
+  @_alwaysEmitIntoClient public var fieldRef: ObjectFieldSelector? {
     get { ObjectFieldSelector(ifPresent: raw.field(0x6669656c64526566, 0x0000000000000008, "fieldRef")) }
     set { raw.setField("fieldRef", newValue?.raw) }
   }
-  public var fileKeyRef: FileKeySelector? {
+  @_alwaysEmitIntoClient public var fileKeyRef: FileKeySelector? {
     get { FileKeySelector(ifPresent: raw.field(0x66696c654b657952, 0x656600000000000a, "fileKeyRef")) }
     set { raw.setField("fileKeyRef", newValue?.raw) }
   }
-  public var resourceFieldRef: ResourceFieldSelector? {
+  @_alwaysEmitIntoClient public var resourceFieldRef: ResourceFieldSelector? {
     get { ResourceFieldSelector(ifPresent: raw.field(0x7265736f75726365, 0x4669656c645265ff, "resourceFieldRef")) }
     set { raw.setField("resourceFieldRef", newValue?.raw) }
   }
-  public var secretKeyRef: SecretKeySelector? {
+  @_alwaysEmitIntoClient public var secretKeyRef: SecretKeySelector? {
     get { SecretKeySelector(ifPresent: raw.field(0x7365637265744b65, 0x795265660000000c, "secretKeyRef")) }
     set { raw.setField("secretKeyRef", newValue?.raw) }
   }
@@ -1191,107 +1191,107 @@ public struct EphemeralContainer: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var args: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var args: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6172677300000000, 0x0000000000000004, "args")) }
     set { raw.setField("args", unlessEmpty: newValue.raw) }
   }
-  public var command: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var command: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x636f6d6d616e6400, 0x0000000000000007, "command")) }
     set { raw.setField("command", unlessEmpty: newValue.raw) }
   }
-  public var env: ListView<EnvVar> {
+  @_alwaysEmitIntoClient public var env: ListView<EnvVar> {
     get { ListView<EnvVar>(raw: raw.field(0x656e760000000000, 0x0000000000000003, "env")) }
     set { raw.setField("env", unlessEmpty: newValue.raw) }
   }
-  public var envFrom: ListView<EnvFromSource> {
+  @_alwaysEmitIntoClient public var envFrom: ListView<EnvFromSource> {
     get { ListView<EnvFromSource>(raw: raw.field(0x656e7646726f6d00, 0x0000000000000007, "envFrom")) }
     set { raw.setField("envFrom", unlessEmpty: newValue.raw) }
   }
-  public var image: ByteString {
+  @_alwaysEmitIntoClient public var image: ByteString {
     get { ByteString(raw: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
     set { raw.setField("image", unlessEmpty: newValue.raw) }
   }
-  public var imagePullPolicy: PullPolicy {
+  @_alwaysEmitIntoClient public var imagePullPolicy: PullPolicy {
     get { PullPolicy(raw: raw.field(0x696d61676550756c, 0x6c506f6c6963790f, "imagePullPolicy")) }
     set { raw.setField("imagePullPolicy", unlessEmpty: newValue.raw) }
   }
-  public var lifecycle: Lifecycle? {
+  @_alwaysEmitIntoClient public var lifecycle: Lifecycle? {
     get { Lifecycle(ifPresent: raw.field(0x6c6966656379636c, 0x6500000000000009, "lifecycle")) }
     set { raw.setField("lifecycle", newValue?.raw) }
   }
-  public var livenessProbe: Probe? {
+  @_alwaysEmitIntoClient public var livenessProbe: Probe? {
     get { Probe(ifPresent: raw.field(0x6c6976656e657373, 0x50726f626500000d, "livenessProbe")) }
     set { raw.setField("livenessProbe", newValue?.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var ports: ListView<ContainerPort> {
+  @_alwaysEmitIntoClient public var ports: ListView<ContainerPort> {
     get { ListView<ContainerPort>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
     set { raw.setField("ports", unlessEmpty: newValue.raw) }
   }
-  public var readinessProbe: Probe? {
+  @_alwaysEmitIntoClient public var readinessProbe: Probe? {
     get { Probe(ifPresent: raw.field(0x72656164696e6573, 0x7350726f6265000e, "readinessProbe")) }
     set { raw.setField("readinessProbe", newValue?.raw) }
   }
-  public var resizePolicy: ListView<ContainerResizePolicy> {
+  @_alwaysEmitIntoClient public var resizePolicy: ListView<ContainerResizePolicy> {
     get { ListView<ContainerResizePolicy>(raw: raw.field(0x726573697a65506f, 0x6c6963790000000c, "resizePolicy")) }
     set { raw.setField("resizePolicy", unlessEmpty: newValue.raw) }
   }
-  public var resources: ResourceRequirements {
+  @_alwaysEmitIntoClient public var resources: ResourceRequirements {
     get { ResourceRequirements(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", newValue.raw) }
   }
-  public var restartPolicy: ByteString? {
+  @_alwaysEmitIntoClient public var restartPolicy: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265737461727450, 0x6f6c69637900000d, "restartPolicy")) }
     set { raw.setField("restartPolicy", newValue?.raw) }
   }
-  public var restartPolicyRules: ListView<ContainerRestartRule> {
+  @_alwaysEmitIntoClient public var restartPolicyRules: ListView<ContainerRestartRule> {
     get { ListView<ContainerRestartRule>(raw: raw.field(0x7265737461727450, 0x6f6c6963795275ff, "restartPolicyRules")) }
     set { raw.setField("restartPolicyRules", unlessEmpty: newValue.raw) }
   }
-  public var securityContext: SecurityContext? {
+  @_alwaysEmitIntoClient public var securityContext: SecurityContext? {
     get { SecurityContext(ifPresent: raw.field(0x7365637572697479, 0x436f6e746578740f, "securityContext")) }
     set { raw.setField("securityContext", newValue?.raw) }
   }
-  public var startupProbe: Probe? {
+  @_alwaysEmitIntoClient public var startupProbe: Probe? {
     get { Probe(ifPresent: raw.field(0x7374617274757050, 0x726f62650000000c, "startupProbe")) }
     set { raw.setField("startupProbe", newValue?.raw) }
   }
-  public var stdin: Bool {
+  @_alwaysEmitIntoClient public var stdin: Bool {
     get { Bool(raw: raw.field(0x737464696e000000, 0x0000000000000005, "stdin")) }
     set { raw.setField("stdin", unlessEmpty: newValue.raw) }
   }
-  public var stdinOnce: Bool {
+  @_alwaysEmitIntoClient public var stdinOnce: Bool {
     get { Bool(raw: raw.field(0x737464696e4f6e63, 0x6500000000000009, "stdinOnce")) }
     set { raw.setField("stdinOnce", unlessEmpty: newValue.raw) }
   }
-  public var targetContainerName: ByteString {
+  @_alwaysEmitIntoClient public var targetContainerName: ByteString {
     get { ByteString(raw: raw.field(0x746172676574436f, 0x6e7461696e6572ff, "targetContainerName")) }
     set { raw.setField("targetContainerName", unlessEmpty: newValue.raw) }
   }
-  public var terminationMessagePath: ByteString {
+  @_alwaysEmitIntoClient public var terminationMessagePath: ByteString {
     get { ByteString(raw: raw.field(0x7465726d696e6174, 0x696f6e4d657373ff, "terminationMessagePath")) }
     set { raw.setField("terminationMessagePath", unlessEmpty: newValue.raw) }
   }
-  public var terminationMessagePolicy: ContainerTerminationMessagePolicy {
+  @_alwaysEmitIntoClient public var terminationMessagePolicy: ContainerTerminationMessagePolicy {
     get { ContainerTerminationMessagePolicy(raw: raw.field(0x7465726d696e6174, 0x696f6e4d657373ff, "terminationMessagePolicy")) }
     set { raw.setField("terminationMessagePolicy", unlessEmpty: newValue.raw) }
   }
-  public var tty: Bool {
+  @_alwaysEmitIntoClient public var tty: Bool {
     get { Bool(raw: raw.field(0x7474790000000000, 0x0000000000000003, "tty")) }
     set { raw.setField("tty", unlessEmpty: newValue.raw) }
   }
-  public var volumeDevices: ListView<VolumeDevice> {
+  @_alwaysEmitIntoClient public var volumeDevices: ListView<VolumeDevice> {
     get { ListView<VolumeDevice>(raw: raw.field(0x766f6c756d654465, 0x766963657300000d, "volumeDevices")) }
     set { raw.setField("volumeDevices", unlessEmpty: newValue.raw) }
   }
-  public var volumeMounts: ListView<VolumeMount> {
+  @_alwaysEmitIntoClient public var volumeMounts: ListView<VolumeMount> {
     get { ListView<VolumeMount>(raw: raw.field(0x766f6c756d654d6f, 0x756e74730000000c, "volumeMounts")) }
     set { raw.setField("volumeMounts", unlessEmpty: newValue.raw) }
   }
-  public var workingDir: ByteString {
+  @_alwaysEmitIntoClient public var workingDir: ByteString {
     get { ByteString(raw: raw.field(0x776f726b696e6744, 0x697200000000000a, "workingDir")) }
     set { raw.setField("workingDir", unlessEmpty: newValue.raw) }
   }
@@ -1302,7 +1302,7 @@ public struct EphemeralVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var volumeClaimTemplate: PersistentVolumeClaimTemplate? {
+  @_alwaysEmitIntoClient public var volumeClaimTemplate: PersistentVolumeClaimTemplate? {
     get { PersistentVolumeClaimTemplate(ifPresent: raw.field(0x766f6c756d65436c, 0x61696d54656d70ff, "volumeClaimTemplate")) }
     set { raw.setField("volumeClaimTemplate", newValue?.raw) }
   }
@@ -1313,71 +1313,71 @@ public struct Event: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var action: ByteString {
+  @_alwaysEmitIntoClient public var action: ByteString {
     get { ByteString(raw: raw.field(0x616374696f6e0000, 0x0000000000000006, "action")) }
     set { raw.setField("action", unlessEmpty: newValue.raw) }
   }
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var count: Int64 {
+  @_alwaysEmitIntoClient public var count: Int64 {
     get { Int64(raw: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
     set { raw.setField("count", unlessEmpty: newValue.raw) }
   }
-  public var eventTime: ByteString? {
+  @_alwaysEmitIntoClient public var eventTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6576656e7454696d, 0x6500000000000009, "eventTime")) }
     set { raw.setField("eventTime", newValue?.raw) }
   }
-  public var firstTimestamp: ByteString? {
+  @_alwaysEmitIntoClient public var firstTimestamp: ByteString? {
     get { ByteString(ifPresent: raw.field(0x666972737454696d, 0x657374616d70000e, "firstTimestamp")) }
     set { raw.setField("firstTimestamp", newValue?.raw) }
   }
-  public var involvedObject: ObjectReference {
+  @_alwaysEmitIntoClient public var involvedObject: ObjectReference {
     get { ObjectReference(raw: raw.field(0x696e766f6c766564, 0x4f626a656374000e, "involvedObject")) }
     set { raw.setField("involvedObject", newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var lastTimestamp: ByteString? {
+  @_alwaysEmitIntoClient public var lastTimestamp: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737454696d65, 0x7374616d7000000d, "lastTimestamp")) }
     set { raw.setField("lastTimestamp", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var related: ObjectReference? {
+  @_alwaysEmitIntoClient public var related: ObjectReference? {
     get { ObjectReference(ifPresent: raw.field(0x72656c6174656400, 0x0000000000000007, "related")) }
     set { raw.setField("related", newValue?.raw) }
   }
-  public var reportingComponent: ByteString {
+  @_alwaysEmitIntoClient public var reportingComponent: ByteString {
     get { ByteString(raw: raw.field(0x7265706f7274696e, 0x67436f6d706f6eff, "reportingComponent")) }
     set { raw.setField("reportingComponent", newValue.raw) }
   }
-  public var reportingInstance: ByteString {
+  @_alwaysEmitIntoClient public var reportingInstance: ByteString {
     get { ByteString(raw: raw.field(0x7265706f7274696e, 0x67496e7374616eff, "reportingInstance")) }
     set { raw.setField("reportingInstance", newValue.raw) }
   }
-  public var series: EventSeries? {
+  @_alwaysEmitIntoClient public var series: EventSeries? {
     get { EventSeries(ifPresent: raw.field(0x7365726965730000, 0x0000000000000006, "series")) }
     set { raw.setField("series", newValue?.raw) }
   }
-  public var source: EventSource {
+  @_alwaysEmitIntoClient public var source: EventSource {
     get { EventSource(raw: raw.field(0x736f757263650000, 0x0000000000000006, "source")) }
     set { raw.setField("source", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
@@ -1388,11 +1388,11 @@ public struct EventSeries: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var count: Int64 {
+  @_alwaysEmitIntoClient public var count: Int64 {
     get { Int64(raw: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
     set { raw.setField("count", unlessEmpty: newValue.raw) }
   }
-  public var lastObservedTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastObservedTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173744f627365, 0x7276656454696dff, "lastObservedTime")) }
     set { raw.setField("lastObservedTime", newValue?.raw) }
   }
@@ -1403,11 +1403,11 @@ public struct EventSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var component: ByteString {
+  @_alwaysEmitIntoClient public var component: ByteString {
     get { ByteString(raw: raw.field(0x636f6d706f6e656e, 0x7400000000000009, "component")) }
     set { raw.setField("component", unlessEmpty: newValue.raw) }
   }
-  public var host: ByteString {
+  @_alwaysEmitIntoClient public var host: ByteString {
     get { ByteString(raw: raw.field(0x686f737400000000, 0x0000000000000004, "host")) }
     set { raw.setField("host", unlessEmpty: newValue.raw) }
   }
@@ -1418,7 +1418,7 @@ public struct ExecAction: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var command: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var command: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x636f6d6d616e6400, 0x0000000000000007, "command")) }
     set { raw.setField("command", unlessEmpty: newValue.raw) }
   }
@@ -1429,23 +1429,23 @@ public struct FCVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var lun: Int64? {
+  @_alwaysEmitIntoClient public var lun: Int64? {
     get { Int64(ifPresent: raw.field(0x6c756e0000000000, 0x0000000000000003, "lun")) }
     set { raw.setField("lun", newValue?.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var targetWWNs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var targetWWNs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7461726765745757, 0x4e7300000000000a, "targetWWNs")) }
     set { raw.setField("targetWWNs", unlessEmpty: newValue.raw) }
   }
-  public var wwids: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var wwids: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7777696473000000, 0x0000000000000005, "wwids")) }
     set { raw.setField("wwids", unlessEmpty: newValue.raw) }
   }
@@ -1456,19 +1456,19 @@ public struct FileKeySelector: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  public var optional: Bool? {
+  @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
   }
-  public var volumeName: ByteString {
+  @_alwaysEmitIntoClient public var volumeName: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6500000000000a, "volumeName")) }
     set { raw.setField("volumeName", newValue.raw) }
   }
@@ -1479,23 +1479,23 @@ public struct FlexPersistentVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var driver: ByteString {
+  @_alwaysEmitIntoClient public var driver: ByteString {
     get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
     set { raw.setField("driver", newValue.raw) }
   }
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var options: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var options: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6f7074696f6e7300, 0x0000000000000007, "options")) }
     set { raw.setField("options", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: SecretReference? {
+  @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
@@ -1506,23 +1506,23 @@ public struct FlexVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var driver: ByteString {
+  @_alwaysEmitIntoClient public var driver: ByteString {
     get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
     set { raw.setField("driver", newValue.raw) }
   }
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var options: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var options: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6f7074696f6e7300, 0x0000000000000007, "options")) }
     set { raw.setField("options", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: LocalObjectReference? {
+  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
@@ -1533,11 +1533,11 @@ public struct FlockerVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var datasetName: ByteString {
+  @_alwaysEmitIntoClient public var datasetName: ByteString {
     get { ByteString(raw: raw.field(0x646174617365744e, 0x616d65000000000b, "datasetName")) }
     set { raw.setField("datasetName", unlessEmpty: newValue.raw) }
   }
-  public var datasetUUID: ByteString {
+  @_alwaysEmitIntoClient public var datasetUUID: ByteString {
     get { ByteString(raw: raw.field(0x6461746173657455, 0x554944000000000b, "datasetUUID")) }
     set { raw.setField("datasetUUID", unlessEmpty: newValue.raw) }
   }
@@ -1548,19 +1548,19 @@ public struct GCEPersistentDiskVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var partition: Int64 {
+  @_alwaysEmitIntoClient public var partition: Int64 {
     get { Int64(raw: raw.field(0x706172746974696f, 0x6e00000000000009, "partition")) }
     set { raw.setField("partition", unlessEmpty: newValue.raw) }
   }
-  public var pdName: ByteString {
+  @_alwaysEmitIntoClient public var pdName: ByteString {
     get { ByteString(raw: raw.field(0x70644e616d650000, 0x0000000000000006, "pdName")) }
     set { raw.setField("pdName", newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
@@ -1571,11 +1571,11 @@ public struct GRPCAction: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var port: Int64 {
+  @_alwaysEmitIntoClient public var port: Int64 {
     get { Int64(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue.raw) }
   }
-  public var service: ByteString? {
+  @_alwaysEmitIntoClient public var service: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7365727669636500, 0x0000000000000007, "service")) }
     set { raw.setField("service", newValue?.raw) }
   }
@@ -1586,15 +1586,15 @@ public struct GitRepoVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var directory: ByteString {
+  @_alwaysEmitIntoClient public var directory: ByteString {
     get { ByteString(raw: raw.field(0x6469726563746f72, 0x7900000000000009, "directory")) }
     set { raw.setField("directory", unlessEmpty: newValue.raw) }
   }
-  public var repository: ByteString {
+  @_alwaysEmitIntoClient public var repository: ByteString {
     get { ByteString(raw: raw.field(0x7265706f7369746f, 0x727900000000000a, "repository")) }
     set { raw.setField("repository", newValue.raw) }
   }
-  public var revision: ByteString {
+  @_alwaysEmitIntoClient public var revision: ByteString {
     get { ByteString(raw: raw.field(0x7265766973696f6e, 0x0000000000000008, "revision")) }
     set { raw.setField("revision", unlessEmpty: newValue.raw) }
   }
@@ -1605,19 +1605,19 @@ public struct GlusterfsPersistentVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var endpoints: ByteString {
+  @_alwaysEmitIntoClient public var endpoints: ByteString {
     get { ByteString(raw: raw.field(0x656e64706f696e74, 0x7300000000000009, "endpoints")) }
     set { raw.setField("endpoints", newValue.raw) }
   }
-  public var endpointsNamespace: ByteString? {
+  @_alwaysEmitIntoClient public var endpointsNamespace: ByteString? {
     get { ByteString(ifPresent: raw.field(0x656e64706f696e74, 0x734e616d657370ff, "endpointsNamespace")) }
     set { raw.setField("endpointsNamespace", newValue?.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
@@ -1628,15 +1628,15 @@ public struct GlusterfsVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var endpoints: ByteString {
+  @_alwaysEmitIntoClient public var endpoints: ByteString {
     get { ByteString(raw: raw.field(0x656e64706f696e74, 0x7300000000000009, "endpoints")) }
     set { raw.setField("endpoints", newValue.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
@@ -1647,23 +1647,23 @@ public struct HTTPGetAction: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var host: ByteString {
+  @_alwaysEmitIntoClient public var host: ByteString {
     get { ByteString(raw: raw.field(0x686f737400000000, 0x0000000000000004, "host")) }
     set { raw.setField("host", unlessEmpty: newValue.raw) }
   }
-  public var httpHeaders: ListView<HTTPHeader> {
+  @_alwaysEmitIntoClient public var httpHeaders: ListView<HTTPHeader> {
     get { ListView<HTTPHeader>(raw: raw.field(0x6874747048656164, 0x657273000000000b, "httpHeaders")) }
     set { raw.setField("httpHeaders", unlessEmpty: newValue.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", unlessEmpty: newValue.raw) }
   }
-  public var port: Value? {
+  @_alwaysEmitIntoClient public var port: Value? {
     get { Value(ifPresent: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue?.raw) }
   }
-  public var scheme: HTTPGetActionScheme {
+  @_alwaysEmitIntoClient public var scheme: HTTPGetActionScheme {
     get { HTTPGetActionScheme(raw: raw.field(0x736368656d650000, 0x0000000000000006, "scheme")) }
     set { raw.setField("scheme", unlessEmpty: newValue.raw) }
   }
@@ -1674,11 +1674,11 @@ public struct HTTPHeader: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var value: ByteString {
+  @_alwaysEmitIntoClient public var value: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", newValue.raw) }
   }
@@ -1689,11 +1689,11 @@ public struct HostAlias: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var hostnames: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var hostnames: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x686f73746e616d65, 0x7300000000000009, "hostnames")) }
     set { raw.setField("hostnames", unlessEmpty: newValue.raw) }
   }
-  public var ip: ByteString {
+  @_alwaysEmitIntoClient public var ip: ByteString {
     get { ByteString(raw: raw.field(0x6970000000000000, 0x0000000000000002, "ip")) }
     set { raw.setField("ip", newValue.raw) }
   }
@@ -1704,7 +1704,7 @@ public struct HostIP: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var ip: ByteString {
+  @_alwaysEmitIntoClient public var ip: ByteString {
     get { ByteString(raw: raw.field(0x6970000000000000, 0x0000000000000002, "ip")) }
     set { raw.setField("ip", newValue.raw) }
   }
@@ -1715,11 +1715,11 @@ public struct HostPathVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
   }
-  public var type: HostPathVolumeSourceType? {
+  @_alwaysEmitIntoClient public var type: HostPathVolumeSourceType? {
     get { HostPathVolumeSourceType(ifPresent: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue?.raw) }
   }
@@ -1730,47 +1730,47 @@ public struct ISCSIPersistentVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var chapAuthDiscovery: Bool {
+  @_alwaysEmitIntoClient public var chapAuthDiscovery: Bool {
     get { Bool(raw: raw.field(0x6368617041757468, 0x446973636f7665ff, "chapAuthDiscovery")) }
     set { raw.setField("chapAuthDiscovery", unlessEmpty: newValue.raw) }
   }
-  public var chapAuthSession: Bool {
+  @_alwaysEmitIntoClient public var chapAuthSession: Bool {
     get { Bool(raw: raw.field(0x6368617041757468, 0x53657373696f6e0f, "chapAuthSession")) }
     set { raw.setField("chapAuthSession", unlessEmpty: newValue.raw) }
   }
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var initiatorName: ByteString? {
+  @_alwaysEmitIntoClient public var initiatorName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x696e69746961746f, 0x724e616d6500000d, "initiatorName")) }
     set { raw.setField("initiatorName", newValue?.raw) }
   }
-  public var iqn: ByteString {
+  @_alwaysEmitIntoClient public var iqn: ByteString {
     get { ByteString(raw: raw.field(0x69716e0000000000, 0x0000000000000003, "iqn")) }
     set { raw.setField("iqn", newValue.raw) }
   }
-  public var iscsiInterface: ByteString {
+  @_alwaysEmitIntoClient public var iscsiInterface: ByteString {
     get { ByteString(raw: raw.field(0x6973637369496e74, 0x657266616365000e, "iscsiInterface")) }
     set { raw.setField("iscsiInterface", newValue.raw) }
   }
-  public var lun: Int64 {
+  @_alwaysEmitIntoClient public var lun: Int64 {
     get { Int64(raw: raw.field(0x6c756e0000000000, 0x0000000000000003, "lun")) }
     set { raw.setField("lun", newValue.raw) }
   }
-  public var portals: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var portals: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x706f7274616c7300, 0x0000000000000007, "portals")) }
     set { raw.setField("portals", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: SecretReference? {
+  @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var targetPortal: ByteString {
+  @_alwaysEmitIntoClient public var targetPortal: ByteString {
     get { ByteString(raw: raw.field(0x746172676574506f, 0x7274616c0000000c, "targetPortal")) }
     set { raw.setField("targetPortal", newValue.raw) }
   }
@@ -1781,47 +1781,47 @@ public struct ISCSIVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var chapAuthDiscovery: Bool {
+  @_alwaysEmitIntoClient public var chapAuthDiscovery: Bool {
     get { Bool(raw: raw.field(0x6368617041757468, 0x446973636f7665ff, "chapAuthDiscovery")) }
     set { raw.setField("chapAuthDiscovery", unlessEmpty: newValue.raw) }
   }
-  public var chapAuthSession: Bool {
+  @_alwaysEmitIntoClient public var chapAuthSession: Bool {
     get { Bool(raw: raw.field(0x6368617041757468, 0x53657373696f6e0f, "chapAuthSession")) }
     set { raw.setField("chapAuthSession", unlessEmpty: newValue.raw) }
   }
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var initiatorName: ByteString? {
+  @_alwaysEmitIntoClient public var initiatorName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x696e69746961746f, 0x724e616d6500000d, "initiatorName")) }
     set { raw.setField("initiatorName", newValue?.raw) }
   }
-  public var iqn: ByteString {
+  @_alwaysEmitIntoClient public var iqn: ByteString {
     get { ByteString(raw: raw.field(0x69716e0000000000, 0x0000000000000003, "iqn")) }
     set { raw.setField("iqn", newValue.raw) }
   }
-  public var iscsiInterface: ByteString {
+  @_alwaysEmitIntoClient public var iscsiInterface: ByteString {
     get { ByteString(raw: raw.field(0x6973637369496e74, 0x657266616365000e, "iscsiInterface")) }
     set { raw.setField("iscsiInterface", newValue.raw) }
   }
-  public var lun: Int64 {
+  @_alwaysEmitIntoClient public var lun: Int64 {
     get { Int64(raw: raw.field(0x6c756e0000000000, 0x0000000000000003, "lun")) }
     set { raw.setField("lun", newValue.raw) }
   }
-  public var portals: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var portals: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x706f7274616c7300, 0x0000000000000007, "portals")) }
     set { raw.setField("portals", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: LocalObjectReference? {
+  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var targetPortal: ByteString {
+  @_alwaysEmitIntoClient public var targetPortal: ByteString {
     get { ByteString(raw: raw.field(0x746172676574506f, 0x7274616c0000000c, "targetPortal")) }
     set { raw.setField("targetPortal", newValue.raw) }
   }
@@ -1832,11 +1832,11 @@ public struct ImageVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var pullPolicy: PullPolicy {
+  @_alwaysEmitIntoClient public var pullPolicy: PullPolicy {
     get { PullPolicy(raw: raw.field(0x70756c6c506f6c69, 0x637900000000000a, "pullPolicy")) }
     set { raw.setField("pullPolicy", unlessEmpty: newValue.raw) }
   }
-  public var reference: ByteString {
+  @_alwaysEmitIntoClient public var reference: ByteString {
     get { ByteString(raw: raw.field(0x7265666572656e63, 0x6500000000000009, "reference")) }
     set { raw.setField("reference", unlessEmpty: newValue.raw) }
   }
@@ -1847,7 +1847,7 @@ public struct ImageVolumeStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var imageRef: ByteString {
+  @_alwaysEmitIntoClient public var imageRef: ByteString {
     get { ByteString(raw: raw.field(0x696d616765526566, 0x0000000000000008, "imageRef")) }
     set { raw.setField("imageRef", unlessEmpty: newValue.raw) }
   }
@@ -1858,15 +1858,15 @@ public struct KeyToPath: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  public var mode: Int64? {
+  @_alwaysEmitIntoClient public var mode: Int64? {
     get { Int64(ifPresent: raw.field(0x6d6f646500000000, 0x0000000000000004, "mode")) }
     set { raw.setField("mode", newValue?.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
   }
@@ -1877,15 +1877,15 @@ public struct Lifecycle: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var postStart: LifecycleHandler? {
+  @_alwaysEmitIntoClient public var postStart: LifecycleHandler? {
     get { LifecycleHandler(ifPresent: raw.field(0x706f737453746172, 0x7400000000000009, "postStart")) }
     set { raw.setField("postStart", newValue?.raw) }
   }
-  public var preStop: LifecycleHandler? {
+  @_alwaysEmitIntoClient public var preStop: LifecycleHandler? {
     get { LifecycleHandler(ifPresent: raw.field(0x70726553746f7000, 0x0000000000000007, "preStop")) }
     set { raw.setField("preStop", newValue?.raw) }
   }
-  public var stopSignal: ContainerStopSignal? {
+  @_alwaysEmitIntoClient public var stopSignal: ContainerStopSignal? {
     get { ContainerStopSignal(ifPresent: raw.field(0x73746f705369676e, 0x616c00000000000a, "stopSignal")) }
     set { raw.setField("stopSignal", newValue?.raw) }
   }
@@ -1896,19 +1896,19 @@ public struct LifecycleHandler: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var exec: ExecAction? {
+  @_alwaysEmitIntoClient public var exec: ExecAction? {
     get { ExecAction(ifPresent: raw.field(0x6578656300000000, 0x0000000000000004, "exec")) }
     set { raw.setField("exec", newValue?.raw) }
   }
-  public var httpGet: HTTPGetAction? {
+  @_alwaysEmitIntoClient public var httpGet: HTTPGetAction? {
     get { HTTPGetAction(ifPresent: raw.field(0x6874747047657400, 0x0000000000000007, "httpGet")) }
     set { raw.setField("httpGet", newValue?.raw) }
   }
-  public var sleep: SleepAction? {
+  @_alwaysEmitIntoClient public var sleep: SleepAction? {
     get { SleepAction(ifPresent: raw.field(0x736c656570000000, 0x0000000000000005, "sleep")) }
     set { raw.setField("sleep", newValue?.raw) }
   }
-  public var tcpSocket: TCPSocketAction? {
+  @_alwaysEmitIntoClient public var tcpSocket: TCPSocketAction? {
     get { TCPSocketAction(ifPresent: raw.field(0x746370536f636b65, 0x7400000000000009, "tcpSocket")) }
     set { raw.setField("tcpSocket", newValue?.raw) }
   }
@@ -1919,19 +1919,19 @@ public struct LimitRange: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: LimitRangeSpec {
+  @_alwaysEmitIntoClient public var spec: LimitRangeSpec {
     get { LimitRangeSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -1942,27 +1942,27 @@ public struct LimitRangeItem: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var `default`: MapView<Value> {
+  @_alwaysEmitIntoClient public var `default`: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x64656661756c7400, 0x0000000000000007, "default")) }
     set { raw.setField("default", unlessEmpty: newValue.raw) }
   }
-  public var defaultRequest: MapView<Value> {
+  @_alwaysEmitIntoClient public var defaultRequest: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x64656661756c7452, 0x657175657374000e, "defaultRequest")) }
     set { raw.setField("defaultRequest", unlessEmpty: newValue.raw) }
   }
-  public var max: MapView<Value> {
+  @_alwaysEmitIntoClient public var max: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6d61780000000000, 0x0000000000000003, "max")) }
     set { raw.setField("max", unlessEmpty: newValue.raw) }
   }
-  public var maxLimitRequestRatio: MapView<Value> {
+  @_alwaysEmitIntoClient public var maxLimitRequestRatio: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6d61784c696d6974, 0x52657175657374ff, "maxLimitRequestRatio")) }
     set { raw.setField("maxLimitRequestRatio", unlessEmpty: newValue.raw) }
   }
-  public var min: MapView<Value> {
+  @_alwaysEmitIntoClient public var min: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6d696e0000000000, 0x0000000000000003, "min")) }
     set { raw.setField("min", unlessEmpty: newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -1973,7 +1973,7 @@ public struct LimitRangeSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var limits: ListView<LimitRangeItem> {
+  @_alwaysEmitIntoClient public var limits: ListView<LimitRangeItem> {
     get { ListView<LimitRangeItem>(raw: raw.field(0x6c696d6974730000, 0x0000000000000006, "limits")) }
     set { raw.setField("limits", unlessEmpty: newValue.raw) }
   }
@@ -1984,15 +1984,15 @@ public struct LinuxContainerUser: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var gid: Int64 {
+  @_alwaysEmitIntoClient public var gid: Int64 {
     get { Int64(raw: raw.field(0x6769640000000000, 0x0000000000000003, "gid")) }
     set { raw.setField("gid", newValue.raw) }
   }
-  public var supplementalGroups: ListView<Int64> {
+  @_alwaysEmitIntoClient public var supplementalGroups: ListView<Int64> {
     get { ListView<Int64>(raw: raw.field(0x737570706c656d65, 0x6e74616c47726fff, "supplementalGroups")) }
     set { raw.setField("supplementalGroups", unlessEmpty: newValue.raw) }
   }
-  public var uid: Int64 {
+  @_alwaysEmitIntoClient public var uid: Int64 {
     get { Int64(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", newValue.raw) }
   }
@@ -2003,19 +2003,19 @@ public struct LoadBalancerIngress: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var hostname: ByteString {
+  @_alwaysEmitIntoClient public var hostname: ByteString {
     get { ByteString(raw: raw.field(0x686f73746e616d65, 0x0000000000000008, "hostname")) }
     set { raw.setField("hostname", unlessEmpty: newValue.raw) }
   }
-  public var ip: ByteString {
+  @_alwaysEmitIntoClient public var ip: ByteString {
     get { ByteString(raw: raw.field(0x6970000000000000, 0x0000000000000002, "ip")) }
     set { raw.setField("ip", unlessEmpty: newValue.raw) }
   }
-  public var ipMode: ByteString? {
+  @_alwaysEmitIntoClient public var ipMode: ByteString? {
     get { ByteString(ifPresent: raw.field(0x69704d6f64650000, 0x0000000000000006, "ipMode")) }
     set { raw.setField("ipMode", newValue?.raw) }
   }
-  public var ports: ListView<PortStatus> {
+  @_alwaysEmitIntoClient public var ports: ListView<PortStatus> {
     get { ListView<PortStatus>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
     set { raw.setField("ports", unlessEmpty: newValue.raw) }
   }
@@ -2026,7 +2026,7 @@ public struct LoadBalancerStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var ingress: ListView<LoadBalancerIngress> {
+  @_alwaysEmitIntoClient public var ingress: ListView<LoadBalancerIngress> {
     get { ListView<LoadBalancerIngress>(raw: raw.field(0x696e677265737300, 0x0000000000000007, "ingress")) }
     set { raw.setField("ingress", unlessEmpty: newValue.raw) }
   }
@@ -2037,7 +2037,7 @@ public struct LocalObjectReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -2048,11 +2048,11 @@ public struct LocalVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString? {
+  @_alwaysEmitIntoClient public var fsType: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", newValue?.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
   }
@@ -2063,11 +2063,11 @@ public struct ModifyVolumeStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var status: ModifyVolumeState {
+  @_alwaysEmitIntoClient public var status: ModifyVolumeState {
     get { ModifyVolumeState(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var targetVolumeAttributesClassName: ByteString {
+  @_alwaysEmitIntoClient public var targetVolumeAttributesClassName: ByteString {
     get { ByteString(raw: raw.field(0x746172676574566f, 0x6c756d65417474ff, "targetVolumeAttributesClassName")) }
     set { raw.setField("targetVolumeAttributesClassName", unlessEmpty: newValue.raw) }
   }
@@ -2078,15 +2078,15 @@ public struct NFSVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var server: ByteString {
+  @_alwaysEmitIntoClient public var server: ByteString {
     get { ByteString(raw: raw.field(0x7365727665720000, 0x0000000000000006, "server")) }
     set { raw.setField("server", newValue.raw) }
   }
@@ -2097,23 +2097,23 @@ public struct Namespace: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: NamespaceSpec {
+  @_alwaysEmitIntoClient public var spec: NamespaceSpec {
     get { NamespaceSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: NamespaceStatus {
+  @_alwaysEmitIntoClient public var status: NamespaceStatus {
     get { NamespaceStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -2124,23 +2124,23 @@ public struct NamespaceCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -2151,7 +2151,7 @@ public struct NamespaceSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var finalizers: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var finalizers: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x66696e616c697a65, 0x727300000000000a, "finalizers")) }
     set { raw.setField("finalizers", unlessEmpty: newValue.raw) }
   }
@@ -2162,11 +2162,11 @@ public struct NamespaceStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var conditions: ListView<NamespaceCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<NamespaceCondition> {
     get { ListView<NamespaceCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var phase: NamespacePhase {
+  @_alwaysEmitIntoClient public var phase: NamespacePhase {
     get { NamespacePhase(raw: raw.field(0x7068617365000000, 0x0000000000000005, "phase")) }
     set { raw.setField("phase", unlessEmpty: newValue.raw) }
   }
@@ -2177,23 +2177,23 @@ public struct Node: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: NodeSpec {
+  @_alwaysEmitIntoClient public var spec: NodeSpec {
     get { NodeSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: NodeStatus {
+  @_alwaysEmitIntoClient public var status: NodeStatus {
     get { NodeStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -2204,11 +2204,11 @@ public struct NodeAddress: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var address: ByteString {
+  @_alwaysEmitIntoClient public var address: ByteString {
     get { ByteString(raw: raw.field(0x6164647265737300, 0x0000000000000007, "address")) }
     set { raw.setField("address", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -2219,11 +2219,11 @@ public struct NodeAffinity: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var preferredDuringSchedulingIgnoredDuringExecution: ListView<PreferredSchedulingTerm> {
+  @_alwaysEmitIntoClient public var preferredDuringSchedulingIgnoredDuringExecution: ListView<PreferredSchedulingTerm> {
     get { ListView<PreferredSchedulingTerm>(raw: raw.field(0x7072656665727265, 0x64447572696e67ff, "preferredDuringSchedulingIgnoredDuringExecution")) }
     set { raw.setField("preferredDuringSchedulingIgnoredDuringExecution", unlessEmpty: newValue.raw) }
   }
-  public var requiredDuringSchedulingIgnoredDuringExecution: NodeSelector? {
+  @_alwaysEmitIntoClient public var requiredDuringSchedulingIgnoredDuringExecution: NodeSelector? {
     get { NodeSelector(ifPresent: raw.field(0x7265717569726564, 0x447572696e6753ff, "requiredDuringSchedulingIgnoredDuringExecution")) }
     set { raw.setField("requiredDuringSchedulingIgnoredDuringExecution", newValue?.raw) }
   }
@@ -2234,15 +2234,15 @@ public struct NodeAllocatableResourceClaimStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var containers: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var containers: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x636f6e7461696e65, 0x727300000000000a, "containers")) }
     set { raw.setField("containers", unlessEmpty: newValue.raw) }
   }
-  public var resourceClaimName: ByteString {
+  @_alwaysEmitIntoClient public var resourceClaimName: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x436c61696d4e61ff, "resourceClaimName")) }
     set { raw.setField("resourceClaimName", newValue.raw) }
   }
-  public var resources: MapView<Value> {
+  @_alwaysEmitIntoClient public var resources: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", unlessEmpty: newValue.raw) }
   }
@@ -2253,27 +2253,27 @@ public struct NodeCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastHeartbeatTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastHeartbeatTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737448656172, 0x74626561745469ff, "lastHeartbeatTime")) }
     set { raw.setField("lastHeartbeatTime", newValue?.raw) }
   }
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -2284,7 +2284,7 @@ public struct NodeConfigSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var configMap: ConfigMapNodeConfigSource? {
+  @_alwaysEmitIntoClient public var configMap: ConfigMapNodeConfigSource? {
     get { ConfigMapNodeConfigSource(ifPresent: raw.field(0x636f6e6669674d61, 0x7000000000000009, "configMap")) }
     set { raw.setField("configMap", newValue?.raw) }
   }
@@ -2295,19 +2295,19 @@ public struct NodeConfigStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var active: NodeConfigSource? {
+  @_alwaysEmitIntoClient public var active: NodeConfigSource? {
     get { NodeConfigSource(ifPresent: raw.field(0x6163746976650000, 0x0000000000000006, "active")) }
     set { raw.setField("active", newValue?.raw) }
   }
-  public var assigned: NodeConfigSource? {
+  @_alwaysEmitIntoClient public var assigned: NodeConfigSource? {
     get { NodeConfigSource(ifPresent: raw.field(0x61737369676e6564, 0x0000000000000008, "assigned")) }
     set { raw.setField("assigned", newValue?.raw) }
   }
-  public var error: ByteString {
+  @_alwaysEmitIntoClient public var error: ByteString {
     get { ByteString(raw: raw.field(0x6572726f72000000, 0x0000000000000005, "error")) }
     set { raw.setField("error", unlessEmpty: newValue.raw) }
   }
-  public var lastKnownGood: NodeConfigSource? {
+  @_alwaysEmitIntoClient public var lastKnownGood: NodeConfigSource? {
     get { NodeConfigSource(ifPresent: raw.field(0x6c6173744b6e6f77, 0x6e476f6f6400000d, "lastKnownGood")) }
     set { raw.setField("lastKnownGood", newValue?.raw) }
   }
@@ -2318,7 +2318,7 @@ public struct NodeDaemonEndpoints: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var kubeletEndpoint: DaemonEndpoint {
+  @_alwaysEmitIntoClient public var kubeletEndpoint: DaemonEndpoint {
     get { DaemonEndpoint(raw: raw.field(0x6b7562656c657445, 0x6e64706f696e740f, "kubeletEndpoint")) }
     set { raw.setField("kubeletEndpoint", newValue.raw) }
   }
@@ -2329,7 +2329,7 @@ public struct NodeFeatures: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var supplementalGroupsPolicy: Bool? {
+  @_alwaysEmitIntoClient public var supplementalGroupsPolicy: Bool? {
     get { Bool(ifPresent: raw.field(0x737570706c656d65, 0x6e74616c47726fff, "supplementalGroupsPolicy")) }
     set { raw.setField("supplementalGroupsPolicy", newValue?.raw) }
   }
@@ -2340,11 +2340,11 @@ public struct NodeRuntimeHandler: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var features: NodeRuntimeHandlerFeatures? {
+  @_alwaysEmitIntoClient public var features: NodeRuntimeHandlerFeatures? {
     get { NodeRuntimeHandlerFeatures(ifPresent: raw.field(0x6665617475726573, 0x0000000000000008, "features")) }
     set { raw.setField("features", newValue?.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -2355,11 +2355,11 @@ public struct NodeRuntimeHandlerFeatures: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var recursiveReadOnlyMounts: Bool? {
+  @_alwaysEmitIntoClient public var recursiveReadOnlyMounts: Bool? {
     get { Bool(ifPresent: raw.field(0x7265637572736976, 0x65526561644f6eff, "recursiveReadOnlyMounts")) }
     set { raw.setField("recursiveReadOnlyMounts", newValue?.raw) }
   }
-  public var userNamespaces: Bool? {
+  @_alwaysEmitIntoClient public var userNamespaces: Bool? {
     get { Bool(ifPresent: raw.field(0x757365724e616d65, 0x737061636573000e, "userNamespaces")) }
     set { raw.setField("userNamespaces", newValue?.raw) }
   }
@@ -2370,7 +2370,7 @@ public struct NodeSelector: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var nodeSelectorTerms: ListView<NodeSelectorTerm> {
+  @_alwaysEmitIntoClient public var nodeSelectorTerms: ListView<NodeSelectorTerm> {
     get { ListView<NodeSelectorTerm>(raw: raw.field(0x6e6f646553656c65, 0x63746f72546572ff, "nodeSelectorTerms")) }
     set { raw.setField("nodeSelectorTerms", unlessEmpty: newValue.raw) }
   }
@@ -2381,15 +2381,15 @@ public struct NodeSelectorRequirement: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  public var `operator`: NodeSelectorRequirementOperator {
+  @_alwaysEmitIntoClient public var `operator`: NodeSelectorRequirementOperator {
     get { NodeSelectorRequirementOperator(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
     set { raw.setField("operator", newValue.raw) }
   }
-  public var values: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var values: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
     set { raw.setField("values", unlessEmpty: newValue.raw) }
   }
@@ -2400,11 +2400,11 @@ public struct NodeSelectorTerm: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var matchExpressions: ListView<NodeSelectorRequirement> {
+  @_alwaysEmitIntoClient public var matchExpressions: ListView<NodeSelectorRequirement> {
     get { ListView<NodeSelectorRequirement>(raw: raw.field(0x6d61746368457870, 0x72657373696f6eff, "matchExpressions")) }
     set { raw.setField("matchExpressions", unlessEmpty: newValue.raw) }
   }
-  public var matchFields: ListView<NodeSelectorRequirement> {
+  @_alwaysEmitIntoClient public var matchFields: ListView<NodeSelectorRequirement> {
     get { ListView<NodeSelectorRequirement>(raw: raw.field(0x6d61746368466965, 0x6c6473000000000b, "matchFields")) }
     set { raw.setField("matchFields", unlessEmpty: newValue.raw) }
   }
@@ -2415,31 +2415,31 @@ public struct NodeSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var configSource: NodeConfigSource? {
+  @_alwaysEmitIntoClient public var configSource: NodeConfigSource? {
     get { NodeConfigSource(ifPresent: raw.field(0x636f6e666967536f, 0x757263650000000c, "configSource")) }
     set { raw.setField("configSource", newValue?.raw) }
   }
-  public var externalID: ByteString {
+  @_alwaysEmitIntoClient public var externalID: ByteString {
     get { ByteString(raw: raw.field(0x65787465726e616c, 0x494400000000000a, "externalID")) }
     set { raw.setField("externalID", unlessEmpty: newValue.raw) }
   }
-  public var podCIDR: ByteString {
+  @_alwaysEmitIntoClient public var podCIDR: ByteString {
     get { ByteString(raw: raw.field(0x706f644349445200, 0x0000000000000007, "podCIDR")) }
     set { raw.setField("podCIDR", unlessEmpty: newValue.raw) }
   }
-  public var podCIDRs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var podCIDRs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x706f644349445273, 0x0000000000000008, "podCIDRs")) }
     set { raw.setField("podCIDRs", unlessEmpty: newValue.raw) }
   }
-  public var providerID: ByteString {
+  @_alwaysEmitIntoClient public var providerID: ByteString {
     get { ByteString(raw: raw.field(0x70726f7669646572, 0x494400000000000a, "providerID")) }
     set { raw.setField("providerID", unlessEmpty: newValue.raw) }
   }
-  public var taints: ListView<Taint> {
+  @_alwaysEmitIntoClient public var taints: ListView<Taint> {
     get { ListView<Taint>(raw: raw.field(0x7461696e74730000, 0x0000000000000006, "taints")) }
     set { raw.setField("taints", unlessEmpty: newValue.raw) }
   }
-  public var unschedulable: Bool {
+  @_alwaysEmitIntoClient public var unschedulable: Bool {
     get { Bool(raw: raw.field(0x756e736368656475, 0x6c61626c6500000d, "unschedulable")) }
     set { raw.setField("unschedulable", unlessEmpty: newValue.raw) }
   }
@@ -2450,59 +2450,59 @@ public struct NodeStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var addresses: ListView<NodeAddress> {
+  @_alwaysEmitIntoClient public var addresses: ListView<NodeAddress> {
     get { ListView<NodeAddress>(raw: raw.field(0x6164647265737365, 0x7300000000000009, "addresses")) }
     set { raw.setField("addresses", unlessEmpty: newValue.raw) }
   }
-  public var allocatable: MapView<Value> {
+  @_alwaysEmitIntoClient public var allocatable: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x616c6c6f63617461, 0x626c65000000000b, "allocatable")) }
     set { raw.setField("allocatable", unlessEmpty: newValue.raw) }
   }
-  public var capacity: MapView<Value> {
+  @_alwaysEmitIntoClient public var capacity: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6361706163697479, 0x0000000000000008, "capacity")) }
     set { raw.setField("capacity", unlessEmpty: newValue.raw) }
   }
-  public var conditions: ListView<NodeCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<NodeCondition> {
     get { ListView<NodeCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var config: NodeConfigStatus? {
+  @_alwaysEmitIntoClient public var config: NodeConfigStatus? {
     get { NodeConfigStatus(ifPresent: raw.field(0x636f6e6669670000, 0x0000000000000006, "config")) }
     set { raw.setField("config", newValue?.raw) }
   }
-  public var daemonEndpoints: NodeDaemonEndpoints {
+  @_alwaysEmitIntoClient public var daemonEndpoints: NodeDaemonEndpoints {
     get { NodeDaemonEndpoints(raw: raw.field(0x6461656d6f6e456e, 0x64706f696e74730f, "daemonEndpoints")) }
     set { raw.setField("daemonEndpoints", newValue.raw) }
   }
-  public var declaredFeatures: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var declaredFeatures: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6465636c61726564, 0x46656174757265ff, "declaredFeatures")) }
     set { raw.setField("declaredFeatures", unlessEmpty: newValue.raw) }
   }
-  public var features: NodeFeatures? {
+  @_alwaysEmitIntoClient public var features: NodeFeatures? {
     get { NodeFeatures(ifPresent: raw.field(0x6665617475726573, 0x0000000000000008, "features")) }
     set { raw.setField("features", newValue?.raw) }
   }
-  public var images: ListView<ContainerImage> {
+  @_alwaysEmitIntoClient public var images: ListView<ContainerImage> {
     get { ListView<ContainerImage>(raw: raw.field(0x696d616765730000, 0x0000000000000006, "images")) }
     set { raw.setField("images", unlessEmpty: newValue.raw) }
   }
-  public var nodeInfo: NodeSystemInfo {
+  @_alwaysEmitIntoClient public var nodeInfo: NodeSystemInfo {
     get { NodeSystemInfo(raw: raw.field(0x6e6f6465496e666f, 0x0000000000000008, "nodeInfo")) }
     set { raw.setField("nodeInfo", newValue.raw) }
   }
-  public var phase: NodePhase {
+  @_alwaysEmitIntoClient public var phase: NodePhase {
     get { NodePhase(raw: raw.field(0x7068617365000000, 0x0000000000000005, "phase")) }
     set { raw.setField("phase", unlessEmpty: newValue.raw) }
   }
-  public var runtimeHandlers: ListView<NodeRuntimeHandler> {
+  @_alwaysEmitIntoClient public var runtimeHandlers: ListView<NodeRuntimeHandler> {
     get { ListView<NodeRuntimeHandler>(raw: raw.field(0x72756e74696d6548, 0x616e646c6572730f, "runtimeHandlers")) }
     set { raw.setField("runtimeHandlers", unlessEmpty: newValue.raw) }
   }
-  public var volumesAttached: ListView<AttachedVolume> {
+  @_alwaysEmitIntoClient public var volumesAttached: ListView<AttachedVolume> {
     get { ListView<AttachedVolume>(raw: raw.field(0x766f6c756d657341, 0x747461636865640f, "volumesAttached")) }
     set { raw.setField("volumesAttached", unlessEmpty: newValue.raw) }
   }
-  public var volumesInUse: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var volumesInUse: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x766f6c756d657349, 0x6e5573650000000c, "volumesInUse")) }
     set { raw.setField("volumesInUse", unlessEmpty: newValue.raw) }
   }
@@ -2513,7 +2513,7 @@ public struct NodeSwapStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var capacity: Int64? {
+  @_alwaysEmitIntoClient public var capacity: Int64? {
     get { Int64(ifPresent: raw.field(0x6361706163697479, 0x0000000000000008, "capacity")) }
     set { raw.setField("capacity", newValue?.raw) }
   }
@@ -2524,47 +2524,47 @@ public struct NodeSystemInfo: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var architecture: ByteString {
+  @_alwaysEmitIntoClient public var architecture: ByteString {
     get { ByteString(raw: raw.field(0x6172636869746563, 0x747572650000000c, "architecture")) }
     set { raw.setField("architecture", newValue.raw) }
   }
-  public var bootID: ByteString {
+  @_alwaysEmitIntoClient public var bootID: ByteString {
     get { ByteString(raw: raw.field(0x626f6f7449440000, 0x0000000000000006, "bootID")) }
     set { raw.setField("bootID", newValue.raw) }
   }
-  public var containerRuntimeVersion: ByteString {
+  @_alwaysEmitIntoClient public var containerRuntimeVersion: ByteString {
     get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x7252756e74696dff, "containerRuntimeVersion")) }
     set { raw.setField("containerRuntimeVersion", newValue.raw) }
   }
-  public var kernelVersion: ByteString {
+  @_alwaysEmitIntoClient public var kernelVersion: ByteString {
     get { ByteString(raw: raw.field(0x6b65726e656c5665, 0x7273696f6e00000d, "kernelVersion")) }
     set { raw.setField("kernelVersion", newValue.raw) }
   }
-  public var kubeProxyVersion: ByteString {
+  @_alwaysEmitIntoClient public var kubeProxyVersion: ByteString {
     get { ByteString(raw: raw.field(0x6b75626550726f78, 0x7956657273696fff, "kubeProxyVersion")) }
     set { raw.setField("kubeProxyVersion", newValue.raw) }
   }
-  public var kubeletVersion: ByteString {
+  @_alwaysEmitIntoClient public var kubeletVersion: ByteString {
     get { ByteString(raw: raw.field(0x6b7562656c657456, 0x657273696f6e000e, "kubeletVersion")) }
     set { raw.setField("kubeletVersion", newValue.raw) }
   }
-  public var machineID: ByteString {
+  @_alwaysEmitIntoClient public var machineID: ByteString {
     get { ByteString(raw: raw.field(0x6d616368696e6549, 0x4400000000000009, "machineID")) }
     set { raw.setField("machineID", newValue.raw) }
   }
-  public var operatingSystem: ByteString {
+  @_alwaysEmitIntoClient public var operatingSystem: ByteString {
     get { ByteString(raw: raw.field(0x6f7065726174696e, 0x6753797374656d0f, "operatingSystem")) }
     set { raw.setField("operatingSystem", newValue.raw) }
   }
-  public var osImage: ByteString {
+  @_alwaysEmitIntoClient public var osImage: ByteString {
     get { ByteString(raw: raw.field(0x6f73496d61676500, 0x0000000000000007, "osImage")) }
     set { raw.setField("osImage", newValue.raw) }
   }
-  public var swap: NodeSwapStatus? {
+  @_alwaysEmitIntoClient public var swap: NodeSwapStatus? {
     get { NodeSwapStatus(ifPresent: raw.field(0x7377617000000000, 0x0000000000000004, "swap")) }
     set { raw.setField("swap", newValue?.raw) }
   }
-  public var systemUUID: ByteString {
+  @_alwaysEmitIntoClient public var systemUUID: ByteString {
     get { ByteString(raw: raw.field(0x73797374656d5555, 0x494400000000000a, "systemUUID")) }
     set { raw.setField("systemUUID", newValue.raw) }
   }
@@ -2575,11 +2575,11 @@ public struct ObjectFieldSelector: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var fieldPath: ByteString {
+  @_alwaysEmitIntoClient public var fieldPath: ByteString {
     get { ByteString(raw: raw.field(0x6669656c64506174, 0x6800000000000009, "fieldPath")) }
     set { raw.setField("fieldPath", newValue.raw) }
   }
@@ -2590,31 +2590,31 @@ public struct ObjectReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var fieldPath: ByteString {
+  @_alwaysEmitIntoClient public var fieldPath: ByteString {
     get { ByteString(raw: raw.field(0x6669656c64506174, 0x6800000000000009, "fieldPath")) }
     set { raw.setField("fieldPath", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
-  public var resourceVersion: ByteString {
+  @_alwaysEmitIntoClient public var resourceVersion: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
     set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
   }
-  public var uid: ByteString {
+  @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
@@ -2625,23 +2625,23 @@ public struct PersistentVolume: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: PersistentVolumeSpec {
+  @_alwaysEmitIntoClient public var spec: PersistentVolumeSpec {
     get { PersistentVolumeSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: PersistentVolumeStatus {
+  @_alwaysEmitIntoClient public var status: PersistentVolumeStatus {
     get { PersistentVolumeStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -2652,23 +2652,23 @@ public struct PersistentVolumeClaim: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: PersistentVolumeClaimSpec {
+  @_alwaysEmitIntoClient public var spec: PersistentVolumeClaimSpec {
     get { PersistentVolumeClaimSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: PersistentVolumeClaimStatus {
+  @_alwaysEmitIntoClient public var status: PersistentVolumeClaimStatus {
     get { PersistentVolumeClaimStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -2679,27 +2679,27 @@ public struct PersistentVolumeClaimCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastProbeTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastProbeTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737450726f62, 0x6554696d6500000d, "lastProbeTime")) }
     set { raw.setField("lastProbeTime", newValue?.raw) }
   }
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -2710,39 +2710,39 @@ public struct PersistentVolumeClaimSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var accessModes: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var accessModes: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6163636573734d6f, 0x646573000000000b, "accessModes")) }
     set { raw.setField("accessModes", unlessEmpty: newValue.raw) }
   }
-  public var dataSource: TypedLocalObjectReference? {
+  @_alwaysEmitIntoClient public var dataSource: TypedLocalObjectReference? {
     get { TypedLocalObjectReference(ifPresent: raw.field(0x64617461536f7572, 0x636500000000000a, "dataSource")) }
     set { raw.setField("dataSource", newValue?.raw) }
   }
-  public var dataSourceRef: TypedObjectReference? {
+  @_alwaysEmitIntoClient public var dataSourceRef: TypedObjectReference? {
     get { TypedObjectReference(ifPresent: raw.field(0x64617461536f7572, 0x636552656600000d, "dataSourceRef")) }
     set { raw.setField("dataSourceRef", newValue?.raw) }
   }
-  public var resources: VolumeResourceRequirements {
+  @_alwaysEmitIntoClient public var resources: VolumeResourceRequirements {
     get { VolumeResourceRequirements(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", newValue.raw) }
   }
-  public var selector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue?.raw) }
   }
-  public var storageClassName: ByteString? {
+  @_alwaysEmitIntoClient public var storageClassName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x73746f7261676543, 0x6c6173734e616dff, "storageClassName")) }
     set { raw.setField("storageClassName", newValue?.raw) }
   }
-  public var volumeAttributesClassName: ByteString? {
+  @_alwaysEmitIntoClient public var volumeAttributesClassName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x766f6c756d654174, 0x74726962757465ff, "volumeAttributesClassName")) }
     set { raw.setField("volumeAttributesClassName", newValue?.raw) }
   }
-  public var volumeMode: VolumeMode? {
+  @_alwaysEmitIntoClient public var volumeMode: VolumeMode? {
     get { VolumeMode(ifPresent: raw.field(0x766f6c756d654d6f, 0x646500000000000a, "volumeMode")) }
     set { raw.setField("volumeMode", newValue?.raw) }
   }
-  public var volumeName: ByteString {
+  @_alwaysEmitIntoClient public var volumeName: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6500000000000a, "volumeName")) }
     set { raw.setField("volumeName", unlessEmpty: newValue.raw) }
   }
@@ -2753,35 +2753,35 @@ public struct PersistentVolumeClaimStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var accessModes: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var accessModes: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6163636573734d6f, 0x646573000000000b, "accessModes")) }
     set { raw.setField("accessModes", unlessEmpty: newValue.raw) }
   }
-  public var allocatedResourceStatuses: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var allocatedResourceStatuses: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x616c6c6f63617465, 0x645265736f7572ff, "allocatedResourceStatuses")) }
     set { raw.setField("allocatedResourceStatuses", unlessEmpty: newValue.raw) }
   }
-  public var allocatedResources: MapView<Value> {
+  @_alwaysEmitIntoClient public var allocatedResources: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x616c6c6f63617465, 0x645265736f7572ff, "allocatedResources")) }
     set { raw.setField("allocatedResources", unlessEmpty: newValue.raw) }
   }
-  public var capacity: MapView<Value> {
+  @_alwaysEmitIntoClient public var capacity: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6361706163697479, 0x0000000000000008, "capacity")) }
     set { raw.setField("capacity", unlessEmpty: newValue.raw) }
   }
-  public var conditions: ListView<PersistentVolumeClaimCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<PersistentVolumeClaimCondition> {
     get { ListView<PersistentVolumeClaimCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var currentVolumeAttributesClassName: ByteString? {
+  @_alwaysEmitIntoClient public var currentVolumeAttributesClassName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x63757272656e7456, 0x6f6c756d654174ff, "currentVolumeAttributesClassName")) }
     set { raw.setField("currentVolumeAttributesClassName", newValue?.raw) }
   }
-  public var modifyVolumeStatus: ModifyVolumeStatus? {
+  @_alwaysEmitIntoClient public var modifyVolumeStatus: ModifyVolumeStatus? {
     get { ModifyVolumeStatus(ifPresent: raw.field(0x6d6f64696679566f, 0x6c756d65537461ff, "modifyVolumeStatus")) }
     set { raw.setField("modifyVolumeStatus", newValue?.raw) }
   }
-  public var phase: PersistentVolumeClaimPhase {
+  @_alwaysEmitIntoClient public var phase: PersistentVolumeClaimPhase {
     get { PersistentVolumeClaimPhase(raw: raw.field(0x7068617365000000, 0x0000000000000005, "phase")) }
     set { raw.setField("phase", unlessEmpty: newValue.raw) }
   }
@@ -2792,11 +2792,11 @@ public struct PersistentVolumeClaimTemplate: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: PersistentVolumeClaimSpec {
+  @_alwaysEmitIntoClient public var spec: PersistentVolumeClaimSpec {
     get { PersistentVolumeClaimSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -2807,11 +2807,11 @@ public struct PersistentVolumeClaimVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var claimName: ByteString {
+  @_alwaysEmitIntoClient public var claimName: ByteString {
     get { ByteString(raw: raw.field(0x636c61696d4e616d, 0x6500000000000009, "claimName")) }
     set { raw.setField("claimName", newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
@@ -2822,127 +2822,127 @@ public struct PersistentVolumeSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var accessModes: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var accessModes: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6163636573734d6f, 0x646573000000000b, "accessModes")) }
     set { raw.setField("accessModes", unlessEmpty: newValue.raw) }
   }
-  public var awsElasticBlockStore: AWSElasticBlockStoreVolumeSource? {
+  @_alwaysEmitIntoClient public var awsElasticBlockStore: AWSElasticBlockStoreVolumeSource? {
     get { AWSElasticBlockStoreVolumeSource(ifPresent: raw.field(0x617773456c617374, 0x6963426c6f636bff, "awsElasticBlockStore")) }
     set { raw.setField("awsElasticBlockStore", newValue?.raw) }
   }
-  public var azureDisk: AzureDiskVolumeSource? {
+  @_alwaysEmitIntoClient public var azureDisk: AzureDiskVolumeSource? {
     get { AzureDiskVolumeSource(ifPresent: raw.field(0x617a757265446973, 0x6b00000000000009, "azureDisk")) }
     set { raw.setField("azureDisk", newValue?.raw) }
   }
-  public var azureFile: AzureFilePersistentVolumeSource? {
+  @_alwaysEmitIntoClient public var azureFile: AzureFilePersistentVolumeSource? {
     get { AzureFilePersistentVolumeSource(ifPresent: raw.field(0x617a75726546696c, 0x6500000000000009, "azureFile")) }
     set { raw.setField("azureFile", newValue?.raw) }
   }
-  public var capacity: MapView<Value> {
+  @_alwaysEmitIntoClient public var capacity: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6361706163697479, 0x0000000000000008, "capacity")) }
     set { raw.setField("capacity", unlessEmpty: newValue.raw) }
   }
-  public var cephfs: CephFSPersistentVolumeSource? {
+  @_alwaysEmitIntoClient public var cephfs: CephFSPersistentVolumeSource? {
     get { CephFSPersistentVolumeSource(ifPresent: raw.field(0x6365706866730000, 0x0000000000000006, "cephfs")) }
     set { raw.setField("cephfs", newValue?.raw) }
   }
-  public var cinder: CinderPersistentVolumeSource? {
+  @_alwaysEmitIntoClient public var cinder: CinderPersistentVolumeSource? {
     get { CinderPersistentVolumeSource(ifPresent: raw.field(0x63696e6465720000, 0x0000000000000006, "cinder")) }
     set { raw.setField("cinder", newValue?.raw) }
   }
-  public var claimRef: ObjectReference? {
+  @_alwaysEmitIntoClient public var claimRef: ObjectReference? {
     get { ObjectReference(ifPresent: raw.field(0x636c61696d526566, 0x0000000000000008, "claimRef")) }
     set { raw.setField("claimRef", newValue?.raw) }
   }
-  public var csi: CSIPersistentVolumeSource? {
+  @_alwaysEmitIntoClient public var csi: CSIPersistentVolumeSource? {
     get { CSIPersistentVolumeSource(ifPresent: raw.field(0x6373690000000000, 0x0000000000000003, "csi")) }
     set { raw.setField("csi", newValue?.raw) }
   }
-  public var fc: FCVolumeSource? {
+  @_alwaysEmitIntoClient public var fc: FCVolumeSource? {
     get { FCVolumeSource(ifPresent: raw.field(0x6663000000000000, 0x0000000000000002, "fc")) }
     set { raw.setField("fc", newValue?.raw) }
   }
-  public var flexVolume: FlexPersistentVolumeSource? {
+  @_alwaysEmitIntoClient public var flexVolume: FlexPersistentVolumeSource? {
     get { FlexPersistentVolumeSource(ifPresent: raw.field(0x666c6578566f6c75, 0x6d6500000000000a, "flexVolume")) }
     set { raw.setField("flexVolume", newValue?.raw) }
   }
-  public var flocker: FlockerVolumeSource? {
+  @_alwaysEmitIntoClient public var flocker: FlockerVolumeSource? {
     get { FlockerVolumeSource(ifPresent: raw.field(0x666c6f636b657200, 0x0000000000000007, "flocker")) }
     set { raw.setField("flocker", newValue?.raw) }
   }
-  public var gcePersistentDisk: GCEPersistentDiskVolumeSource? {
+  @_alwaysEmitIntoClient public var gcePersistentDisk: GCEPersistentDiskVolumeSource? {
     get { GCEPersistentDiskVolumeSource(ifPresent: raw.field(0x6763655065727369, 0x7374656e744469ff, "gcePersistentDisk")) }
     set { raw.setField("gcePersistentDisk", newValue?.raw) }
   }
-  public var glusterfs: GlusterfsPersistentVolumeSource? {
+  @_alwaysEmitIntoClient public var glusterfs: GlusterfsPersistentVolumeSource? {
     get { GlusterfsPersistentVolumeSource(ifPresent: raw.field(0x676c757374657266, 0x7300000000000009, "glusterfs")) }
     set { raw.setField("glusterfs", newValue?.raw) }
   }
-  public var hostPath: HostPathVolumeSource? {
+  @_alwaysEmitIntoClient public var hostPath: HostPathVolumeSource? {
     get { HostPathVolumeSource(ifPresent: raw.field(0x686f737450617468, 0x0000000000000008, "hostPath")) }
     set { raw.setField("hostPath", newValue?.raw) }
   }
-  public var iscsi: ISCSIPersistentVolumeSource? {
+  @_alwaysEmitIntoClient public var iscsi: ISCSIPersistentVolumeSource? {
     get { ISCSIPersistentVolumeSource(ifPresent: raw.field(0x6973637369000000, 0x0000000000000005, "iscsi")) }
     set { raw.setField("iscsi", newValue?.raw) }
   }
-  public var local: LocalVolumeSource? {
+  @_alwaysEmitIntoClient public var local: LocalVolumeSource? {
     get { LocalVolumeSource(ifPresent: raw.field(0x6c6f63616c000000, 0x0000000000000005, "local")) }
     set { raw.setField("local", newValue?.raw) }
   }
-  public var mountOptions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var mountOptions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6d6f756e744f7074, 0x696f6e730000000c, "mountOptions")) }
     set { raw.setField("mountOptions", unlessEmpty: newValue.raw) }
   }
-  public var nfs: NFSVolumeSource? {
+  @_alwaysEmitIntoClient public var nfs: NFSVolumeSource? {
     get { NFSVolumeSource(ifPresent: raw.field(0x6e66730000000000, 0x0000000000000003, "nfs")) }
     set { raw.setField("nfs", newValue?.raw) }
   }
-  public var nodeAffinity: VolumeNodeAffinity? {
+  @_alwaysEmitIntoClient public var nodeAffinity: VolumeNodeAffinity? {
     get { VolumeNodeAffinity(ifPresent: raw.field(0x6e6f646541666669, 0x6e6974790000000c, "nodeAffinity")) }
     set { raw.setField("nodeAffinity", newValue?.raw) }
   }
-  public var persistentVolumeReclaimPolicy: ReclaimPolicy {
+  @_alwaysEmitIntoClient public var persistentVolumeReclaimPolicy: ReclaimPolicy {
     get { ReclaimPolicy(raw: raw.field(0x7065727369737465, 0x6e74566f6c756dff, "persistentVolumeReclaimPolicy")) }
     set { raw.setField("persistentVolumeReclaimPolicy", unlessEmpty: newValue.raw) }
   }
-  public var photonPersistentDisk: PhotonPersistentDiskVolumeSource? {
+  @_alwaysEmitIntoClient public var photonPersistentDisk: PhotonPersistentDiskVolumeSource? {
     get { PhotonPersistentDiskVolumeSource(ifPresent: raw.field(0x70686f746f6e5065, 0x7273697374656eff, "photonPersistentDisk")) }
     set { raw.setField("photonPersistentDisk", newValue?.raw) }
   }
-  public var portworxVolume: PortworxVolumeSource? {
+  @_alwaysEmitIntoClient public var portworxVolume: PortworxVolumeSource? {
     get { PortworxVolumeSource(ifPresent: raw.field(0x706f7274776f7278, 0x566f6c756d65000e, "portworxVolume")) }
     set { raw.setField("portworxVolume", newValue?.raw) }
   }
-  public var quobyte: QuobyteVolumeSource? {
+  @_alwaysEmitIntoClient public var quobyte: QuobyteVolumeSource? {
     get { QuobyteVolumeSource(ifPresent: raw.field(0x71756f6279746500, 0x0000000000000007, "quobyte")) }
     set { raw.setField("quobyte", newValue?.raw) }
   }
-  public var rbd: RBDPersistentVolumeSource? {
+  @_alwaysEmitIntoClient public var rbd: RBDPersistentVolumeSource? {
     get { RBDPersistentVolumeSource(ifPresent: raw.field(0x7262640000000000, 0x0000000000000003, "rbd")) }
     set { raw.setField("rbd", newValue?.raw) }
   }
-  public var scaleIO: ScaleIOPersistentVolumeSource? {
+  @_alwaysEmitIntoClient public var scaleIO: ScaleIOPersistentVolumeSource? {
     get { ScaleIOPersistentVolumeSource(ifPresent: raw.field(0x7363616c65494f00, 0x0000000000000007, "scaleIO")) }
     set { raw.setField("scaleIO", newValue?.raw) }
   }
-  public var storageClassName: ByteString {
+  @_alwaysEmitIntoClient public var storageClassName: ByteString {
     get { ByteString(raw: raw.field(0x73746f7261676543, 0x6c6173734e616dff, "storageClassName")) }
     set { raw.setField("storageClassName", unlessEmpty: newValue.raw) }
   }
-  public var storageos: StorageOSPersistentVolumeSource? {
+  @_alwaysEmitIntoClient public var storageos: StorageOSPersistentVolumeSource? {
     get { StorageOSPersistentVolumeSource(ifPresent: raw.field(0x73746f726167656f, 0x7300000000000009, "storageos")) }
     set { raw.setField("storageos", newValue?.raw) }
   }
-  public var volumeAttributesClassName: ByteString? {
+  @_alwaysEmitIntoClient public var volumeAttributesClassName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x766f6c756d654174, 0x74726962757465ff, "volumeAttributesClassName")) }
     set { raw.setField("volumeAttributesClassName", newValue?.raw) }
   }
-  public var volumeMode: VolumeMode? {
+  @_alwaysEmitIntoClient public var volumeMode: VolumeMode? {
     get { VolumeMode(ifPresent: raw.field(0x766f6c756d654d6f, 0x646500000000000a, "volumeMode")) }
     set { raw.setField("volumeMode", newValue?.raw) }
   }
-  public var vsphereVolume: VsphereVirtualDiskVolumeSource? {
+  @_alwaysEmitIntoClient public var vsphereVolume: VsphereVirtualDiskVolumeSource? {
     get { VsphereVirtualDiskVolumeSource(ifPresent: raw.field(0x7673706865726556, 0x6f6c756d6500000d, "vsphereVolume")) }
     set { raw.setField("vsphereVolume", newValue?.raw) }
   }
@@ -2953,19 +2953,19 @@ public struct PersistentVolumeStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastPhaseTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastPhaseTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737450686173, 0x655472616e7369ff, "lastPhaseTransitionTime")) }
     set { raw.setField("lastPhaseTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var phase: PersistentVolumePhase {
+  @_alwaysEmitIntoClient public var phase: PersistentVolumePhase {
     get { PersistentVolumePhase(raw: raw.field(0x7068617365000000, 0x0000000000000005, "phase")) }
     set { raw.setField("phase", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
@@ -2976,11 +2976,11 @@ public struct PhotonPersistentDiskVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var pdID: ByteString {
+  @_alwaysEmitIntoClient public var pdID: ByteString {
     get { ByteString(raw: raw.field(0x7064494400000000, 0x0000000000000004, "pdID")) }
     set { raw.setField("pdID", newValue.raw) }
   }
@@ -2991,23 +2991,23 @@ public struct Pod: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: PodSpec {
+  @_alwaysEmitIntoClient public var spec: PodSpec {
     get { PodSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: PodStatus {
+  @_alwaysEmitIntoClient public var status: PodStatus {
     get { PodStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -3018,11 +3018,11 @@ public struct PodAffinity: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var preferredDuringSchedulingIgnoredDuringExecution: ListView<WeightedPodAffinityTerm> {
+  @_alwaysEmitIntoClient public var preferredDuringSchedulingIgnoredDuringExecution: ListView<WeightedPodAffinityTerm> {
     get { ListView<WeightedPodAffinityTerm>(raw: raw.field(0x7072656665727265, 0x64447572696e67ff, "preferredDuringSchedulingIgnoredDuringExecution")) }
     set { raw.setField("preferredDuringSchedulingIgnoredDuringExecution", unlessEmpty: newValue.raw) }
   }
-  public var requiredDuringSchedulingIgnoredDuringExecution: ListView<PodAffinityTerm> {
+  @_alwaysEmitIntoClient public var requiredDuringSchedulingIgnoredDuringExecution: ListView<PodAffinityTerm> {
     get { ListView<PodAffinityTerm>(raw: raw.field(0x7265717569726564, 0x447572696e6753ff, "requiredDuringSchedulingIgnoredDuringExecution")) }
     set { raw.setField("requiredDuringSchedulingIgnoredDuringExecution", unlessEmpty: newValue.raw) }
   }
@@ -3033,27 +3033,27 @@ public struct PodAffinityTerm: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var labelSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var labelSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6c6162656c53656c, 0x6563746f7200000d, "labelSelector")) }
     set { raw.setField("labelSelector", newValue?.raw) }
   }
-  public var matchLabelKeys: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var matchLabelKeys: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6d617463684c6162, 0x656c4b657973000e, "matchLabelKeys")) }
     set { raw.setField("matchLabelKeys", unlessEmpty: newValue.raw) }
   }
-  public var mismatchLabelKeys: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var mismatchLabelKeys: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6d69736d61746368, 0x4c6162656c4b65ff, "mismatchLabelKeys")) }
     set { raw.setField("mismatchLabelKeys", unlessEmpty: newValue.raw) }
   }
-  public var namespaceSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var namespaceSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6e616d6573706163, 0x6553656c656374ff, "namespaceSelector")) }
     set { raw.setField("namespaceSelector", newValue?.raw) }
   }
-  public var namespaces: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var namespaces: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6e616d6573706163, 0x657300000000000a, "namespaces")) }
     set { raw.setField("namespaces", unlessEmpty: newValue.raw) }
   }
-  public var topologyKey: ByteString {
+  @_alwaysEmitIntoClient public var topologyKey: ByteString {
     get { ByteString(raw: raw.field(0x746f706f6c6f6779, 0x4b6579000000000b, "topologyKey")) }
     set { raw.setField("topologyKey", newValue.raw) }
   }
@@ -3064,11 +3064,11 @@ public struct PodAntiAffinity: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var preferredDuringSchedulingIgnoredDuringExecution: ListView<WeightedPodAffinityTerm> {
+  @_alwaysEmitIntoClient public var preferredDuringSchedulingIgnoredDuringExecution: ListView<WeightedPodAffinityTerm> {
     get { ListView<WeightedPodAffinityTerm>(raw: raw.field(0x7072656665727265, 0x64447572696e67ff, "preferredDuringSchedulingIgnoredDuringExecution")) }
     set { raw.setField("preferredDuringSchedulingIgnoredDuringExecution", unlessEmpty: newValue.raw) }
   }
-  public var requiredDuringSchedulingIgnoredDuringExecution: ListView<PodAffinityTerm> {
+  @_alwaysEmitIntoClient public var requiredDuringSchedulingIgnoredDuringExecution: ListView<PodAffinityTerm> {
     get { ListView<PodAffinityTerm>(raw: raw.field(0x7265717569726564, 0x447572696e6753ff, "requiredDuringSchedulingIgnoredDuringExecution")) }
     set { raw.setField("requiredDuringSchedulingIgnoredDuringExecution", unlessEmpty: newValue.raw) }
   }
@@ -3079,31 +3079,31 @@ public struct PodCertificateProjection: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var certificateChainPath: ByteString {
+  @_alwaysEmitIntoClient public var certificateChainPath: ByteString {
     get { ByteString(raw: raw.field(0x6365727469666963, 0x61746543686169ff, "certificateChainPath")) }
     set { raw.setField("certificateChainPath", unlessEmpty: newValue.raw) }
   }
-  public var credentialBundlePath: ByteString {
+  @_alwaysEmitIntoClient public var credentialBundlePath: ByteString {
     get { ByteString(raw: raw.field(0x63726564656e7469, 0x616c42756e646cff, "credentialBundlePath")) }
     set { raw.setField("credentialBundlePath", unlessEmpty: newValue.raw) }
   }
-  public var keyPath: ByteString {
+  @_alwaysEmitIntoClient public var keyPath: ByteString {
     get { ByteString(raw: raw.field(0x6b65795061746800, 0x0000000000000007, "keyPath")) }
     set { raw.setField("keyPath", unlessEmpty: newValue.raw) }
   }
-  public var keyType: ByteString {
+  @_alwaysEmitIntoClient public var keyType: ByteString {
     get { ByteString(raw: raw.field(0x6b65795479706500, 0x0000000000000007, "keyType")) }
     set { raw.setField("keyType", unlessEmpty: newValue.raw) }
   }
-  public var maxExpirationSeconds: Int64? {
+  @_alwaysEmitIntoClient public var maxExpirationSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x6d61784578706972, 0x6174696f6e5365ff, "maxExpirationSeconds")) }
     set { raw.setField("maxExpirationSeconds", newValue?.raw) }
   }
-  public var signerName: ByteString {
+  @_alwaysEmitIntoClient public var signerName: ByteString {
     get { ByteString(raw: raw.field(0x7369676e65724e61, 0x6d6500000000000a, "signerName")) }
     set { raw.setField("signerName", unlessEmpty: newValue.raw) }
   }
-  public var userAnnotations: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var userAnnotations: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x75736572416e6e6f, 0x746174696f6e730f, "userAnnotations")) }
     set { raw.setField("userAnnotations", unlessEmpty: newValue.raw) }
   }
@@ -3114,31 +3114,31 @@ public struct PodCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastProbeTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastProbeTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737450726f62, 0x6554696d6500000d, "lastProbeTime")) }
     set { raw.setField("lastProbeTime", newValue?.raw) }
   }
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var observedGeneration: Int64 {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
     get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -3149,15 +3149,15 @@ public struct PodDNSConfig: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var nameservers: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var nameservers: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6e616d6573657276, 0x657273000000000b, "nameservers")) }
     set { raw.setField("nameservers", unlessEmpty: newValue.raw) }
   }
-  public var options: ListView<PodDNSConfigOption> {
+  @_alwaysEmitIntoClient public var options: ListView<PodDNSConfigOption> {
     get { ListView<PodDNSConfigOption>(raw: raw.field(0x6f7074696f6e7300, 0x0000000000000007, "options")) }
     set { raw.setField("options", unlessEmpty: newValue.raw) }
   }
-  public var searches: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var searches: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7365617263686573, 0x0000000000000008, "searches")) }
     set { raw.setField("searches", unlessEmpty: newValue.raw) }
   }
@@ -3168,11 +3168,11 @@ public struct PodDNSConfigOption: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var value: ByteString? {
+  @_alwaysEmitIntoClient public var value: ByteString? {
     get { ByteString(ifPresent: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", newValue?.raw) }
   }
@@ -3183,11 +3183,11 @@ public struct PodExtendedResourceClaimStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var requestMappings: ListView<ContainerExtendedResourceRequest> {
+  @_alwaysEmitIntoClient public var requestMappings: ListView<ContainerExtendedResourceRequest> {
     get { ListView<ContainerExtendedResourceRequest>(raw: raw.field(0x726571756573744d, 0x617070696e67730f, "requestMappings")) }
     set { raw.setField("requestMappings", unlessEmpty: newValue.raw) }
   }
-  public var resourceClaimName: ByteString {
+  @_alwaysEmitIntoClient public var resourceClaimName: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x436c61696d4e61ff, "resourceClaimName")) }
     set { raw.setField("resourceClaimName", newValue.raw) }
   }
@@ -3198,7 +3198,7 @@ public struct PodIP: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var ip: ByteString {
+  @_alwaysEmitIntoClient public var ip: ByteString {
     get { ByteString(raw: raw.field(0x6970000000000000, 0x0000000000000002, "ip")) }
     set { raw.setField("ip", newValue.raw) }
   }
@@ -3209,7 +3209,7 @@ public struct PodOS: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -3220,7 +3220,7 @@ public struct PodReadinessGate: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var conditionType: ByteString {
+  @_alwaysEmitIntoClient public var conditionType: ByteString {
     get { ByteString(raw: raw.field(0x636f6e646974696f, 0x6e5479706500000d, "conditionType")) }
     set { raw.setField("conditionType", newValue.raw) }
   }
@@ -3231,15 +3231,15 @@ public struct PodResourceClaim: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var resourceClaimName: ByteString? {
+  @_alwaysEmitIntoClient public var resourceClaimName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265736f75726365, 0x436c61696d4e61ff, "resourceClaimName")) }
     set { raw.setField("resourceClaimName", newValue?.raw) }
   }
-  public var resourceClaimTemplateName: ByteString? {
+  @_alwaysEmitIntoClient public var resourceClaimTemplateName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265736f75726365, 0x436c61696d5465ff, "resourceClaimTemplateName")) }
     set { raw.setField("resourceClaimTemplateName", newValue?.raw) }
   }
@@ -3250,11 +3250,11 @@ public struct PodResourceClaimStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var resourceClaimName: ByteString? {
+  @_alwaysEmitIntoClient public var resourceClaimName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265736f75726365, 0x436c61696d4e61ff, "resourceClaimName")) }
     set { raw.setField("resourceClaimName", newValue?.raw) }
   }
@@ -3265,7 +3265,7 @@ public struct PodSchedulingGate: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -3276,7 +3276,7 @@ public struct PodSchedulingGroup: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var podGroupName: ByteString? {
+  @_alwaysEmitIntoClient public var podGroupName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x706f6447726f7570, 0x4e616d650000000c, "podGroupName")) }
     set { raw.setField("podGroupName", newValue?.raw) }
   }
@@ -3287,55 +3287,55 @@ public struct PodSecurityContext: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var appArmorProfile: AppArmorProfile? {
+  @_alwaysEmitIntoClient public var appArmorProfile: AppArmorProfile? {
     get { AppArmorProfile(ifPresent: raw.field(0x61707041726d6f72, 0x50726f66696c650f, "appArmorProfile")) }
     set { raw.setField("appArmorProfile", newValue?.raw) }
   }
-  public var fsGroup: Int64? {
+  @_alwaysEmitIntoClient public var fsGroup: Int64? {
     get { Int64(ifPresent: raw.field(0x667347726f757000, 0x0000000000000007, "fsGroup")) }
     set { raw.setField("fsGroup", newValue?.raw) }
   }
-  public var fsGroupChangePolicy: PodSecurityContextFsGroupChangePolicy? {
+  @_alwaysEmitIntoClient public var fsGroupChangePolicy: PodSecurityContextFsGroupChangePolicy? {
     get { PodSecurityContextFsGroupChangePolicy(ifPresent: raw.field(0x667347726f757043, 0x68616e6765506fff, "fsGroupChangePolicy")) }
     set { raw.setField("fsGroupChangePolicy", newValue?.raw) }
   }
-  public var runAsGroup: Int64? {
+  @_alwaysEmitIntoClient public var runAsGroup: Int64? {
     get { Int64(ifPresent: raw.field(0x72756e417347726f, 0x757000000000000a, "runAsGroup")) }
     set { raw.setField("runAsGroup", newValue?.raw) }
   }
-  public var runAsNonRoot: Bool? {
+  @_alwaysEmitIntoClient public var runAsNonRoot: Bool? {
     get { Bool(ifPresent: raw.field(0x72756e41734e6f6e, 0x526f6f740000000c, "runAsNonRoot")) }
     set { raw.setField("runAsNonRoot", newValue?.raw) }
   }
-  public var runAsUser: Int64? {
+  @_alwaysEmitIntoClient public var runAsUser: Int64? {
     get { Int64(ifPresent: raw.field(0x72756e4173557365, 0x7200000000000009, "runAsUser")) }
     set { raw.setField("runAsUser", newValue?.raw) }
   }
-  public var seLinuxChangePolicy: ByteString? {
+  @_alwaysEmitIntoClient public var seLinuxChangePolicy: ByteString? {
     get { ByteString(ifPresent: raw.field(0x73654c696e757843, 0x68616e6765506fff, "seLinuxChangePolicy")) }
     set { raw.setField("seLinuxChangePolicy", newValue?.raw) }
   }
-  public var seLinuxOptions: SELinuxOptions? {
+  @_alwaysEmitIntoClient public var seLinuxOptions: SELinuxOptions? {
     get { SELinuxOptions(ifPresent: raw.field(0x73654c696e75784f, 0x7074696f6e73000e, "seLinuxOptions")) }
     set { raw.setField("seLinuxOptions", newValue?.raw) }
   }
-  public var seccompProfile: SeccompProfile? {
+  @_alwaysEmitIntoClient public var seccompProfile: SeccompProfile? {
     get { SeccompProfile(ifPresent: raw.field(0x736563636f6d7050, 0x726f66696c65000e, "seccompProfile")) }
     set { raw.setField("seccompProfile", newValue?.raw) }
   }
-  public var supplementalGroups: ListView<Int64> {
+  @_alwaysEmitIntoClient public var supplementalGroups: ListView<Int64> {
     get { ListView<Int64>(raw: raw.field(0x737570706c656d65, 0x6e74616c47726fff, "supplementalGroups")) }
     set { raw.setField("supplementalGroups", unlessEmpty: newValue.raw) }
   }
-  public var supplementalGroupsPolicy: PodSecurityContextSupplementalGroupsPolicy? {
+  @_alwaysEmitIntoClient public var supplementalGroupsPolicy: PodSecurityContextSupplementalGroupsPolicy? {
     get { PodSecurityContextSupplementalGroupsPolicy(ifPresent: raw.field(0x737570706c656d65, 0x6e74616c47726fff, "supplementalGroupsPolicy")) }
     set { raw.setField("supplementalGroupsPolicy", newValue?.raw) }
   }
-  public var sysctls: ListView<Sysctl> {
+  @_alwaysEmitIntoClient public var sysctls: ListView<Sysctl> {
     get { ListView<Sysctl>(raw: raw.field(0x73797363746c7300, 0x0000000000000007, "sysctls")) }
     set { raw.setField("sysctls", unlessEmpty: newValue.raw) }
   }
-  public var windowsOptions: WindowsSecurityContextOptions? {
+  @_alwaysEmitIntoClient public var windowsOptions: WindowsSecurityContextOptions? {
     get { WindowsSecurityContextOptions(ifPresent: raw.field(0x77696e646f77734f, 0x7074696f6e73000e, "windowsOptions")) }
     set { raw.setField("windowsOptions", newValue?.raw) }
   }
@@ -3346,171 +3346,171 @@ public struct PodSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var activeDeadlineSeconds: Int64? {
+  @_alwaysEmitIntoClient public var activeDeadlineSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x6163746976654465, 0x61646c696e6553ff, "activeDeadlineSeconds")) }
     set { raw.setField("activeDeadlineSeconds", newValue?.raw) }
   }
-  public var affinity: Affinity? {
+  @_alwaysEmitIntoClient public var affinity: Affinity? {
     get { Affinity(ifPresent: raw.field(0x616666696e697479, 0x0000000000000008, "affinity")) }
     set { raw.setField("affinity", newValue?.raw) }
   }
-  public var automountServiceAccountToken: Bool? {
+  @_alwaysEmitIntoClient public var automountServiceAccountToken: Bool? {
     get { Bool(ifPresent: raw.field(0x6175746f6d6f756e, 0x74536572766963ff, "automountServiceAccountToken")) }
     set { raw.setField("automountServiceAccountToken", newValue?.raw) }
   }
-  public var containers: ListView<Container> {
+  @_alwaysEmitIntoClient public var containers: ListView<Container> {
     get { ListView<Container>(raw: raw.field(0x636f6e7461696e65, 0x727300000000000a, "containers")) }
     set { raw.setField("containers", unlessEmpty: newValue.raw) }
   }
-  public var dnsConfig: PodDNSConfig? {
+  @_alwaysEmitIntoClient public var dnsConfig: PodDNSConfig? {
     get { PodDNSConfig(ifPresent: raw.field(0x646e73436f6e6669, 0x6700000000000009, "dnsConfig")) }
     set { raw.setField("dnsConfig", newValue?.raw) }
   }
-  public var dnsPolicy: PodDnsPolicy {
+  @_alwaysEmitIntoClient public var dnsPolicy: PodDnsPolicy {
     get { PodDnsPolicy(raw: raw.field(0x646e73506f6c6963, 0x7900000000000009, "dnsPolicy")) }
     set { raw.setField("dnsPolicy", unlessEmpty: newValue.raw) }
   }
-  public var enableServiceLinks: Bool? {
+  @_alwaysEmitIntoClient public var enableServiceLinks: Bool? {
     get { Bool(ifPresent: raw.field(0x656e61626c655365, 0x72766963654c69ff, "enableServiceLinks")) }
     set { raw.setField("enableServiceLinks", newValue?.raw) }
   }
-  public var ephemeralContainers: ListView<EphemeralContainer> {
+  @_alwaysEmitIntoClient public var ephemeralContainers: ListView<EphemeralContainer> {
     get { ListView<EphemeralContainer>(raw: raw.field(0x657068656d657261, 0x6c436f6e746169ff, "ephemeralContainers")) }
     set { raw.setField("ephemeralContainers", unlessEmpty: newValue.raw) }
   }
-  public var hostAliases: ListView<HostAlias> {
+  @_alwaysEmitIntoClient public var hostAliases: ListView<HostAlias> {
     get { ListView<HostAlias>(raw: raw.field(0x686f7374416c6961, 0x736573000000000b, "hostAliases")) }
     set { raw.setField("hostAliases", unlessEmpty: newValue.raw) }
   }
-  public var hostIPC: Bool {
+  @_alwaysEmitIntoClient public var hostIPC: Bool {
     get { Bool(raw: raw.field(0x686f737449504300, 0x0000000000000007, "hostIPC")) }
     set { raw.setField("hostIPC", unlessEmpty: newValue.raw) }
   }
-  public var hostNetwork: Bool {
+  @_alwaysEmitIntoClient public var hostNetwork: Bool {
     get { Bool(raw: raw.field(0x686f73744e657477, 0x6f726b000000000b, "hostNetwork")) }
     set { raw.setField("hostNetwork", unlessEmpty: newValue.raw) }
   }
-  public var hostPID: Bool {
+  @_alwaysEmitIntoClient public var hostPID: Bool {
     get { Bool(raw: raw.field(0x686f737450494400, 0x0000000000000007, "hostPID")) }
     set { raw.setField("hostPID", unlessEmpty: newValue.raw) }
   }
-  public var hostUsers: Bool? {
+  @_alwaysEmitIntoClient public var hostUsers: Bool? {
     get { Bool(ifPresent: raw.field(0x686f737455736572, 0x7300000000000009, "hostUsers")) }
     set { raw.setField("hostUsers", newValue?.raw) }
   }
-  public var hostname: ByteString {
+  @_alwaysEmitIntoClient public var hostname: ByteString {
     get { ByteString(raw: raw.field(0x686f73746e616d65, 0x0000000000000008, "hostname")) }
     set { raw.setField("hostname", unlessEmpty: newValue.raw) }
   }
-  public var hostnameOverride: ByteString? {
+  @_alwaysEmitIntoClient public var hostnameOverride: ByteString? {
     get { ByteString(ifPresent: raw.field(0x686f73746e616d65, 0x4f766572726964ff, "hostnameOverride")) }
     set { raw.setField("hostnameOverride", newValue?.raw) }
   }
-  public var imagePullSecrets: ListView<LocalObjectReference> {
+  @_alwaysEmitIntoClient public var imagePullSecrets: ListView<LocalObjectReference> {
     get { ListView<LocalObjectReference>(raw: raw.field(0x696d61676550756c, 0x6c536563726574ff, "imagePullSecrets")) }
     set { raw.setField("imagePullSecrets", unlessEmpty: newValue.raw) }
   }
-  public var initContainers: ListView<Container> {
+  @_alwaysEmitIntoClient public var initContainers: ListView<Container> {
     get { ListView<Container>(raw: raw.field(0x696e6974436f6e74, 0x61696e657273000e, "initContainers")) }
     set { raw.setField("initContainers", unlessEmpty: newValue.raw) }
   }
-  public var nodeName: ByteString {
+  @_alwaysEmitIntoClient public var nodeName: ByteString {
     get { ByteString(raw: raw.field(0x6e6f64654e616d65, 0x0000000000000008, "nodeName")) }
     set { raw.setField("nodeName", unlessEmpty: newValue.raw) }
   }
-  public var nodeSelector: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var nodeSelector: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6e6f646553656c65, 0x63746f720000000c, "nodeSelector")) }
     set { raw.setField("nodeSelector", unlessEmpty: newValue.raw) }
   }
-  public var os: PodOS? {
+  @_alwaysEmitIntoClient public var os: PodOS? {
     get { PodOS(ifPresent: raw.field(0x6f73000000000000, 0x0000000000000002, "os")) }
     set { raw.setField("os", newValue?.raw) }
   }
-  public var overhead: MapView<Value> {
+  @_alwaysEmitIntoClient public var overhead: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6f76657268656164, 0x0000000000000008, "overhead")) }
     set { raw.setField("overhead", unlessEmpty: newValue.raw) }
   }
-  public var preemptionPolicy: PodPreemptionPolicy? {
+  @_alwaysEmitIntoClient public var preemptionPolicy: PodPreemptionPolicy? {
     get { PodPreemptionPolicy(ifPresent: raw.field(0x707265656d707469, 0x6f6e506f6c6963ff, "preemptionPolicy")) }
     set { raw.setField("preemptionPolicy", newValue?.raw) }
   }
-  public var priority: Int64? {
+  @_alwaysEmitIntoClient public var priority: Int64? {
     get { Int64(ifPresent: raw.field(0x7072696f72697479, 0x0000000000000008, "priority")) }
     set { raw.setField("priority", newValue?.raw) }
   }
-  public var priorityClassName: ByteString {
+  @_alwaysEmitIntoClient public var priorityClassName: ByteString {
     get { ByteString(raw: raw.field(0x7072696f72697479, 0x436c6173734e61ff, "priorityClassName")) }
     set { raw.setField("priorityClassName", unlessEmpty: newValue.raw) }
   }
-  public var readinessGates: ListView<PodReadinessGate> {
+  @_alwaysEmitIntoClient public var readinessGates: ListView<PodReadinessGate> {
     get { ListView<PodReadinessGate>(raw: raw.field(0x72656164696e6573, 0x734761746573000e, "readinessGates")) }
     set { raw.setField("readinessGates", unlessEmpty: newValue.raw) }
   }
-  public var resourceClaims: ListView<PodResourceClaim> {
+  @_alwaysEmitIntoClient public var resourceClaims: ListView<PodResourceClaim> {
     get { ListView<PodResourceClaim>(raw: raw.field(0x7265736f75726365, 0x436c61696d73000e, "resourceClaims")) }
     set { raw.setField("resourceClaims", unlessEmpty: newValue.raw) }
   }
-  public var resources: ResourceRequirements? {
+  @_alwaysEmitIntoClient public var resources: ResourceRequirements? {
     get { ResourceRequirements(ifPresent: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", newValue?.raw) }
   }
-  public var restartPolicy: PodRestartPolicy {
+  @_alwaysEmitIntoClient public var restartPolicy: PodRestartPolicy {
     get { PodRestartPolicy(raw: raw.field(0x7265737461727450, 0x6f6c69637900000d, "restartPolicy")) }
     set { raw.setField("restartPolicy", unlessEmpty: newValue.raw) }
   }
-  public var runtimeClassName: ByteString? {
+  @_alwaysEmitIntoClient public var runtimeClassName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x72756e74696d6543, 0x6c6173734e616dff, "runtimeClassName")) }
     set { raw.setField("runtimeClassName", newValue?.raw) }
   }
-  public var schedulerName: ByteString {
+  @_alwaysEmitIntoClient public var schedulerName: ByteString {
     get { ByteString(raw: raw.field(0x7363686564756c65, 0x724e616d6500000d, "schedulerName")) }
     set { raw.setField("schedulerName", unlessEmpty: newValue.raw) }
   }
-  public var schedulingGates: ListView<PodSchedulingGate> {
+  @_alwaysEmitIntoClient public var schedulingGates: ListView<PodSchedulingGate> {
     get { ListView<PodSchedulingGate>(raw: raw.field(0x7363686564756c69, 0x6e6747617465730f, "schedulingGates")) }
     set { raw.setField("schedulingGates", unlessEmpty: newValue.raw) }
   }
-  public var schedulingGroup: PodSchedulingGroup? {
+  @_alwaysEmitIntoClient public var schedulingGroup: PodSchedulingGroup? {
     get { PodSchedulingGroup(ifPresent: raw.field(0x7363686564756c69, 0x6e6747726f75700f, "schedulingGroup")) }
     set { raw.setField("schedulingGroup", newValue?.raw) }
   }
-  public var securityContext: PodSecurityContext? {
+  @_alwaysEmitIntoClient public var securityContext: PodSecurityContext? {
     get { PodSecurityContext(ifPresent: raw.field(0x7365637572697479, 0x436f6e746578740f, "securityContext")) }
     set { raw.setField("securityContext", newValue?.raw) }
   }
-  public var serviceAccount: ByteString {
+  @_alwaysEmitIntoClient public var serviceAccount: ByteString {
     get { ByteString(raw: raw.field(0x7365727669636541, 0x63636f756e74000e, "serviceAccount")) }
     set { raw.setField("serviceAccount", unlessEmpty: newValue.raw) }
   }
-  public var serviceAccountName: ByteString {
+  @_alwaysEmitIntoClient public var serviceAccountName: ByteString {
     get { ByteString(raw: raw.field(0x7365727669636541, 0x63636f756e744eff, "serviceAccountName")) }
     set { raw.setField("serviceAccountName", unlessEmpty: newValue.raw) }
   }
-  public var setHostnameAsFQDN: Bool? {
+  @_alwaysEmitIntoClient public var setHostnameAsFQDN: Bool? {
     get { Bool(ifPresent: raw.field(0x736574486f73746e, 0x616d6541734651ff, "setHostnameAsFQDN")) }
     set { raw.setField("setHostnameAsFQDN", newValue?.raw) }
   }
-  public var shareProcessNamespace: Bool? {
+  @_alwaysEmitIntoClient public var shareProcessNamespace: Bool? {
     get { Bool(ifPresent: raw.field(0x736861726550726f, 0x636573734e616dff, "shareProcessNamespace")) }
     set { raw.setField("shareProcessNamespace", newValue?.raw) }
   }
-  public var subdomain: ByteString {
+  @_alwaysEmitIntoClient public var subdomain: ByteString {
     get { ByteString(raw: raw.field(0x737562646f6d6169, 0x6e00000000000009, "subdomain")) }
     set { raw.setField("subdomain", unlessEmpty: newValue.raw) }
   }
-  public var terminationGracePeriodSeconds: Int64? {
+  @_alwaysEmitIntoClient public var terminationGracePeriodSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x7465726d696e6174, 0x696f6e47726163ff, "terminationGracePeriodSeconds")) }
     set { raw.setField("terminationGracePeriodSeconds", newValue?.raw) }
   }
-  public var tolerations: ListView<Toleration> {
+  @_alwaysEmitIntoClient public var tolerations: ListView<Toleration> {
     get { ListView<Toleration>(raw: raw.field(0x746f6c6572617469, 0x6f6e73000000000b, "tolerations")) }
     set { raw.setField("tolerations", unlessEmpty: newValue.raw) }
   }
-  public var topologySpreadConstraints: ListView<TopologySpreadConstraint> {
+  @_alwaysEmitIntoClient public var topologySpreadConstraints: ListView<TopologySpreadConstraint> {
     get { ListView<TopologySpreadConstraint>(raw: raw.field(0x746f706f6c6f6779, 0x53707265616443ff, "topologySpreadConstraints")) }
     set { raw.setField("topologySpreadConstraints", unlessEmpty: newValue.raw) }
   }
-  public var volumes: ListView<Volume> {
+  @_alwaysEmitIntoClient public var volumes: ListView<Volume> {
     get { ListView<Volume>(raw: raw.field(0x766f6c756d657300, 0x0000000000000007, "volumes")) }
     set { raw.setField("volumes", unlessEmpty: newValue.raw) }
   }
@@ -3521,87 +3521,87 @@ public struct PodStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allocatedResources: MapView<Value> {
+  @_alwaysEmitIntoClient public var allocatedResources: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x616c6c6f63617465, 0x645265736f7572ff, "allocatedResources")) }
     set { raw.setField("allocatedResources", unlessEmpty: newValue.raw) }
   }
-  public var conditions: ListView<PodCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<PodCondition> {
     get { ListView<PodCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var containerStatuses: ListView<ContainerStatus> {
+  @_alwaysEmitIntoClient public var containerStatuses: ListView<ContainerStatus> {
     get { ListView<ContainerStatus>(raw: raw.field(0x636f6e7461696e65, 0x72537461747573ff, "containerStatuses")) }
     set { raw.setField("containerStatuses", unlessEmpty: newValue.raw) }
   }
-  public var ephemeralContainerStatuses: ListView<ContainerStatus> {
+  @_alwaysEmitIntoClient public var ephemeralContainerStatuses: ListView<ContainerStatus> {
     get { ListView<ContainerStatus>(raw: raw.field(0x657068656d657261, 0x6c436f6e746169ff, "ephemeralContainerStatuses")) }
     set { raw.setField("ephemeralContainerStatuses", unlessEmpty: newValue.raw) }
   }
-  public var extendedResourceClaimStatus: PodExtendedResourceClaimStatus? {
+  @_alwaysEmitIntoClient public var extendedResourceClaimStatus: PodExtendedResourceClaimStatus? {
     get { PodExtendedResourceClaimStatus(ifPresent: raw.field(0x657874656e646564, 0x5265736f757263ff, "extendedResourceClaimStatus")) }
     set { raw.setField("extendedResourceClaimStatus", newValue?.raw) }
   }
-  public var hostIP: ByteString {
+  @_alwaysEmitIntoClient public var hostIP: ByteString {
     get { ByteString(raw: raw.field(0x686f737449500000, 0x0000000000000006, "hostIP")) }
     set { raw.setField("hostIP", unlessEmpty: newValue.raw) }
   }
-  public var hostIPs: ListView<HostIP> {
+  @_alwaysEmitIntoClient public var hostIPs: ListView<HostIP> {
     get { ListView<HostIP>(raw: raw.field(0x686f737449507300, 0x0000000000000007, "hostIPs")) }
     set { raw.setField("hostIPs", unlessEmpty: newValue.raw) }
   }
-  public var initContainerStatuses: ListView<ContainerStatus> {
+  @_alwaysEmitIntoClient public var initContainerStatuses: ListView<ContainerStatus> {
     get { ListView<ContainerStatus>(raw: raw.field(0x696e6974436f6e74, 0x61696e65725374ff, "initContainerStatuses")) }
     set { raw.setField("initContainerStatuses", unlessEmpty: newValue.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var nodeAllocatableResourceClaimStatuses: ListView<NodeAllocatableResourceClaimStatus> {
+  @_alwaysEmitIntoClient public var nodeAllocatableResourceClaimStatuses: ListView<NodeAllocatableResourceClaimStatus> {
     get { ListView<NodeAllocatableResourceClaimStatus>(raw: raw.field(0x6e6f6465416c6c6f, 0x63617461626c65ff, "nodeAllocatableResourceClaimStatuses")) }
     set { raw.setField("nodeAllocatableResourceClaimStatuses", unlessEmpty: newValue.raw) }
   }
-  public var nominatedNodeName: ByteString {
+  @_alwaysEmitIntoClient public var nominatedNodeName: ByteString {
     get { ByteString(raw: raw.field(0x6e6f6d696e617465, 0x644e6f64654e61ff, "nominatedNodeName")) }
     set { raw.setField("nominatedNodeName", unlessEmpty: newValue.raw) }
   }
-  public var observedGeneration: Int64 {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
     get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
-  public var phase: PodPhase {
+  @_alwaysEmitIntoClient public var phase: PodPhase {
     get { PodPhase(raw: raw.field(0x7068617365000000, 0x0000000000000005, "phase")) }
     set { raw.setField("phase", unlessEmpty: newValue.raw) }
   }
-  public var podIP: ByteString {
+  @_alwaysEmitIntoClient public var podIP: ByteString {
     get { ByteString(raw: raw.field(0x706f644950000000, 0x0000000000000005, "podIP")) }
     set { raw.setField("podIP", unlessEmpty: newValue.raw) }
   }
-  public var podIPs: ListView<PodIP> {
+  @_alwaysEmitIntoClient public var podIPs: ListView<PodIP> {
     get { ListView<PodIP>(raw: raw.field(0x706f644950730000, 0x0000000000000006, "podIPs")) }
     set { raw.setField("podIPs", unlessEmpty: newValue.raw) }
   }
-  public var qosClass: PodQosClass {
+  @_alwaysEmitIntoClient public var qosClass: PodQosClass {
     get { PodQosClass(raw: raw.field(0x716f73436c617373, 0x0000000000000008, "qosClass")) }
     set { raw.setField("qosClass", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var resize: ByteString {
+  @_alwaysEmitIntoClient public var resize: ByteString {
     get { ByteString(raw: raw.field(0x726573697a650000, 0x0000000000000006, "resize")) }
     set { raw.setField("resize", unlessEmpty: newValue.raw) }
   }
-  public var resourceClaimStatuses: ListView<PodResourceClaimStatus> {
+  @_alwaysEmitIntoClient public var resourceClaimStatuses: ListView<PodResourceClaimStatus> {
     get { ListView<PodResourceClaimStatus>(raw: raw.field(0x7265736f75726365, 0x436c61696d5374ff, "resourceClaimStatuses")) }
     set { raw.setField("resourceClaimStatuses", unlessEmpty: newValue.raw) }
   }
-  public var resources: ResourceRequirements? {
+  @_alwaysEmitIntoClient public var resources: ResourceRequirements? {
     get { ResourceRequirements(ifPresent: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", newValue?.raw) }
   }
-  public var startTime: ByteString? {
+  @_alwaysEmitIntoClient public var startTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x737461727454696d, 0x6500000000000009, "startTime")) }
     set { raw.setField("startTime", newValue?.raw) }
   }
@@ -3612,19 +3612,19 @@ public struct PodTemplate: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var template: PodTemplateSpec {
+  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
     get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
     set { raw.setField("template", newValue.raw) }
   }
@@ -3635,11 +3635,11 @@ public struct PodTemplateSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: PodSpec {
+  @_alwaysEmitIntoClient public var spec: PodSpec {
     get { PodSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -3650,15 +3650,15 @@ public struct PortStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var error: ByteString? {
+  @_alwaysEmitIntoClient public var error: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6572726f72000000, 0x0000000000000005, "error")) }
     set { raw.setField("error", newValue?.raw) }
   }
-  public var port: Int64 {
+  @_alwaysEmitIntoClient public var port: Int64 {
     get { Int64(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue.raw) }
   }
-  public var `protocol`: PortProtocol {
+  @_alwaysEmitIntoClient public var `protocol`: PortProtocol {
     get { PortProtocol(raw: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
     set { raw.setField("protocol", newValue.raw) }
   }
@@ -3669,15 +3669,15 @@ public struct PortworxVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var volumeID: ByteString {
+  @_alwaysEmitIntoClient public var volumeID: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654944, 0x0000000000000008, "volumeID")) }
     set { raw.setField("volumeID", newValue.raw) }
   }
@@ -3688,11 +3688,11 @@ public struct PreferredSchedulingTerm: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var preference: NodeSelectorTerm {
+  @_alwaysEmitIntoClient public var preference: NodeSelectorTerm {
     get { NodeSelectorTerm(raw: raw.field(0x707265666572656e, 0x636500000000000a, "preference")) }
     set { raw.setField("preference", newValue.raw) }
   }
-  public var weight: Int64 {
+  @_alwaysEmitIntoClient public var weight: Int64 {
     get { Int64(raw: raw.field(0x7765696768740000, 0x0000000000000006, "weight")) }
     set { raw.setField("weight", newValue.raw) }
   }
@@ -3703,43 +3703,43 @@ public struct Probe: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var exec: ExecAction? {
+  @_alwaysEmitIntoClient public var exec: ExecAction? {
     get { ExecAction(ifPresent: raw.field(0x6578656300000000, 0x0000000000000004, "exec")) }
     set { raw.setField("exec", newValue?.raw) }
   }
-  public var failureThreshold: Int64 {
+  @_alwaysEmitIntoClient public var failureThreshold: Int64 {
     get { Int64(raw: raw.field(0x6661696c75726554, 0x68726573686f6cff, "failureThreshold")) }
     set { raw.setField("failureThreshold", unlessEmpty: newValue.raw) }
   }
-  public var grpc: GRPCAction? {
+  @_alwaysEmitIntoClient public var grpc: GRPCAction? {
     get { GRPCAction(ifPresent: raw.field(0x6772706300000000, 0x0000000000000004, "grpc")) }
     set { raw.setField("grpc", newValue?.raw) }
   }
-  public var httpGet: HTTPGetAction? {
+  @_alwaysEmitIntoClient public var httpGet: HTTPGetAction? {
     get { HTTPGetAction(ifPresent: raw.field(0x6874747047657400, 0x0000000000000007, "httpGet")) }
     set { raw.setField("httpGet", newValue?.raw) }
   }
-  public var initialDelaySeconds: Int64 {
+  @_alwaysEmitIntoClient public var initialDelaySeconds: Int64 {
     get { Int64(raw: raw.field(0x696e697469616c44, 0x656c6179536563ff, "initialDelaySeconds")) }
     set { raw.setField("initialDelaySeconds", unlessEmpty: newValue.raw) }
   }
-  public var periodSeconds: Int64 {
+  @_alwaysEmitIntoClient public var periodSeconds: Int64 {
     get { Int64(raw: raw.field(0x706572696f645365, 0x636f6e647300000d, "periodSeconds")) }
     set { raw.setField("periodSeconds", unlessEmpty: newValue.raw) }
   }
-  public var successThreshold: Int64 {
+  @_alwaysEmitIntoClient public var successThreshold: Int64 {
     get { Int64(raw: raw.field(0x7375636365737354, 0x68726573686f6cff, "successThreshold")) }
     set { raw.setField("successThreshold", unlessEmpty: newValue.raw) }
   }
-  public var tcpSocket: TCPSocketAction? {
+  @_alwaysEmitIntoClient public var tcpSocket: TCPSocketAction? {
     get { TCPSocketAction(ifPresent: raw.field(0x746370536f636b65, 0x7400000000000009, "tcpSocket")) }
     set { raw.setField("tcpSocket", newValue?.raw) }
   }
-  public var terminationGracePeriodSeconds: Int64? {
+  @_alwaysEmitIntoClient public var terminationGracePeriodSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x7465726d696e6174, 0x696f6e47726163ff, "terminationGracePeriodSeconds")) }
     set { raw.setField("terminationGracePeriodSeconds", newValue?.raw) }
   }
-  public var timeoutSeconds: Int64 {
+  @_alwaysEmitIntoClient public var timeoutSeconds: Int64 {
     get { Int64(raw: raw.field(0x74696d656f757453, 0x65636f6e6473000e, "timeoutSeconds")) }
     set { raw.setField("timeoutSeconds", unlessEmpty: newValue.raw) }
   }
@@ -3750,11 +3750,11 @@ public struct ProjectedVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var defaultMode: Int64? {
+  @_alwaysEmitIntoClient public var defaultMode: Int64? {
     get { Int64(ifPresent: raw.field(0x64656661756c744d, 0x6f6465000000000b, "defaultMode")) }
     set { raw.setField("defaultMode", newValue?.raw) }
   }
-  public var sources: ListView<VolumeProjection> {
+  @_alwaysEmitIntoClient public var sources: ListView<VolumeProjection> {
     get { ListView<VolumeProjection>(raw: raw.field(0x736f757263657300, 0x0000000000000007, "sources")) }
     set { raw.setField("sources", unlessEmpty: newValue.raw) }
   }
@@ -3765,27 +3765,27 @@ public struct QuobyteVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var group: ByteString {
+  @_alwaysEmitIntoClient public var group: ByteString {
     get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
     set { raw.setField("group", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var registry: ByteString {
+  @_alwaysEmitIntoClient public var registry: ByteString {
     get { ByteString(raw: raw.field(0x7265676973747279, 0x0000000000000008, "registry")) }
     set { raw.setField("registry", newValue.raw) }
   }
-  public var tenant: ByteString {
+  @_alwaysEmitIntoClient public var tenant: ByteString {
     get { ByteString(raw: raw.field(0x74656e616e740000, 0x0000000000000006, "tenant")) }
     set { raw.setField("tenant", unlessEmpty: newValue.raw) }
   }
-  public var user: ByteString {
+  @_alwaysEmitIntoClient public var user: ByteString {
     get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
     set { raw.setField("user", unlessEmpty: newValue.raw) }
   }
-  public var volume: ByteString {
+  @_alwaysEmitIntoClient public var volume: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d650000, 0x0000000000000006, "volume")) }
     set { raw.setField("volume", newValue.raw) }
   }
@@ -3796,35 +3796,35 @@ public struct RBDPersistentVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var image: ByteString {
+  @_alwaysEmitIntoClient public var image: ByteString {
     get { ByteString(raw: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
     set { raw.setField("image", newValue.raw) }
   }
-  public var keyring: ByteString {
+  @_alwaysEmitIntoClient public var keyring: ByteString {
     get { ByteString(raw: raw.field(0x6b657972696e6700, 0x0000000000000007, "keyring")) }
     set { raw.setField("keyring", newValue.raw) }
   }
-  public var monitors: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var monitors: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6d6f6e69746f7273, 0x0000000000000008, "monitors")) }
     set { raw.setField("monitors", unlessEmpty: newValue.raw) }
   }
-  public var pool: ByteString {
+  @_alwaysEmitIntoClient public var pool: ByteString {
     get { ByteString(raw: raw.field(0x706f6f6c00000000, 0x0000000000000004, "pool")) }
     set { raw.setField("pool", newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: SecretReference? {
+  @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var user: ByteString {
+  @_alwaysEmitIntoClient public var user: ByteString {
     get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
     set { raw.setField("user", newValue.raw) }
   }
@@ -3835,35 +3835,35 @@ public struct RBDVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var image: ByteString {
+  @_alwaysEmitIntoClient public var image: ByteString {
     get { ByteString(raw: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
     set { raw.setField("image", newValue.raw) }
   }
-  public var keyring: ByteString {
+  @_alwaysEmitIntoClient public var keyring: ByteString {
     get { ByteString(raw: raw.field(0x6b657972696e6700, 0x0000000000000007, "keyring")) }
     set { raw.setField("keyring", newValue.raw) }
   }
-  public var monitors: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var monitors: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6d6f6e69746f7273, 0x0000000000000008, "monitors")) }
     set { raw.setField("monitors", unlessEmpty: newValue.raw) }
   }
-  public var pool: ByteString {
+  @_alwaysEmitIntoClient public var pool: ByteString {
     get { ByteString(raw: raw.field(0x706f6f6c00000000, 0x0000000000000004, "pool")) }
     set { raw.setField("pool", newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: LocalObjectReference? {
+  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var user: ByteString {
+  @_alwaysEmitIntoClient public var user: ByteString {
     get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
     set { raw.setField("user", newValue.raw) }
   }
@@ -3874,23 +3874,23 @@ public struct ReplicationController: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ReplicationControllerSpec {
+  @_alwaysEmitIntoClient public var spec: ReplicationControllerSpec {
     get { ReplicationControllerSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: ReplicationControllerStatus {
+  @_alwaysEmitIntoClient public var status: ReplicationControllerStatus {
     get { ReplicationControllerStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -3901,23 +3901,23 @@ public struct ReplicationControllerCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -3928,19 +3928,19 @@ public struct ReplicationControllerSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var minReadySeconds: Int64 {
+  @_alwaysEmitIntoClient public var minReadySeconds: Int64 {
     get { Int64(raw: raw.field(0x6d696e5265616479, 0x5365636f6e64730f, "minReadySeconds")) }
     set { raw.setField("minReadySeconds", newValue.raw) }
   }
-  public var replicas: Int64? {
+  @_alwaysEmitIntoClient public var replicas: Int64? {
     get { Int64(ifPresent: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
     set { raw.setField("replicas", newValue?.raw) }
   }
-  public var selector: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var selector: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", unlessEmpty: newValue.raw) }
   }
-  public var template: PodTemplateSpec? {
+  @_alwaysEmitIntoClient public var template: PodTemplateSpec? {
     get { PodTemplateSpec(ifPresent: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
     set { raw.setField("template", newValue?.raw) }
   }
@@ -3951,27 +3951,27 @@ public struct ReplicationControllerStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var availableReplicas: Int64 {
+  @_alwaysEmitIntoClient public var availableReplicas: Int64 {
     get { Int64(raw: raw.field(0x617661696c61626c, 0x655265706c6963ff, "availableReplicas")) }
     set { raw.setField("availableReplicas", unlessEmpty: newValue.raw) }
   }
-  public var conditions: ListView<ReplicationControllerCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<ReplicationControllerCondition> {
     get { ListView<ReplicationControllerCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var fullyLabeledReplicas: Int64 {
+  @_alwaysEmitIntoClient public var fullyLabeledReplicas: Int64 {
     get { Int64(raw: raw.field(0x66756c6c794c6162, 0x656c6564526570ff, "fullyLabeledReplicas")) }
     set { raw.setField("fullyLabeledReplicas", unlessEmpty: newValue.raw) }
   }
-  public var observedGeneration: Int64 {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
     get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
-  public var readyReplicas: Int64 {
+  @_alwaysEmitIntoClient public var readyReplicas: Int64 {
     get { Int64(raw: raw.field(0x7265616479526570, 0x6c6963617300000d, "readyReplicas")) }
     set { raw.setField("readyReplicas", unlessEmpty: newValue.raw) }
   }
-  public var replicas: Int64 {
+  @_alwaysEmitIntoClient public var replicas: Int64 {
     get { Int64(raw: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
     set { raw.setField("replicas", newValue.raw) }
   }
@@ -3982,11 +3982,11 @@ public struct CoreV1ResourceClaim: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var request: ByteString {
+  @_alwaysEmitIntoClient public var request: ByteString {
     get { ByteString(raw: raw.field(0x7265717565737400, 0x0000000000000007, "request")) }
     set { raw.setField("request", unlessEmpty: newValue.raw) }
   }
@@ -3997,15 +3997,15 @@ public struct ResourceFieldSelector: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var containerName: ByteString {
+  @_alwaysEmitIntoClient public var containerName: ByteString {
     get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x724e616d6500000d, "containerName")) }
     set { raw.setField("containerName", unlessEmpty: newValue.raw) }
   }
-  public var divisor: Value? {
+  @_alwaysEmitIntoClient public var divisor: Value? {
     get { Value(ifPresent: raw.field(0x64697669736f7200, 0x0000000000000007, "divisor")) }
     set { raw.setField("divisor", newValue?.raw) }
   }
-  public var resource: ByteString {
+  @_alwaysEmitIntoClient public var resource: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
     set { raw.setField("resource", newValue.raw) }
   }
@@ -4016,15 +4016,15 @@ public struct ResourceHealth: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var health: ByteString {
+  @_alwaysEmitIntoClient public var health: ByteString {
     get { ByteString(raw: raw.field(0x6865616c74680000, 0x0000000000000006, "health")) }
     set { raw.setField("health", unlessEmpty: newValue.raw) }
   }
-  public var message: ByteString? {
+  @_alwaysEmitIntoClient public var message: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", newValue?.raw) }
   }
-  public var resourceID: ByteString {
+  @_alwaysEmitIntoClient public var resourceID: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x494400000000000a, "resourceID")) }
     set { raw.setField("resourceID", newValue.raw) }
   }
@@ -4035,23 +4035,23 @@ public struct ResourceQuota: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ResourceQuotaSpec {
+  @_alwaysEmitIntoClient public var spec: ResourceQuotaSpec {
     get { ResourceQuotaSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: ResourceQuotaStatus {
+  @_alwaysEmitIntoClient public var status: ResourceQuotaStatus {
     get { ResourceQuotaStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -4062,15 +4062,15 @@ public struct ResourceQuotaSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var hard: MapView<Value> {
+  @_alwaysEmitIntoClient public var hard: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6861726400000000, 0x0000000000000004, "hard")) }
     set { raw.setField("hard", unlessEmpty: newValue.raw) }
   }
-  public var scopeSelector: ScopeSelector? {
+  @_alwaysEmitIntoClient public var scopeSelector: ScopeSelector? {
     get { ScopeSelector(ifPresent: raw.field(0x73636f706553656c, 0x6563746f7200000d, "scopeSelector")) }
     set { raw.setField("scopeSelector", newValue?.raw) }
   }
-  public var scopes: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var scopes: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x73636f7065730000, 0x0000000000000006, "scopes")) }
     set { raw.setField("scopes", unlessEmpty: newValue.raw) }
   }
@@ -4081,11 +4081,11 @@ public struct ResourceQuotaStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var hard: MapView<Value> {
+  @_alwaysEmitIntoClient public var hard: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6861726400000000, 0x0000000000000004, "hard")) }
     set { raw.setField("hard", unlessEmpty: newValue.raw) }
   }
-  public var used: MapView<Value> {
+  @_alwaysEmitIntoClient public var used: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x7573656400000000, 0x0000000000000004, "used")) }
     set { raw.setField("used", unlessEmpty: newValue.raw) }
   }
@@ -4096,15 +4096,15 @@ public struct ResourceRequirements: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var claims: ListView<CoreV1ResourceClaim> {
+  @_alwaysEmitIntoClient public var claims: ListView<CoreV1ResourceClaim> {
     get { ListView<CoreV1ResourceClaim>(raw: raw.field(0x636c61696d730000, 0x0000000000000006, "claims")) }
     set { raw.setField("claims", unlessEmpty: newValue.raw) }
   }
-  public var limits: MapView<Value> {
+  @_alwaysEmitIntoClient public var limits: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6c696d6974730000, 0x0000000000000006, "limits")) }
     set { raw.setField("limits", unlessEmpty: newValue.raw) }
   }
-  public var requests: MapView<Value> {
+  @_alwaysEmitIntoClient public var requests: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x7265717565737473, 0x0000000000000008, "requests")) }
     set { raw.setField("requests", unlessEmpty: newValue.raw) }
   }
@@ -4115,11 +4115,11 @@ public struct ResourceStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var resources: ListView<ResourceHealth> {
+  @_alwaysEmitIntoClient public var resources: ListView<ResourceHealth> {
     get { ListView<ResourceHealth>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", unlessEmpty: newValue.raw) }
   }
@@ -4130,19 +4130,19 @@ public struct SELinuxOptions: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var level: ByteString {
+  @_alwaysEmitIntoClient public var level: ByteString {
     get { ByteString(raw: raw.field(0x6c6576656c000000, 0x0000000000000005, "level")) }
     set { raw.setField("level", unlessEmpty: newValue.raw) }
   }
-  public var role: ByteString {
+  @_alwaysEmitIntoClient public var role: ByteString {
     get { ByteString(raw: raw.field(0x726f6c6500000000, 0x0000000000000004, "role")) }
     set { raw.setField("role", unlessEmpty: newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
-  public var user: ByteString {
+  @_alwaysEmitIntoClient public var user: ByteString {
     get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
     set { raw.setField("user", unlessEmpty: newValue.raw) }
   }
@@ -4153,43 +4153,43 @@ public struct ScaleIOPersistentVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", newValue.raw) }
   }
-  public var gateway: ByteString {
+  @_alwaysEmitIntoClient public var gateway: ByteString {
     get { ByteString(raw: raw.field(0x6761746577617900, 0x0000000000000007, "gateway")) }
     set { raw.setField("gateway", newValue.raw) }
   }
-  public var protectionDomain: ByteString {
+  @_alwaysEmitIntoClient public var protectionDomain: ByteString {
     get { ByteString(raw: raw.field(0x70726f7465637469, 0x6f6e446f6d6169ff, "protectionDomain")) }
     set { raw.setField("protectionDomain", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: SecretReference? {
+  @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var sslEnabled: Bool {
+  @_alwaysEmitIntoClient public var sslEnabled: Bool {
     get { Bool(raw: raw.field(0x73736c456e61626c, 0x656400000000000a, "sslEnabled")) }
     set { raw.setField("sslEnabled", unlessEmpty: newValue.raw) }
   }
-  public var storageMode: ByteString {
+  @_alwaysEmitIntoClient public var storageMode: ByteString {
     get { ByteString(raw: raw.field(0x73746f726167654d, 0x6f6465000000000b, "storageMode")) }
     set { raw.setField("storageMode", newValue.raw) }
   }
-  public var storagePool: ByteString {
+  @_alwaysEmitIntoClient public var storagePool: ByteString {
     get { ByteString(raw: raw.field(0x73746f7261676550, 0x6f6f6c000000000b, "storagePool")) }
     set { raw.setField("storagePool", unlessEmpty: newValue.raw) }
   }
-  public var system: ByteString {
+  @_alwaysEmitIntoClient public var system: ByteString {
     get { ByteString(raw: raw.field(0x73797374656d0000, 0x0000000000000006, "system")) }
     set { raw.setField("system", newValue.raw) }
   }
-  public var volumeName: ByteString {
+  @_alwaysEmitIntoClient public var volumeName: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6500000000000a, "volumeName")) }
     set { raw.setField("volumeName", unlessEmpty: newValue.raw) }
   }
@@ -4200,43 +4200,43 @@ public struct ScaleIOVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", newValue.raw) }
   }
-  public var gateway: ByteString {
+  @_alwaysEmitIntoClient public var gateway: ByteString {
     get { ByteString(raw: raw.field(0x6761746577617900, 0x0000000000000007, "gateway")) }
     set { raw.setField("gateway", newValue.raw) }
   }
-  public var protectionDomain: ByteString {
+  @_alwaysEmitIntoClient public var protectionDomain: ByteString {
     get { ByteString(raw: raw.field(0x70726f7465637469, 0x6f6e446f6d6169ff, "protectionDomain")) }
     set { raw.setField("protectionDomain", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: LocalObjectReference? {
+  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var sslEnabled: Bool {
+  @_alwaysEmitIntoClient public var sslEnabled: Bool {
     get { Bool(raw: raw.field(0x73736c456e61626c, 0x656400000000000a, "sslEnabled")) }
     set { raw.setField("sslEnabled", unlessEmpty: newValue.raw) }
   }
-  public var storageMode: ByteString {
+  @_alwaysEmitIntoClient public var storageMode: ByteString {
     get { ByteString(raw: raw.field(0x73746f726167654d, 0x6f6465000000000b, "storageMode")) }
     set { raw.setField("storageMode", newValue.raw) }
   }
-  public var storagePool: ByteString {
+  @_alwaysEmitIntoClient public var storagePool: ByteString {
     get { ByteString(raw: raw.field(0x73746f7261676550, 0x6f6f6c000000000b, "storagePool")) }
     set { raw.setField("storagePool", unlessEmpty: newValue.raw) }
   }
-  public var system: ByteString {
+  @_alwaysEmitIntoClient public var system: ByteString {
     get { ByteString(raw: raw.field(0x73797374656d0000, 0x0000000000000006, "system")) }
     set { raw.setField("system", newValue.raw) }
   }
-  public var volumeName: ByteString {
+  @_alwaysEmitIntoClient public var volumeName: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6500000000000a, "volumeName")) }
     set { raw.setField("volumeName", unlessEmpty: newValue.raw) }
   }
@@ -4247,7 +4247,7 @@ public struct ScopeSelector: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var matchExpressions: ListView<ScopedResourceSelectorRequirement> {
+  @_alwaysEmitIntoClient public var matchExpressions: ListView<ScopedResourceSelectorRequirement> {
     get { ListView<ScopedResourceSelectorRequirement>(raw: raw.field(0x6d61746368457870, 0x72657373696f6eff, "matchExpressions")) }
     set { raw.setField("matchExpressions", unlessEmpty: newValue.raw) }
   }
@@ -4258,15 +4258,15 @@ public struct ScopedResourceSelectorRequirement: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var `operator`: ScopedResourceSelectorRequirementOperator {
+  @_alwaysEmitIntoClient public var `operator`: ScopedResourceSelectorRequirementOperator {
     get { ScopedResourceSelectorRequirementOperator(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
     set { raw.setField("operator", newValue.raw) }
   }
-  public var scopeName: ScopedResourceSelectorRequirementScopeName {
+  @_alwaysEmitIntoClient public var scopeName: ScopedResourceSelectorRequirementScopeName {
     get { ScopedResourceSelectorRequirementScopeName(raw: raw.field(0x73636f70654e616d, 0x6500000000000009, "scopeName")) }
     set { raw.setField("scopeName", newValue.raw) }
   }
-  public var values: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var values: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
     set { raw.setField("values", unlessEmpty: newValue.raw) }
   }
@@ -4277,11 +4277,11 @@ public struct SeccompProfile: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var localhostProfile: ByteString? {
+  @_alwaysEmitIntoClient public var localhostProfile: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6f63616c686f73, 0x7450726f66696cff, "localhostProfile")) }
     set { raw.setField("localhostProfile", newValue?.raw) }
   }
-  public var type: ProfileType {
+  @_alwaysEmitIntoClient public var type: ProfileType {
     get { ProfileType(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -4292,31 +4292,31 @@ public struct Secret: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var data: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var data: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6461746100000000, 0x0000000000000004, "data")) }
     set { raw.setField("data", unlessEmpty: newValue.raw) }
   }
-  public var immutable: Bool? {
+  @_alwaysEmitIntoClient public var immutable: Bool? {
     get { Bool(ifPresent: raw.field(0x696d6d757461626c, 0x6500000000000009, "immutable")) }
     set { raw.setField("immutable", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var stringData: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var stringData: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x737472696e674461, 0x746100000000000a, "stringData")) }
     set { raw.setField("stringData", unlessEmpty: newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
@@ -4327,11 +4327,11 @@ public struct SecretEnvSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var optional: Bool? {
+  @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
@@ -4342,15 +4342,15 @@ public struct SecretKeySelector: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var optional: Bool? {
+  @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
@@ -4361,15 +4361,15 @@ public struct SecretProjection: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var items: ListView<KeyToPath> {
+  @_alwaysEmitIntoClient public var items: ListView<KeyToPath> {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var optional: Bool? {
+  @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
@@ -4380,11 +4380,11 @@ public struct SecretReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
@@ -4395,19 +4395,19 @@ public struct SecretVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var defaultMode: Int64? {
+  @_alwaysEmitIntoClient public var defaultMode: Int64? {
     get { Int64(ifPresent: raw.field(0x64656661756c744d, 0x6f6465000000000b, "defaultMode")) }
     set { raw.setField("defaultMode", newValue?.raw) }
   }
-  public var items: ListView<KeyToPath> {
+  @_alwaysEmitIntoClient public var items: ListView<KeyToPath> {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
-  public var optional: Bool? {
+  @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
-  public var secretName: ByteString {
+  @_alwaysEmitIntoClient public var secretName: ByteString {
     get { ByteString(raw: raw.field(0x7365637265744e61, 0x6d6500000000000a, "secretName")) }
     set { raw.setField("secretName", unlessEmpty: newValue.raw) }
   }
@@ -4418,51 +4418,51 @@ public struct SecurityContext: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allowPrivilegeEscalation: Bool? {
+  @_alwaysEmitIntoClient public var allowPrivilegeEscalation: Bool? {
     get { Bool(ifPresent: raw.field(0x616c6c6f77507269, 0x76696c65676545ff, "allowPrivilegeEscalation")) }
     set { raw.setField("allowPrivilegeEscalation", newValue?.raw) }
   }
-  public var appArmorProfile: AppArmorProfile? {
+  @_alwaysEmitIntoClient public var appArmorProfile: AppArmorProfile? {
     get { AppArmorProfile(ifPresent: raw.field(0x61707041726d6f72, 0x50726f66696c650f, "appArmorProfile")) }
     set { raw.setField("appArmorProfile", newValue?.raw) }
   }
-  public var capabilities: Capabilities? {
+  @_alwaysEmitIntoClient public var capabilities: Capabilities? {
     get { Capabilities(ifPresent: raw.field(0x6361706162696c69, 0x746965730000000c, "capabilities")) }
     set { raw.setField("capabilities", newValue?.raw) }
   }
-  public var privileged: Bool? {
+  @_alwaysEmitIntoClient public var privileged: Bool? {
     get { Bool(ifPresent: raw.field(0x70726976696c6567, 0x656400000000000a, "privileged")) }
     set { raw.setField("privileged", newValue?.raw) }
   }
-  public var procMount: SecurityContextProcMount? {
+  @_alwaysEmitIntoClient public var procMount: SecurityContextProcMount? {
     get { SecurityContextProcMount(ifPresent: raw.field(0x70726f634d6f756e, 0x7400000000000009, "procMount")) }
     set { raw.setField("procMount", newValue?.raw) }
   }
-  public var readOnlyRootFilesystem: Bool? {
+  @_alwaysEmitIntoClient public var readOnlyRootFilesystem: Bool? {
     get { Bool(ifPresent: raw.field(0x726561644f6e6c79, 0x526f6f7446696cff, "readOnlyRootFilesystem")) }
     set { raw.setField("readOnlyRootFilesystem", newValue?.raw) }
   }
-  public var runAsGroup: Int64? {
+  @_alwaysEmitIntoClient public var runAsGroup: Int64? {
     get { Int64(ifPresent: raw.field(0x72756e417347726f, 0x757000000000000a, "runAsGroup")) }
     set { raw.setField("runAsGroup", newValue?.raw) }
   }
-  public var runAsNonRoot: Bool? {
+  @_alwaysEmitIntoClient public var runAsNonRoot: Bool? {
     get { Bool(ifPresent: raw.field(0x72756e41734e6f6e, 0x526f6f740000000c, "runAsNonRoot")) }
     set { raw.setField("runAsNonRoot", newValue?.raw) }
   }
-  public var runAsUser: Int64? {
+  @_alwaysEmitIntoClient public var runAsUser: Int64? {
     get { Int64(ifPresent: raw.field(0x72756e4173557365, 0x7200000000000009, "runAsUser")) }
     set { raw.setField("runAsUser", newValue?.raw) }
   }
-  public var seLinuxOptions: SELinuxOptions? {
+  @_alwaysEmitIntoClient public var seLinuxOptions: SELinuxOptions? {
     get { SELinuxOptions(ifPresent: raw.field(0x73654c696e75784f, 0x7074696f6e73000e, "seLinuxOptions")) }
     set { raw.setField("seLinuxOptions", newValue?.raw) }
   }
-  public var seccompProfile: SeccompProfile? {
+  @_alwaysEmitIntoClient public var seccompProfile: SeccompProfile? {
     get { SeccompProfile(ifPresent: raw.field(0x736563636f6d7050, 0x726f66696c65000e, "seccompProfile")) }
     set { raw.setField("seccompProfile", newValue?.raw) }
   }
-  public var windowsOptions: WindowsSecurityContextOptions? {
+  @_alwaysEmitIntoClient public var windowsOptions: WindowsSecurityContextOptions? {
     get { WindowsSecurityContextOptions(ifPresent: raw.field(0x77696e646f77734f, 0x7074696f6e73000e, "windowsOptions")) }
     set { raw.setField("windowsOptions", newValue?.raw) }
   }
@@ -4473,23 +4473,23 @@ public struct Service: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ServiceSpec {
+  @_alwaysEmitIntoClient public var spec: ServiceSpec {
     get { ServiceSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: ServiceStatus {
+  @_alwaysEmitIntoClient public var status: ServiceStatus {
     get { ServiceStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -4500,27 +4500,27 @@ public struct ServiceAccount: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var automountServiceAccountToken: Bool? {
+  @_alwaysEmitIntoClient public var automountServiceAccountToken: Bool? {
     get { Bool(ifPresent: raw.field(0x6175746f6d6f756e, 0x74536572766963ff, "automountServiceAccountToken")) }
     set { raw.setField("automountServiceAccountToken", newValue?.raw) }
   }
-  public var imagePullSecrets: ListView<LocalObjectReference> {
+  @_alwaysEmitIntoClient public var imagePullSecrets: ListView<LocalObjectReference> {
     get { ListView<LocalObjectReference>(raw: raw.field(0x696d61676550756c, 0x6c536563726574ff, "imagePullSecrets")) }
     set { raw.setField("imagePullSecrets", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var secrets: ListView<ObjectReference> {
+  @_alwaysEmitIntoClient public var secrets: ListView<ObjectReference> {
     get { ListView<ObjectReference>(raw: raw.field(0x7365637265747300, 0x0000000000000007, "secrets")) }
     set { raw.setField("secrets", unlessEmpty: newValue.raw) }
   }
@@ -4531,15 +4531,15 @@ public struct ServiceAccountTokenProjection: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var audience: ByteString {
+  @_alwaysEmitIntoClient public var audience: ByteString {
     get { ByteString(raw: raw.field(0x61756469656e6365, 0x0000000000000008, "audience")) }
     set { raw.setField("audience", unlessEmpty: newValue.raw) }
   }
-  public var expirationSeconds: Int64? {
+  @_alwaysEmitIntoClient public var expirationSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x6578706972617469, 0x6f6e5365636f6eff, "expirationSeconds")) }
     set { raw.setField("expirationSeconds", newValue?.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
   }
@@ -4550,27 +4550,27 @@ public struct ServicePort: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var appProtocol: ByteString? {
+  @_alwaysEmitIntoClient public var appProtocol: ByteString? {
     get { ByteString(ifPresent: raw.field(0x61707050726f746f, 0x636f6c000000000b, "appProtocol")) }
     set { raw.setField("appProtocol", newValue?.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var nodePort: Int64 {
+  @_alwaysEmitIntoClient public var nodePort: Int64 {
     get { Int64(raw: raw.field(0x6e6f6465506f7274, 0x0000000000000008, "nodePort")) }
     set { raw.setField("nodePort", unlessEmpty: newValue.raw) }
   }
-  public var port: Int64 {
+  @_alwaysEmitIntoClient public var port: Int64 {
     get { Int64(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue.raw) }
   }
-  public var `protocol`: PortProtocol {
+  @_alwaysEmitIntoClient public var `protocol`: PortProtocol {
     get { PortProtocol(raw: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
     set { raw.setField("protocol", newValue.raw) }
   }
-  public var targetPort: Value? {
+  @_alwaysEmitIntoClient public var targetPort: Value? {
     get { Value(ifPresent: raw.field(0x746172676574506f, 0x727400000000000a, "targetPort")) }
     set { raw.setField("targetPort", newValue?.raw) }
   }
@@ -4581,83 +4581,83 @@ public struct ServiceSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allocateLoadBalancerNodePorts: Bool? {
+  @_alwaysEmitIntoClient public var allocateLoadBalancerNodePorts: Bool? {
     get { Bool(ifPresent: raw.field(0x616c6c6f63617465, 0x4c6f616442616cff, "allocateLoadBalancerNodePorts")) }
     set { raw.setField("allocateLoadBalancerNodePorts", newValue?.raw) }
   }
-  public var clusterIP: ByteString {
+  @_alwaysEmitIntoClient public var clusterIP: ByteString {
     get { ByteString(raw: raw.field(0x636c757374657249, 0x5000000000000009, "clusterIP")) }
     set { raw.setField("clusterIP", unlessEmpty: newValue.raw) }
   }
-  public var clusterIPs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var clusterIPs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x636c757374657249, 0x507300000000000a, "clusterIPs")) }
     set { raw.setField("clusterIPs", unlessEmpty: newValue.raw) }
   }
-  public var externalIPs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var externalIPs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x65787465726e616c, 0x495073000000000b, "externalIPs")) }
     set { raw.setField("externalIPs", unlessEmpty: newValue.raw) }
   }
-  public var externalName: ByteString {
+  @_alwaysEmitIntoClient public var externalName: ByteString {
     get { ByteString(raw: raw.field(0x65787465726e616c, 0x4e616d650000000c, "externalName")) }
     set { raw.setField("externalName", unlessEmpty: newValue.raw) }
   }
-  public var externalTrafficPolicy: TrafficPolicy {
+  @_alwaysEmitIntoClient public var externalTrafficPolicy: TrafficPolicy {
     get { TrafficPolicy(raw: raw.field(0x65787465726e616c, 0x54726166666963ff, "externalTrafficPolicy")) }
     set { raw.setField("externalTrafficPolicy", unlessEmpty: newValue.raw) }
   }
-  public var healthCheckNodePort: Int64 {
+  @_alwaysEmitIntoClient public var healthCheckNodePort: Int64 {
     get { Int64(raw: raw.field(0x6865616c74684368, 0x65636b4e6f6465ff, "healthCheckNodePort")) }
     set { raw.setField("healthCheckNodePort", unlessEmpty: newValue.raw) }
   }
-  public var internalTrafficPolicy: TrafficPolicy? {
+  @_alwaysEmitIntoClient public var internalTrafficPolicy: TrafficPolicy? {
     get { TrafficPolicy(ifPresent: raw.field(0x696e7465726e616c, 0x54726166666963ff, "internalTrafficPolicy")) }
     set { raw.setField("internalTrafficPolicy", newValue?.raw) }
   }
-  public var ipFamilies: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var ipFamilies: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x697046616d696c69, 0x657300000000000a, "ipFamilies")) }
     set { raw.setField("ipFamilies", unlessEmpty: newValue.raw) }
   }
-  public var ipFamilyPolicy: ServiceIpFamilyPolicy? {
+  @_alwaysEmitIntoClient public var ipFamilyPolicy: ServiceIpFamilyPolicy? {
     get { ServiceIpFamilyPolicy(ifPresent: raw.field(0x697046616d696c79, 0x506f6c696379000e, "ipFamilyPolicy")) }
     set { raw.setField("ipFamilyPolicy", newValue?.raw) }
   }
-  public var loadBalancerClass: ByteString? {
+  @_alwaysEmitIntoClient public var loadBalancerClass: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6f616442616c61, 0x6e636572436c61ff, "loadBalancerClass")) }
     set { raw.setField("loadBalancerClass", newValue?.raw) }
   }
-  public var loadBalancerIP: ByteString {
+  @_alwaysEmitIntoClient public var loadBalancerIP: ByteString {
     get { ByteString(raw: raw.field(0x6c6f616442616c61, 0x6e6365724950000e, "loadBalancerIP")) }
     set { raw.setField("loadBalancerIP", unlessEmpty: newValue.raw) }
   }
-  public var loadBalancerSourceRanges: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var loadBalancerSourceRanges: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6c6f616442616c61, 0x6e636572536f75ff, "loadBalancerSourceRanges")) }
     set { raw.setField("loadBalancerSourceRanges", unlessEmpty: newValue.raw) }
   }
-  public var ports: ListView<ServicePort> {
+  @_alwaysEmitIntoClient public var ports: ListView<ServicePort> {
     get { ListView<ServicePort>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
     set { raw.setField("ports", unlessEmpty: newValue.raw) }
   }
-  public var publishNotReadyAddresses: Bool {
+  @_alwaysEmitIntoClient public var publishNotReadyAddresses: Bool {
     get { Bool(raw: raw.field(0x7075626c6973684e, 0x6f745265616479ff, "publishNotReadyAddresses")) }
     set { raw.setField("publishNotReadyAddresses", unlessEmpty: newValue.raw) }
   }
-  public var selector: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var selector: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", unlessEmpty: newValue.raw) }
   }
-  public var sessionAffinity: ServiceSessionAffinity {
+  @_alwaysEmitIntoClient public var sessionAffinity: ServiceSessionAffinity {
     get { ServiceSessionAffinity(raw: raw.field(0x73657373696f6e41, 0x6666696e6974790f, "sessionAffinity")) }
     set { raw.setField("sessionAffinity", unlessEmpty: newValue.raw) }
   }
-  public var sessionAffinityConfig: SessionAffinityConfig? {
+  @_alwaysEmitIntoClient public var sessionAffinityConfig: SessionAffinityConfig? {
     get { SessionAffinityConfig(ifPresent: raw.field(0x73657373696f6e41, 0x6666696e697479ff, "sessionAffinityConfig")) }
     set { raw.setField("sessionAffinityConfig", newValue?.raw) }
   }
-  public var trafficDistribution: ByteString? {
+  @_alwaysEmitIntoClient public var trafficDistribution: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7472616666696344, 0x69737472696275ff, "trafficDistribution")) }
     set { raw.setField("trafficDistribution", newValue?.raw) }
   }
-  public var type: ServiceType {
+  @_alwaysEmitIntoClient public var type: ServiceType {
     get { ServiceType(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
@@ -4668,11 +4668,11 @@ public struct ServiceStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var conditions: ListView<Condition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
     get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var loadBalancer: LoadBalancerStatus {
+  @_alwaysEmitIntoClient public var loadBalancer: LoadBalancerStatus {
     get { LoadBalancerStatus(raw: raw.field(0x6c6f616442616c61, 0x6e6365720000000c, "loadBalancer")) }
     set { raw.setField("loadBalancer", newValue.raw) }
   }
@@ -4683,7 +4683,7 @@ public struct SessionAffinityConfig: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var clientIP: ClientIPConfig? {
+  @_alwaysEmitIntoClient public var clientIP: ClientIPConfig? {
     get { ClientIPConfig(ifPresent: raw.field(0x636c69656e744950, 0x0000000000000008, "clientIP")) }
     set { raw.setField("clientIP", newValue?.raw) }
   }
@@ -4694,7 +4694,7 @@ public struct SleepAction: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var seconds: Int64 {
+  @_alwaysEmitIntoClient public var seconds: Int64 {
     get { Int64(raw: raw.field(0x7365636f6e647300, 0x0000000000000007, "seconds")) }
     set { raw.setField("seconds", newValue.raw) }
   }
@@ -4705,23 +4705,23 @@ public struct StorageOSPersistentVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: ObjectReference? {
+  @_alwaysEmitIntoClient public var secretRef: ObjectReference? {
     get { ObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var volumeName: ByteString {
+  @_alwaysEmitIntoClient public var volumeName: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6500000000000a, "volumeName")) }
     set { raw.setField("volumeName", unlessEmpty: newValue.raw) }
   }
-  public var volumeNamespace: ByteString {
+  @_alwaysEmitIntoClient public var volumeNamespace: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6573706163650f, "volumeNamespace")) }
     set { raw.setField("volumeNamespace", unlessEmpty: newValue.raw) }
   }
@@ -4732,23 +4732,23 @@ public struct StorageOSVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var secretRef: LocalObjectReference? {
+  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  public var volumeName: ByteString {
+  @_alwaysEmitIntoClient public var volumeName: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6500000000000a, "volumeName")) }
     set { raw.setField("volumeName", unlessEmpty: newValue.raw) }
   }
-  public var volumeNamespace: ByteString {
+  @_alwaysEmitIntoClient public var volumeNamespace: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6573706163650f, "volumeNamespace")) }
     set { raw.setField("volumeNamespace", unlessEmpty: newValue.raw) }
   }
@@ -4759,11 +4759,11 @@ public struct Sysctl: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var value: ByteString {
+  @_alwaysEmitIntoClient public var value: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", newValue.raw) }
   }
@@ -4774,11 +4774,11 @@ public struct TCPSocketAction: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var host: ByteString {
+  @_alwaysEmitIntoClient public var host: ByteString {
     get { ByteString(raw: raw.field(0x686f737400000000, 0x0000000000000004, "host")) }
     set { raw.setField("host", unlessEmpty: newValue.raw) }
   }
-  public var port: Value? {
+  @_alwaysEmitIntoClient public var port: Value? {
     get { Value(ifPresent: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue?.raw) }
   }
@@ -4789,19 +4789,19 @@ public struct Taint: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var effect: TaintEffect {
+  @_alwaysEmitIntoClient public var effect: TaintEffect {
     get { TaintEffect(raw: raw.field(0x6566666563740000, 0x0000000000000006, "effect")) }
     set { raw.setField("effect", newValue.raw) }
   }
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  public var timeAdded: ByteString? {
+  @_alwaysEmitIntoClient public var timeAdded: ByteString? {
     get { ByteString(ifPresent: raw.field(0x74696d6541646465, 0x6400000000000009, "timeAdded")) }
     set { raw.setField("timeAdded", newValue?.raw) }
   }
-  public var value: ByteString {
+  @_alwaysEmitIntoClient public var value: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", unlessEmpty: newValue.raw) }
   }
@@ -4812,23 +4812,23 @@ public struct Toleration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var effect: TaintEffect {
+  @_alwaysEmitIntoClient public var effect: TaintEffect {
     get { TaintEffect(raw: raw.field(0x6566666563740000, 0x0000000000000006, "effect")) }
     set { raw.setField("effect", unlessEmpty: newValue.raw) }
   }
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", unlessEmpty: newValue.raw) }
   }
-  public var `operator`: TolerationOperator {
+  @_alwaysEmitIntoClient public var `operator`: TolerationOperator {
     get { TolerationOperator(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
     set { raw.setField("operator", unlessEmpty: newValue.raw) }
   }
-  public var tolerationSeconds: Int64? {
+  @_alwaysEmitIntoClient public var tolerationSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x746f6c6572617469, 0x6f6e5365636f6eff, "tolerationSeconds")) }
     set { raw.setField("tolerationSeconds", newValue?.raw) }
   }
-  public var value: ByteString {
+  @_alwaysEmitIntoClient public var value: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", unlessEmpty: newValue.raw) }
   }
@@ -4839,35 +4839,35 @@ public struct TopologySpreadConstraint: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var labelSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var labelSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6c6162656c53656c, 0x6563746f7200000d, "labelSelector")) }
     set { raw.setField("labelSelector", newValue?.raw) }
   }
-  public var matchLabelKeys: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var matchLabelKeys: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6d617463684c6162, 0x656c4b657973000e, "matchLabelKeys")) }
     set { raw.setField("matchLabelKeys", unlessEmpty: newValue.raw) }
   }
-  public var maxSkew: Int64 {
+  @_alwaysEmitIntoClient public var maxSkew: Int64 {
     get { Int64(raw: raw.field(0x6d6178536b657700, 0x0000000000000007, "maxSkew")) }
     set { raw.setField("maxSkew", newValue.raw) }
   }
-  public var minDomains: Int64? {
+  @_alwaysEmitIntoClient public var minDomains: Int64? {
     get { Int64(ifPresent: raw.field(0x6d696e446f6d6169, 0x6e7300000000000a, "minDomains")) }
     set { raw.setField("minDomains", newValue?.raw) }
   }
-  public var nodeAffinityPolicy: NodeInclusionPolicy? {
+  @_alwaysEmitIntoClient public var nodeAffinityPolicy: NodeInclusionPolicy? {
     get { NodeInclusionPolicy(ifPresent: raw.field(0x6e6f646541666669, 0x6e697479506f6cff, "nodeAffinityPolicy")) }
     set { raw.setField("nodeAffinityPolicy", newValue?.raw) }
   }
-  public var nodeTaintsPolicy: NodeInclusionPolicy? {
+  @_alwaysEmitIntoClient public var nodeTaintsPolicy: NodeInclusionPolicy? {
     get { NodeInclusionPolicy(ifPresent: raw.field(0x6e6f64655461696e, 0x7473506f6c6963ff, "nodeTaintsPolicy")) }
     set { raw.setField("nodeTaintsPolicy", newValue?.raw) }
   }
-  public var topologyKey: ByteString {
+  @_alwaysEmitIntoClient public var topologyKey: ByteString {
     get { ByteString(raw: raw.field(0x746f706f6c6f6779, 0x4b6579000000000b, "topologyKey")) }
     set { raw.setField("topologyKey", newValue.raw) }
   }
-  public var whenUnsatisfiable: TopologySpreadConstraintWhenUnsatisfiable {
+  @_alwaysEmitIntoClient public var whenUnsatisfiable: TopologySpreadConstraintWhenUnsatisfiable {
     get { TopologySpreadConstraintWhenUnsatisfiable(raw: raw.field(0x7768656e556e7361, 0x74697366696162ff, "whenUnsatisfiable")) }
     set { raw.setField("whenUnsatisfiable", newValue.raw) }
   }
@@ -4878,15 +4878,15 @@ public struct TypedLocalObjectReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiGroup: ByteString? {
+  @_alwaysEmitIntoClient public var apiGroup: ByteString? {
     get { ByteString(ifPresent: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -4897,19 +4897,19 @@ public struct TypedObjectReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiGroup: ByteString? {
+  @_alwaysEmitIntoClient public var apiGroup: ByteString? {
     get { ByteString(ifPresent: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var namespace: ByteString? {
+  @_alwaysEmitIntoClient public var namespace: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", newValue?.raw) }
   }
@@ -4920,127 +4920,127 @@ public struct Volume: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var awsElasticBlockStore: AWSElasticBlockStoreVolumeSource? {
+  @_alwaysEmitIntoClient public var awsElasticBlockStore: AWSElasticBlockStoreVolumeSource? {
     get { AWSElasticBlockStoreVolumeSource(ifPresent: raw.field(0x617773456c617374, 0x6963426c6f636bff, "awsElasticBlockStore")) }
     set { raw.setField("awsElasticBlockStore", newValue?.raw) }
   }
-  public var azureDisk: AzureDiskVolumeSource? {
+  @_alwaysEmitIntoClient public var azureDisk: AzureDiskVolumeSource? {
     get { AzureDiskVolumeSource(ifPresent: raw.field(0x617a757265446973, 0x6b00000000000009, "azureDisk")) }
     set { raw.setField("azureDisk", newValue?.raw) }
   }
-  public var azureFile: AzureFileVolumeSource? {
+  @_alwaysEmitIntoClient public var azureFile: AzureFileVolumeSource? {
     get { AzureFileVolumeSource(ifPresent: raw.field(0x617a75726546696c, 0x6500000000000009, "azureFile")) }
     set { raw.setField("azureFile", newValue?.raw) }
   }
-  public var cephfs: CephFSVolumeSource? {
+  @_alwaysEmitIntoClient public var cephfs: CephFSVolumeSource? {
     get { CephFSVolumeSource(ifPresent: raw.field(0x6365706866730000, 0x0000000000000006, "cephfs")) }
     set { raw.setField("cephfs", newValue?.raw) }
   }
-  public var cinder: CinderVolumeSource? {
+  @_alwaysEmitIntoClient public var cinder: CinderVolumeSource? {
     get { CinderVolumeSource(ifPresent: raw.field(0x63696e6465720000, 0x0000000000000006, "cinder")) }
     set { raw.setField("cinder", newValue?.raw) }
   }
-  public var configMap: ConfigMapVolumeSource? {
+  @_alwaysEmitIntoClient public var configMap: ConfigMapVolumeSource? {
     get { ConfigMapVolumeSource(ifPresent: raw.field(0x636f6e6669674d61, 0x7000000000000009, "configMap")) }
     set { raw.setField("configMap", newValue?.raw) }
   }
-  public var csi: CSIVolumeSource? {
+  @_alwaysEmitIntoClient public var csi: CSIVolumeSource? {
     get { CSIVolumeSource(ifPresent: raw.field(0x6373690000000000, 0x0000000000000003, "csi")) }
     set { raw.setField("csi", newValue?.raw) }
   }
-  public var downwardAPI: DownwardAPIVolumeSource? {
+  @_alwaysEmitIntoClient public var downwardAPI: DownwardAPIVolumeSource? {
     get { DownwardAPIVolumeSource(ifPresent: raw.field(0x646f776e77617264, 0x415049000000000b, "downwardAPI")) }
     set { raw.setField("downwardAPI", newValue?.raw) }
   }
-  public var emptyDir: EmptyDirVolumeSource? {
+  @_alwaysEmitIntoClient public var emptyDir: EmptyDirVolumeSource? {
     get { EmptyDirVolumeSource(ifPresent: raw.field(0x656d707479446972, 0x0000000000000008, "emptyDir")) }
     set { raw.setField("emptyDir", newValue?.raw) }
   }
-  public var ephemeral: EphemeralVolumeSource? {
+  @_alwaysEmitIntoClient public var ephemeral: EphemeralVolumeSource? {
     get { EphemeralVolumeSource(ifPresent: raw.field(0x657068656d657261, 0x6c00000000000009, "ephemeral")) }
     set { raw.setField("ephemeral", newValue?.raw) }
   }
-  public var fc: FCVolumeSource? {
+  @_alwaysEmitIntoClient public var fc: FCVolumeSource? {
     get { FCVolumeSource(ifPresent: raw.field(0x6663000000000000, 0x0000000000000002, "fc")) }
     set { raw.setField("fc", newValue?.raw) }
   }
-  public var flexVolume: FlexVolumeSource? {
+  @_alwaysEmitIntoClient public var flexVolume: FlexVolumeSource? {
     get { FlexVolumeSource(ifPresent: raw.field(0x666c6578566f6c75, 0x6d6500000000000a, "flexVolume")) }
     set { raw.setField("flexVolume", newValue?.raw) }
   }
-  public var flocker: FlockerVolumeSource? {
+  @_alwaysEmitIntoClient public var flocker: FlockerVolumeSource? {
     get { FlockerVolumeSource(ifPresent: raw.field(0x666c6f636b657200, 0x0000000000000007, "flocker")) }
     set { raw.setField("flocker", newValue?.raw) }
   }
-  public var gcePersistentDisk: GCEPersistentDiskVolumeSource? {
+  @_alwaysEmitIntoClient public var gcePersistentDisk: GCEPersistentDiskVolumeSource? {
     get { GCEPersistentDiskVolumeSource(ifPresent: raw.field(0x6763655065727369, 0x7374656e744469ff, "gcePersistentDisk")) }
     set { raw.setField("gcePersistentDisk", newValue?.raw) }
   }
-  public var gitRepo: GitRepoVolumeSource? {
+  @_alwaysEmitIntoClient public var gitRepo: GitRepoVolumeSource? {
     get { GitRepoVolumeSource(ifPresent: raw.field(0x6769745265706f00, 0x0000000000000007, "gitRepo")) }
     set { raw.setField("gitRepo", newValue?.raw) }
   }
-  public var glusterfs: GlusterfsVolumeSource? {
+  @_alwaysEmitIntoClient public var glusterfs: GlusterfsVolumeSource? {
     get { GlusterfsVolumeSource(ifPresent: raw.field(0x676c757374657266, 0x7300000000000009, "glusterfs")) }
     set { raw.setField("glusterfs", newValue?.raw) }
   }
-  public var hostPath: HostPathVolumeSource? {
+  @_alwaysEmitIntoClient public var hostPath: HostPathVolumeSource? {
     get { HostPathVolumeSource(ifPresent: raw.field(0x686f737450617468, 0x0000000000000008, "hostPath")) }
     set { raw.setField("hostPath", newValue?.raw) }
   }
-  public var image: ImageVolumeSource? {
+  @_alwaysEmitIntoClient public var image: ImageVolumeSource? {
     get { ImageVolumeSource(ifPresent: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
     set { raw.setField("image", newValue?.raw) }
   }
-  public var iscsi: ISCSIVolumeSource? {
+  @_alwaysEmitIntoClient public var iscsi: ISCSIVolumeSource? {
     get { ISCSIVolumeSource(ifPresent: raw.field(0x6973637369000000, 0x0000000000000005, "iscsi")) }
     set { raw.setField("iscsi", newValue?.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var nfs: NFSVolumeSource? {
+  @_alwaysEmitIntoClient public var nfs: NFSVolumeSource? {
     get { NFSVolumeSource(ifPresent: raw.field(0x6e66730000000000, 0x0000000000000003, "nfs")) }
     set { raw.setField("nfs", newValue?.raw) }
   }
-  public var persistentVolumeClaim: PersistentVolumeClaimVolumeSource? {
+  @_alwaysEmitIntoClient public var persistentVolumeClaim: PersistentVolumeClaimVolumeSource? {
     get { PersistentVolumeClaimVolumeSource(ifPresent: raw.field(0x7065727369737465, 0x6e74566f6c756dff, "persistentVolumeClaim")) }
     set { raw.setField("persistentVolumeClaim", newValue?.raw) }
   }
-  public var photonPersistentDisk: PhotonPersistentDiskVolumeSource? {
+  @_alwaysEmitIntoClient public var photonPersistentDisk: PhotonPersistentDiskVolumeSource? {
     get { PhotonPersistentDiskVolumeSource(ifPresent: raw.field(0x70686f746f6e5065, 0x7273697374656eff, "photonPersistentDisk")) }
     set { raw.setField("photonPersistentDisk", newValue?.raw) }
   }
-  public var portworxVolume: PortworxVolumeSource? {
+  @_alwaysEmitIntoClient public var portworxVolume: PortworxVolumeSource? {
     get { PortworxVolumeSource(ifPresent: raw.field(0x706f7274776f7278, 0x566f6c756d65000e, "portworxVolume")) }
     set { raw.setField("portworxVolume", newValue?.raw) }
   }
-  public var projected: ProjectedVolumeSource? {
+  @_alwaysEmitIntoClient public var projected: ProjectedVolumeSource? {
     get { ProjectedVolumeSource(ifPresent: raw.field(0x70726f6a65637465, 0x6400000000000009, "projected")) }
     set { raw.setField("projected", newValue?.raw) }
   }
-  public var quobyte: QuobyteVolumeSource? {
+  @_alwaysEmitIntoClient public var quobyte: QuobyteVolumeSource? {
     get { QuobyteVolumeSource(ifPresent: raw.field(0x71756f6279746500, 0x0000000000000007, "quobyte")) }
     set { raw.setField("quobyte", newValue?.raw) }
   }
-  public var rbd: RBDVolumeSource? {
+  @_alwaysEmitIntoClient public var rbd: RBDVolumeSource? {
     get { RBDVolumeSource(ifPresent: raw.field(0x7262640000000000, 0x0000000000000003, "rbd")) }
     set { raw.setField("rbd", newValue?.raw) }
   }
-  public var scaleIO: ScaleIOVolumeSource? {
+  @_alwaysEmitIntoClient public var scaleIO: ScaleIOVolumeSource? {
     get { ScaleIOVolumeSource(ifPresent: raw.field(0x7363616c65494f00, 0x0000000000000007, "scaleIO")) }
     set { raw.setField("scaleIO", newValue?.raw) }
   }
-  public var secret: SecretVolumeSource? {
+  @_alwaysEmitIntoClient public var secret: SecretVolumeSource? {
     get { SecretVolumeSource(ifPresent: raw.field(0x7365637265740000, 0x0000000000000006, "secret")) }
     set { raw.setField("secret", newValue?.raw) }
   }
-  public var storageos: StorageOSVolumeSource? {
+  @_alwaysEmitIntoClient public var storageos: StorageOSVolumeSource? {
     get { StorageOSVolumeSource(ifPresent: raw.field(0x73746f726167656f, 0x7300000000000009, "storageos")) }
     set { raw.setField("storageos", newValue?.raw) }
   }
-  public var vsphereVolume: VsphereVirtualDiskVolumeSource? {
+  @_alwaysEmitIntoClient public var vsphereVolume: VsphereVirtualDiskVolumeSource? {
     get { VsphereVirtualDiskVolumeSource(ifPresent: raw.field(0x7673706865726556, 0x6f6c756d6500000d, "vsphereVolume")) }
     set { raw.setField("vsphereVolume", newValue?.raw) }
   }
@@ -5051,11 +5051,11 @@ public struct VolumeDevice: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var devicePath: ByteString {
+  @_alwaysEmitIntoClient public var devicePath: ByteString {
     get { ByteString(raw: raw.field(0x6465766963655061, 0x746800000000000a, "devicePath")) }
     set { raw.setField("devicePath", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -5066,31 +5066,31 @@ public struct VolumeMount: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var mountPath: ByteString {
+  @_alwaysEmitIntoClient public var mountPath: ByteString {
     get { ByteString(raw: raw.field(0x6d6f756e74506174, 0x6800000000000009, "mountPath")) }
     set { raw.setField("mountPath", newValue.raw) }
   }
-  public var mountPropagation: VolumeMountMountPropagation? {
+  @_alwaysEmitIntoClient public var mountPropagation: VolumeMountMountPropagation? {
     get { VolumeMountMountPropagation(ifPresent: raw.field(0x6d6f756e7450726f, 0x7061676174696fff, "mountPropagation")) }
     set { raw.setField("mountPropagation", newValue?.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var recursiveReadOnly: ByteString? {
+  @_alwaysEmitIntoClient public var recursiveReadOnly: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265637572736976, 0x65526561644f6eff, "recursiveReadOnly")) }
     set { raw.setField("recursiveReadOnly", newValue?.raw) }
   }
-  public var subPath: ByteString {
+  @_alwaysEmitIntoClient public var subPath: ByteString {
     get { ByteString(raw: raw.field(0x7375625061746800, 0x0000000000000007, "subPath")) }
     set { raw.setField("subPath", unlessEmpty: newValue.raw) }
   }
-  public var subPathExpr: ByteString {
+  @_alwaysEmitIntoClient public var subPathExpr: ByteString {
     get { ByteString(raw: raw.field(0x7375625061746845, 0x787072000000000b, "subPathExpr")) }
     set { raw.setField("subPathExpr", unlessEmpty: newValue.raw) }
   }
@@ -5101,23 +5101,23 @@ public struct VolumeMountStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var mountPath: ByteString {
+  @_alwaysEmitIntoClient public var mountPath: ByteString {
     get { ByteString(raw: raw.field(0x6d6f756e74506174, 0x6800000000000009, "mountPath")) }
     set { raw.setField("mountPath", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var readOnly: Bool {
+  @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
     set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
-  public var recursiveReadOnly: ByteString? {
+  @_alwaysEmitIntoClient public var recursiveReadOnly: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265637572736976, 0x65526561644f6eff, "recursiveReadOnly")) }
     set { raw.setField("recursiveReadOnly", newValue?.raw) }
   }
-  public var volumeStatus: VolumeStatus? {
+  @_alwaysEmitIntoClient public var volumeStatus: VolumeStatus? {
     get { VolumeStatus(ifPresent: raw.field(0x766f6c756d655374, 0x617475730000000c, "volumeStatus")) }
     set { raw.setField("volumeStatus", newValue?.raw) }
   }
@@ -5128,7 +5128,7 @@ public struct VolumeNodeAffinity: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var required: NodeSelector? {
+  @_alwaysEmitIntoClient public var required: NodeSelector? {
     get { NodeSelector(ifPresent: raw.field(0x7265717569726564, 0x0000000000000008, "required")) }
     set { raw.setField("required", newValue?.raw) }
   }
@@ -5139,27 +5139,27 @@ public struct VolumeProjection: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var clusterTrustBundle: ClusterTrustBundleProjection? {
+  @_alwaysEmitIntoClient public var clusterTrustBundle: ClusterTrustBundleProjection? {
     get { ClusterTrustBundleProjection(ifPresent: raw.field(0x636c757374657254, 0x7275737442756eff, "clusterTrustBundle")) }
     set { raw.setField("clusterTrustBundle", newValue?.raw) }
   }
-  public var configMap: ConfigMapProjection? {
+  @_alwaysEmitIntoClient public var configMap: ConfigMapProjection? {
     get { ConfigMapProjection(ifPresent: raw.field(0x636f6e6669674d61, 0x7000000000000009, "configMap")) }
     set { raw.setField("configMap", newValue?.raw) }
   }
-  public var downwardAPI: DownwardAPIProjection? {
+  @_alwaysEmitIntoClient public var downwardAPI: DownwardAPIProjection? {
     get { DownwardAPIProjection(ifPresent: raw.field(0x646f776e77617264, 0x415049000000000b, "downwardAPI")) }
     set { raw.setField("downwardAPI", newValue?.raw) }
   }
-  public var podCertificate: PodCertificateProjection? {
+  @_alwaysEmitIntoClient public var podCertificate: PodCertificateProjection? {
     get { PodCertificateProjection(ifPresent: raw.field(0x706f644365727469, 0x666963617465000e, "podCertificate")) }
     set { raw.setField("podCertificate", newValue?.raw) }
   }
-  public var secret: SecretProjection? {
+  @_alwaysEmitIntoClient public var secret: SecretProjection? {
     get { SecretProjection(ifPresent: raw.field(0x7365637265740000, 0x0000000000000006, "secret")) }
     set { raw.setField("secret", newValue?.raw) }
   }
-  public var serviceAccountToken: ServiceAccountTokenProjection? {
+  @_alwaysEmitIntoClient public var serviceAccountToken: ServiceAccountTokenProjection? {
     get { ServiceAccountTokenProjection(ifPresent: raw.field(0x7365727669636541, 0x63636f756e7454ff, "serviceAccountToken")) }
     set { raw.setField("serviceAccountToken", newValue?.raw) }
   }
@@ -5170,11 +5170,11 @@ public struct VolumeResourceRequirements: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var limits: MapView<Value> {
+  @_alwaysEmitIntoClient public var limits: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6c696d6974730000, 0x0000000000000006, "limits")) }
     set { raw.setField("limits", unlessEmpty: newValue.raw) }
   }
-  public var requests: MapView<Value> {
+  @_alwaysEmitIntoClient public var requests: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x7265717565737473, 0x0000000000000008, "requests")) }
     set { raw.setField("requests", unlessEmpty: newValue.raw) }
   }
@@ -5185,7 +5185,7 @@ public struct VolumeStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var image: ImageVolumeStatus? {
+  @_alwaysEmitIntoClient public var image: ImageVolumeStatus? {
     get { ImageVolumeStatus(ifPresent: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
     set { raw.setField("image", newValue?.raw) }
   }
@@ -5196,19 +5196,19 @@ public struct VsphereVirtualDiskVolumeSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var fsType: ByteString {
+  @_alwaysEmitIntoClient public var fsType: ByteString {
     get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", unlessEmpty: newValue.raw) }
   }
-  public var storagePolicyID: ByteString {
+  @_alwaysEmitIntoClient public var storagePolicyID: ByteString {
     get { ByteString(raw: raw.field(0x73746f7261676550, 0x6f6c69637949440f, "storagePolicyID")) }
     set { raw.setField("storagePolicyID", unlessEmpty: newValue.raw) }
   }
-  public var storagePolicyName: ByteString {
+  @_alwaysEmitIntoClient public var storagePolicyName: ByteString {
     get { ByteString(raw: raw.field(0x73746f7261676550, 0x6f6c6963794e61ff, "storagePolicyName")) }
     set { raw.setField("storagePolicyName", unlessEmpty: newValue.raw) }
   }
-  public var volumePath: ByteString {
+  @_alwaysEmitIntoClient public var volumePath: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d655061, 0x746800000000000a, "volumePath")) }
     set { raw.setField("volumePath", newValue.raw) }
   }
@@ -5219,11 +5219,11 @@ public struct WeightedPodAffinityTerm: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var podAffinityTerm: PodAffinityTerm {
+  @_alwaysEmitIntoClient public var podAffinityTerm: PodAffinityTerm {
     get { PodAffinityTerm(raw: raw.field(0x706f64416666696e, 0x6974795465726d0f, "podAffinityTerm")) }
     set { raw.setField("podAffinityTerm", newValue.raw) }
   }
-  public var weight: Int64 {
+  @_alwaysEmitIntoClient public var weight: Int64 {
     get { Int64(raw: raw.field(0x7765696768740000, 0x0000000000000006, "weight")) }
     set { raw.setField("weight", newValue.raw) }
   }
@@ -5234,19 +5234,19 @@ public struct WindowsSecurityContextOptions: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var gmsaCredentialSpec: ByteString? {
+  @_alwaysEmitIntoClient public var gmsaCredentialSpec: ByteString? {
     get { ByteString(ifPresent: raw.field(0x676d736143726564, 0x656e7469616c53ff, "gmsaCredentialSpec")) }
     set { raw.setField("gmsaCredentialSpec", newValue?.raw) }
   }
-  public var gmsaCredentialSpecName: ByteString? {
+  @_alwaysEmitIntoClient public var gmsaCredentialSpecName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x676d736143726564, 0x656e7469616c53ff, "gmsaCredentialSpecName")) }
     set { raw.setField("gmsaCredentialSpecName", newValue?.raw) }
   }
-  public var hostProcess: Bool? {
+  @_alwaysEmitIntoClient public var hostProcess: Bool? {
     get { Bool(ifPresent: raw.field(0x686f737450726f63, 0x657373000000000b, "hostProcess")) }
     set { raw.setField("hostProcess", newValue?.raw) }
   }
-  public var runAsUserName: ByteString? {
+  @_alwaysEmitIntoClient public var runAsUserName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x72756e4173557365, 0x724e616d6500000d, "runAsUserName")) }
     set { raw.setField("runAsUserName", newValue?.raw) }
   }
@@ -5257,11 +5257,11 @@ public struct TopologySelectorLabelRequirement: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  public var values: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var values: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
     set { raw.setField("values", unlessEmpty: newValue.raw) }
   }
@@ -5272,7 +5272,7 @@ public struct TopologySelectorTerm: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var matchLabelExpressions: ListView<TopologySelectorLabelRequirement> {
+  @_alwaysEmitIntoClient public var matchLabelExpressions: ListView<TopologySelectorLabelRequirement> {
     get { ListView<TopologySelectorLabelRequirement>(raw: raw.field(0x6d617463684c6162, 0x656c4578707265ff, "matchLabelExpressions")) }
     set { raw.setField("matchLabelExpressions", unlessEmpty: newValue.raw) }
   }

@@ -9,35 +9,35 @@ public struct Endpoint: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var addresses: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var addresses: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6164647265737365, 0x7300000000000009, "addresses")) }
     set { raw.setField("addresses", unlessEmpty: newValue.raw) }
   }
-  public var conditions: EndpointConditions {
+  @_alwaysEmitIntoClient public var conditions: EndpointConditions {
     get { EndpointConditions(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", newValue.raw) }
   }
-  public var deprecatedTopology: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var deprecatedTopology: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6465707265636174, 0x6564546f706f6cff, "deprecatedTopology")) }
     set { raw.setField("deprecatedTopology", unlessEmpty: newValue.raw) }
   }
-  public var hints: EndpointHints? {
+  @_alwaysEmitIntoClient public var hints: EndpointHints? {
     get { EndpointHints(ifPresent: raw.field(0x68696e7473000000, 0x0000000000000005, "hints")) }
     set { raw.setField("hints", newValue?.raw) }
   }
-  public var hostname: ByteString? {
+  @_alwaysEmitIntoClient public var hostname: ByteString? {
     get { ByteString(ifPresent: raw.field(0x686f73746e616d65, 0x0000000000000008, "hostname")) }
     set { raw.setField("hostname", newValue?.raw) }
   }
-  public var nodeName: ByteString? {
+  @_alwaysEmitIntoClient public var nodeName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e6f64654e616d65, 0x0000000000000008, "nodeName")) }
     set { raw.setField("nodeName", newValue?.raw) }
   }
-  public var targetRef: ObjectReference? {
+  @_alwaysEmitIntoClient public var targetRef: ObjectReference? {
     get { ObjectReference(ifPresent: raw.field(0x7461726765745265, 0x6600000000000009, "targetRef")) }
     set { raw.setField("targetRef", newValue?.raw) }
   }
-  public var zone: ByteString? {
+  @_alwaysEmitIntoClient public var zone: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7a6f6e6500000000, 0x0000000000000004, "zone")) }
     set { raw.setField("zone", newValue?.raw) }
   }
@@ -48,15 +48,15 @@ public struct EndpointConditions: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var ready: Bool? {
+  @_alwaysEmitIntoClient public var ready: Bool? {
     get { Bool(ifPresent: raw.field(0x7265616479000000, 0x0000000000000005, "ready")) }
     set { raw.setField("ready", newValue?.raw) }
   }
-  public var serving: Bool? {
+  @_alwaysEmitIntoClient public var serving: Bool? {
     get { Bool(ifPresent: raw.field(0x73657276696e6700, 0x0000000000000007, "serving")) }
     set { raw.setField("serving", newValue?.raw) }
   }
-  public var terminating: Bool? {
+  @_alwaysEmitIntoClient public var terminating: Bool? {
     get { Bool(ifPresent: raw.field(0x7465726d696e6174, 0x696e67000000000b, "terminating")) }
     set { raw.setField("terminating", newValue?.raw) }
   }
@@ -67,11 +67,11 @@ public struct EndpointHints: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var forNodes: ListView<ForNode> {
+  @_alwaysEmitIntoClient public var forNodes: ListView<ForNode> {
     get { ListView<ForNode>(raw: raw.field(0x666f724e6f646573, 0x0000000000000008, "forNodes")) }
     set { raw.setField("forNodes", unlessEmpty: newValue.raw) }
   }
-  public var forZones: ListView<ForZone> {
+  @_alwaysEmitIntoClient public var forZones: ListView<ForZone> {
     get { ListView<ForZone>(raw: raw.field(0x666f725a6f6e6573, 0x0000000000000008, "forZones")) }
     set { raw.setField("forZones", unlessEmpty: newValue.raw) }
   }
@@ -82,19 +82,19 @@ public struct DiscoveryV1EndpointPort: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var appProtocol: ByteString? {
+  @_alwaysEmitIntoClient public var appProtocol: ByteString? {
     get { ByteString(ifPresent: raw.field(0x61707050726f746f, 0x636f6c000000000b, "appProtocol")) }
     set { raw.setField("appProtocol", newValue?.raw) }
   }
-  public var name: ByteString? {
+  @_alwaysEmitIntoClient public var name: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue?.raw) }
   }
-  public var port: Int64? {
+  @_alwaysEmitIntoClient public var port: Int64? {
     get { Int64(ifPresent: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue?.raw) }
   }
-  public var `protocol`: PortProtocol? {
+  @_alwaysEmitIntoClient public var `protocol`: PortProtocol? {
     get { PortProtocol(ifPresent: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
     set { raw.setField("protocol", newValue?.raw) }
   }
@@ -105,27 +105,27 @@ public struct EndpointSlice: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var addressType: EndpointSliceAddressType {
+  @_alwaysEmitIntoClient public var addressType: EndpointSliceAddressType {
     get { EndpointSliceAddressType(raw: raw.field(0x6164647265737354, 0x797065000000000b, "addressType")) }
     set { raw.setField("addressType", newValue.raw) }
   }
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var endpoints: ListView<Endpoint> {
+  @_alwaysEmitIntoClient public var endpoints: ListView<Endpoint> {
     get { ListView<Endpoint>(raw: raw.field(0x656e64706f696e74, 0x7300000000000009, "endpoints")) }
     set { raw.setField("endpoints", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var ports: ListView<DiscoveryV1EndpointPort> {
+  @_alwaysEmitIntoClient public var ports: ListView<DiscoveryV1EndpointPort> {
     get { ListView<DiscoveryV1EndpointPort>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
     set { raw.setField("ports", unlessEmpty: newValue.raw) }
   }
@@ -136,7 +136,7 @@ public struct ForNode: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -147,7 +147,7 @@ public struct ForZone: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }

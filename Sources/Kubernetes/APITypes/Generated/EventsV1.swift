@@ -9,71 +9,71 @@ public struct EventsV1Event: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var action: ByteString {
+  @_alwaysEmitIntoClient public var action: ByteString {
     get { ByteString(raw: raw.field(0x616374696f6e0000, 0x0000000000000006, "action")) }
     set { raw.setField("action", unlessEmpty: newValue.raw) }
   }
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var deprecatedCount: Int64 {
+  @_alwaysEmitIntoClient public var deprecatedCount: Int64 {
     get { Int64(raw: raw.field(0x6465707265636174, 0x6564436f756e740f, "deprecatedCount")) }
     set { raw.setField("deprecatedCount", unlessEmpty: newValue.raw) }
   }
-  public var deprecatedFirstTimestamp: ByteString? {
+  @_alwaysEmitIntoClient public var deprecatedFirstTimestamp: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6465707265636174, 0x65644669727374ff, "deprecatedFirstTimestamp")) }
     set { raw.setField("deprecatedFirstTimestamp", newValue?.raw) }
   }
-  public var deprecatedLastTimestamp: ByteString? {
+  @_alwaysEmitIntoClient public var deprecatedLastTimestamp: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6465707265636174, 0x65644c61737454ff, "deprecatedLastTimestamp")) }
     set { raw.setField("deprecatedLastTimestamp", newValue?.raw) }
   }
-  public var deprecatedSource: EventSource {
+  @_alwaysEmitIntoClient public var deprecatedSource: EventSource {
     get { EventSource(raw: raw.field(0x6465707265636174, 0x6564536f757263ff, "deprecatedSource")) }
     set { raw.setField("deprecatedSource", newValue.raw) }
   }
-  public var eventTime: ByteString? {
+  @_alwaysEmitIntoClient public var eventTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6576656e7454696d, 0x6500000000000009, "eventTime")) }
     set { raw.setField("eventTime", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var note: ByteString {
+  @_alwaysEmitIntoClient public var note: ByteString {
     get { ByteString(raw: raw.field(0x6e6f746500000000, 0x0000000000000004, "note")) }
     set { raw.setField("note", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var regarding: ObjectReference {
+  @_alwaysEmitIntoClient public var regarding: ObjectReference {
     get { ObjectReference(raw: raw.field(0x726567617264696e, 0x6700000000000009, "regarding")) }
     set { raw.setField("regarding", newValue.raw) }
   }
-  public var related: ObjectReference? {
+  @_alwaysEmitIntoClient public var related: ObjectReference? {
     get { ObjectReference(ifPresent: raw.field(0x72656c6174656400, 0x0000000000000007, "related")) }
     set { raw.setField("related", newValue?.raw) }
   }
-  public var reportingController: ByteString {
+  @_alwaysEmitIntoClient public var reportingController: ByteString {
     get { ByteString(raw: raw.field(0x7265706f7274696e, 0x67436f6e74726fff, "reportingController")) }
     set { raw.setField("reportingController", unlessEmpty: newValue.raw) }
   }
-  public var reportingInstance: ByteString {
+  @_alwaysEmitIntoClient public var reportingInstance: ByteString {
     get { ByteString(raw: raw.field(0x7265706f7274696e, 0x67496e7374616eff, "reportingInstance")) }
     set { raw.setField("reportingInstance", unlessEmpty: newValue.raw) }
   }
-  public var series: EventsV1EventSeries? {
+  @_alwaysEmitIntoClient public var series: EventsV1EventSeries? {
     get { EventsV1EventSeries(ifPresent: raw.field(0x7365726965730000, 0x0000000000000006, "series")) }
     set { raw.setField("series", newValue?.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
@@ -84,11 +84,11 @@ public struct EventsV1EventSeries: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var count: Int64 {
+  @_alwaysEmitIntoClient public var count: Int64 {
     get { Int64(raw: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
     set { raw.setField("count", newValue.raw) }
   }
-  public var lastObservedTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastObservedTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173744f627365, 0x7276656454696dff, "lastObservedTime")) }
     set { raw.setField("lastObservedTime", newValue?.raw) }
   }

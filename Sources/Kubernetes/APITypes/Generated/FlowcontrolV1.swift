@@ -9,11 +9,11 @@ public struct ExemptPriorityLevelConfiguration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lendablePercent: Int64? {
+  @_alwaysEmitIntoClient public var lendablePercent: Int64? {
     get { Int64(ifPresent: raw.field(0x6c656e6461626c65, 0x50657263656e740f, "lendablePercent")) }
     set { raw.setField("lendablePercent", newValue?.raw) }
   }
-  public var nominalConcurrencyShares: Int64? {
+  @_alwaysEmitIntoClient public var nominalConcurrencyShares: Int64? {
     get { Int64(ifPresent: raw.field(0x6e6f6d696e616c43, 0x6f6e6375727265ff, "nominalConcurrencyShares")) }
     set { raw.setField("nominalConcurrencyShares", newValue?.raw) }
   }
@@ -24,7 +24,7 @@ public struct FlowDistinguisherMethod: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -35,23 +35,23 @@ public struct FlowSchema: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: FlowSchemaSpec {
+  @_alwaysEmitIntoClient public var spec: FlowSchemaSpec {
     get { FlowSchemaSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: FlowSchemaStatus {
+  @_alwaysEmitIntoClient public var status: FlowSchemaStatus {
     get { FlowSchemaStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -62,23 +62,23 @@ public struct FlowSchemaCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", unlessEmpty: newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
@@ -89,19 +89,19 @@ public struct FlowSchemaSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var distinguisherMethod: FlowDistinguisherMethod? {
+  @_alwaysEmitIntoClient public var distinguisherMethod: FlowDistinguisherMethod? {
     get { FlowDistinguisherMethod(ifPresent: raw.field(0x64697374696e6775, 0x69736865724d65ff, "distinguisherMethod")) }
     set { raw.setField("distinguisherMethod", newValue?.raw) }
   }
-  public var matchingPrecedence: Int64 {
+  @_alwaysEmitIntoClient public var matchingPrecedence: Int64 {
     get { Int64(raw: raw.field(0x6d61746368696e67, 0x50726563656465ff, "matchingPrecedence")) }
     set { raw.setField("matchingPrecedence", newValue.raw) }
   }
-  public var priorityLevelConfiguration: PriorityLevelConfigurationReference {
+  @_alwaysEmitIntoClient public var priorityLevelConfiguration: PriorityLevelConfigurationReference {
     get { PriorityLevelConfigurationReference(raw: raw.field(0x7072696f72697479, 0x4c6576656c436fff, "priorityLevelConfiguration")) }
     set { raw.setField("priorityLevelConfiguration", newValue.raw) }
   }
-  public var rules: ListView<PolicyRulesWithSubjects> {
+  @_alwaysEmitIntoClient public var rules: ListView<PolicyRulesWithSubjects> {
     get { ListView<PolicyRulesWithSubjects>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
     set { raw.setField("rules", unlessEmpty: newValue.raw) }
   }
@@ -112,7 +112,7 @@ public struct FlowSchemaStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var conditions: ListView<FlowSchemaCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<FlowSchemaCondition> {
     get { ListView<FlowSchemaCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
@@ -123,7 +123,7 @@ public struct GroupSubject: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -134,11 +134,11 @@ public struct LimitResponse: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var queuing: QueuingConfiguration? {
+  @_alwaysEmitIntoClient public var queuing: QueuingConfiguration? {
     get { QueuingConfiguration(ifPresent: raw.field(0x71756575696e6700, 0x0000000000000007, "queuing")) }
     set { raw.setField("queuing", newValue?.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -149,19 +149,19 @@ public struct LimitedPriorityLevelConfiguration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var borrowingLimitPercent: Int64? {
+  @_alwaysEmitIntoClient public var borrowingLimitPercent: Int64? {
     get { Int64(ifPresent: raw.field(0x626f72726f77696e, 0x674c696d697450ff, "borrowingLimitPercent")) }
     set { raw.setField("borrowingLimitPercent", newValue?.raw) }
   }
-  public var lendablePercent: Int64? {
+  @_alwaysEmitIntoClient public var lendablePercent: Int64? {
     get { Int64(ifPresent: raw.field(0x6c656e6461626c65, 0x50657263656e740f, "lendablePercent")) }
     set { raw.setField("lendablePercent", newValue?.raw) }
   }
-  public var limitResponse: LimitResponse {
+  @_alwaysEmitIntoClient public var limitResponse: LimitResponse {
     get { LimitResponse(raw: raw.field(0x6c696d6974526573, 0x706f6e736500000d, "limitResponse")) }
     set { raw.setField("limitResponse", newValue.raw) }
   }
-  public var nominalConcurrencyShares: Int64? {
+  @_alwaysEmitIntoClient public var nominalConcurrencyShares: Int64? {
     get { Int64(ifPresent: raw.field(0x6e6f6d696e616c43, 0x6f6e6375727265ff, "nominalConcurrencyShares")) }
     set { raw.setField("nominalConcurrencyShares", newValue?.raw) }
   }
@@ -172,11 +172,11 @@ public struct NonResourcePolicyRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var nonResourceURLs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var nonResourceURLs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6e6f6e5265736f75, 0x72636555524c730f, "nonResourceURLs")) }
     set { raw.setField("nonResourceURLs", unlessEmpty: newValue.raw) }
   }
-  public var verbs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
     set { raw.setField("verbs", unlessEmpty: newValue.raw) }
   }
@@ -187,15 +187,15 @@ public struct PolicyRulesWithSubjects: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var nonResourceRules: ListView<NonResourcePolicyRule> {
+  @_alwaysEmitIntoClient public var nonResourceRules: ListView<NonResourcePolicyRule> {
     get { ListView<NonResourcePolicyRule>(raw: raw.field(0x6e6f6e5265736f75, 0x72636552756c65ff, "nonResourceRules")) }
     set { raw.setField("nonResourceRules", unlessEmpty: newValue.raw) }
   }
-  public var resourceRules: ListView<ResourcePolicyRule> {
+  @_alwaysEmitIntoClient public var resourceRules: ListView<ResourcePolicyRule> {
     get { ListView<ResourcePolicyRule>(raw: raw.field(0x7265736f75726365, 0x52756c657300000d, "resourceRules")) }
     set { raw.setField("resourceRules", unlessEmpty: newValue.raw) }
   }
-  public var subjects: ListView<FlowcontrolV1Subject> {
+  @_alwaysEmitIntoClient public var subjects: ListView<FlowcontrolV1Subject> {
     get { ListView<FlowcontrolV1Subject>(raw: raw.field(0x7375626a65637473, 0x0000000000000008, "subjects")) }
     set { raw.setField("subjects", unlessEmpty: newValue.raw) }
   }
@@ -206,23 +206,23 @@ public struct PriorityLevelConfiguration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: PriorityLevelConfigurationSpec {
+  @_alwaysEmitIntoClient public var spec: PriorityLevelConfigurationSpec {
     get { PriorityLevelConfigurationSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: PriorityLevelConfigurationStatus {
+  @_alwaysEmitIntoClient public var status: PriorityLevelConfigurationStatus {
     get { PriorityLevelConfigurationStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -233,23 +233,23 @@ public struct PriorityLevelConfigurationCondition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", unlessEmpty: newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
@@ -260,7 +260,7 @@ public struct PriorityLevelConfigurationReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -271,15 +271,15 @@ public struct PriorityLevelConfigurationSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var exempt: ExemptPriorityLevelConfiguration? {
+  @_alwaysEmitIntoClient public var exempt: ExemptPriorityLevelConfiguration? {
     get { ExemptPriorityLevelConfiguration(ifPresent: raw.field(0x6578656d70740000, 0x0000000000000006, "exempt")) }
     set { raw.setField("exempt", newValue?.raw) }
   }
-  public var limited: LimitedPriorityLevelConfiguration? {
+  @_alwaysEmitIntoClient public var limited: LimitedPriorityLevelConfiguration? {
     get { LimitedPriorityLevelConfiguration(ifPresent: raw.field(0x6c696d6974656400, 0x0000000000000007, "limited")) }
     set { raw.setField("limited", newValue?.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -290,7 +290,7 @@ public struct PriorityLevelConfigurationStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var conditions: ListView<PriorityLevelConfigurationCondition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<PriorityLevelConfigurationCondition> {
     get { ListView<PriorityLevelConfigurationCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
@@ -301,15 +301,15 @@ public struct QueuingConfiguration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var handSize: Int64 {
+  @_alwaysEmitIntoClient public var handSize: Int64 {
     get { Int64(raw: raw.field(0x68616e6453697a65, 0x0000000000000008, "handSize")) }
     set { raw.setField("handSize", newValue.raw) }
   }
-  public var queueLengthLimit: Int64 {
+  @_alwaysEmitIntoClient public var queueLengthLimit: Int64 {
     get { Int64(raw: raw.field(0x71756575654c656e, 0x6774684c696d69ff, "queueLengthLimit")) }
     set { raw.setField("queueLengthLimit", newValue.raw) }
   }
-  public var queues: Int64 {
+  @_alwaysEmitIntoClient public var queues: Int64 {
     get { Int64(raw: raw.field(0x7175657565730000, 0x0000000000000006, "queues")) }
     set { raw.setField("queues", newValue.raw) }
   }
@@ -320,23 +320,23 @@ public struct ResourcePolicyRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiGroups: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var apiGroups: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x61706947726f7570, 0x7300000000000009, "apiGroups")) }
     set { raw.setField("apiGroups", unlessEmpty: newValue.raw) }
   }
-  public var clusterScope: Bool {
+  @_alwaysEmitIntoClient public var clusterScope: Bool {
     get { Bool(raw: raw.field(0x636c757374657253, 0x636f70650000000c, "clusterScope")) }
     set { raw.setField("clusterScope", unlessEmpty: newValue.raw) }
   }
-  public var namespaces: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var namespaces: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6e616d6573706163, 0x657300000000000a, "namespaces")) }
     set { raw.setField("namespaces", unlessEmpty: newValue.raw) }
   }
-  public var resources: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var resources: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", unlessEmpty: newValue.raw) }
   }
-  public var verbs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
     set { raw.setField("verbs", unlessEmpty: newValue.raw) }
   }
@@ -347,11 +347,11 @@ public struct ServiceAccountSubject: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", newValue.raw) }
   }
@@ -362,19 +362,19 @@ public struct FlowcontrolV1Subject: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var group: GroupSubject? {
+  @_alwaysEmitIntoClient public var group: GroupSubject? {
     get { GroupSubject(ifPresent: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
     set { raw.setField("group", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  public var serviceAccount: ServiceAccountSubject? {
+  @_alwaysEmitIntoClient public var serviceAccount: ServiceAccountSubject? {
     get { ServiceAccountSubject(ifPresent: raw.field(0x7365727669636541, 0x63636f756e74000e, "serviceAccount")) }
     set { raw.setField("serviceAccount", newValue?.raw) }
   }
-  public var user: UserSubject? {
+  @_alwaysEmitIntoClient public var user: UserSubject? {
     get { UserSubject(ifPresent: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
     set { raw.setField("user", newValue?.raw) }
   }
@@ -385,7 +385,7 @@ public struct UserSubject: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }

@@ -9,19 +9,19 @@ public struct APIVersions: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var serverAddressByClientCIDRs: ListView<ServerAddressByClientCIDR> {
+  @_alwaysEmitIntoClient public var serverAddressByClientCIDRs: ListView<ServerAddressByClientCIDR> {
     get { ListView<ServerAddressByClientCIDR>(raw: raw.field(0x7365727665724164, 0x64726573734279ff, "serverAddressByClientCIDRs")) }
     set { raw.setField("serverAddressByClientCIDRs", unlessEmpty: newValue.raw) }
   }
-  public var versions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var versions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x76657273696f6e73, 0x0000000000000008, "versions")) }
     set { raw.setField("versions", unlessEmpty: newValue.raw) }
   }
@@ -32,11 +32,11 @@ public struct ServerAddressByClientCIDR: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var clientCIDR: ByteString {
+  @_alwaysEmitIntoClient public var clientCIDR: ByteString {
     get { ByteString(raw: raw.field(0x636c69656e744349, 0x445200000000000a, "clientCIDR")) }
     set { raw.setField("clientCIDR", newValue.raw) }
   }
-  public var serverAddress: ByteString {
+  @_alwaysEmitIntoClient public var serverAddress: ByteString {
     get { ByteString(raw: raw.field(0x7365727665724164, 0x647265737300000d, "serverAddress")) }
     set { raw.setField("serverAddress", newValue.raw) }
   }
@@ -47,43 +47,43 @@ public struct APIResource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var categories: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var categories: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x63617465676f7269, 0x657300000000000a, "categories")) }
     set { raw.setField("categories", unlessEmpty: newValue.raw) }
   }
-  public var group: ByteString {
+  @_alwaysEmitIntoClient public var group: ByteString {
     get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
     set { raw.setField("group", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var namespaced: Bool {
+  @_alwaysEmitIntoClient public var namespaced: Bool {
     get { Bool(raw: raw.field(0x6e616d6573706163, 0x656400000000000a, "namespaced")) }
     set { raw.setField("namespaced", newValue.raw) }
   }
-  public var shortNames: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var shortNames: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x73686f72744e616d, 0x657300000000000a, "shortNames")) }
     set { raw.setField("shortNames", unlessEmpty: newValue.raw) }
   }
-  public var singularName: ByteString {
+  @_alwaysEmitIntoClient public var singularName: ByteString {
     get { ByteString(raw: raw.field(0x73696e67756c6172, 0x4e616d650000000c, "singularName")) }
     set { raw.setField("singularName", newValue.raw) }
   }
-  public var storageVersionHash: ByteString {
+  @_alwaysEmitIntoClient public var storageVersionHash: ByteString {
     get { ByteString(raw: raw.field(0x73746f7261676556, 0x657273696f6e48ff, "storageVersionHash")) }
     set { raw.setField("storageVersionHash", unlessEmpty: newValue.raw) }
   }
-  public var verbs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
     set { raw.setField("verbs", unlessEmpty: newValue.raw) }
   }
-  public var version: ByteString {
+  @_alwaysEmitIntoClient public var version: ByteString {
     get { ByteString(raw: raw.field(0x76657273696f6e00, 0x0000000000000007, "version")) }
     set { raw.setField("version", unlessEmpty: newValue.raw) }
   }
@@ -94,19 +94,19 @@ public struct APIResourceList: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var groupVersion: ByteString {
+  @_alwaysEmitIntoClient public var groupVersion: ByteString {
     get { ByteString(raw: raw.field(0x67726f7570566572, 0x73696f6e0000000c, "groupVersion")) }
     set { raw.setField("groupVersion", newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var resources: ListView<APIResource> {
+  @_alwaysEmitIntoClient public var resources: ListView<APIResource> {
     get { ListView<APIResource>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", unlessEmpty: newValue.raw) }
   }
@@ -117,27 +117,27 @@ public struct Condition: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var lastTransitionTime: ByteString? {
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", newValue.raw) }
   }
-  public var observedGeneration: Int64 {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
     get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -148,35 +148,35 @@ public struct DeleteOptions: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var dryRun: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var dryRun: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x64727952756e0000, 0x0000000000000006, "dryRun")) }
     set { raw.setField("dryRun", unlessEmpty: newValue.raw) }
   }
-  public var gracePeriodSeconds: Int64? {
+  @_alwaysEmitIntoClient public var gracePeriodSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x6772616365506572, 0x696f645365636fff, "gracePeriodSeconds")) }
     set { raw.setField("gracePeriodSeconds", newValue?.raw) }
   }
-  public var ignoreStoreReadErrorWithClusterBreakingPotential: Bool? {
+  @_alwaysEmitIntoClient public var ignoreStoreReadErrorWithClusterBreakingPotential: Bool? {
     get { Bool(ifPresent: raw.field(0x69676e6f72655374, 0x6f726552656164ff, "ignoreStoreReadErrorWithClusterBreakingPotential")) }
     set { raw.setField("ignoreStoreReadErrorWithClusterBreakingPotential", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var orphanDependents: Bool? {
+  @_alwaysEmitIntoClient public var orphanDependents: Bool? {
     get { Bool(ifPresent: raw.field(0x6f727068616e4465, 0x70656e64656e74ff, "orphanDependents")) }
     set { raw.setField("orphanDependents", newValue?.raw) }
   }
-  public var preconditions: Preconditions? {
+  @_alwaysEmitIntoClient public var preconditions: Preconditions? {
     get { Preconditions(ifPresent: raw.field(0x707265636f6e6469, 0x74696f6e7300000d, "preconditions")) }
     set { raw.setField("preconditions", newValue?.raw) }
   }
-  public var propagationPolicy: ByteString? {
+  @_alwaysEmitIntoClient public var propagationPolicy: ByteString? {
     get { ByteString(ifPresent: raw.field(0x70726f7061676174, 0x696f6e506f6c69ff, "propagationPolicy")) }
     set { raw.setField("propagationPolicy", newValue?.raw) }
   }
@@ -187,11 +187,11 @@ public struct MetaV1LabelSelector: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var matchExpressions: ListView<LabelSelectorRequirement> {
+  @_alwaysEmitIntoClient public var matchExpressions: ListView<LabelSelectorRequirement> {
     get { ListView<LabelSelectorRequirement>(raw: raw.field(0x6d61746368457870, 0x72657373696f6eff, "matchExpressions")) }
     set { raw.setField("matchExpressions", unlessEmpty: newValue.raw) }
   }
-  public var matchLabels: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var matchLabels: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6d617463684c6162, 0x656c73000000000b, "matchLabels")) }
     set { raw.setField("matchLabels", unlessEmpty: newValue.raw) }
   }
@@ -202,15 +202,15 @@ public struct LabelSelectorRequirement: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  public var `operator`: ByteString {
+  @_alwaysEmitIntoClient public var `operator`: ByteString {
     get { ByteString(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
     set { raw.setField("operator", newValue.raw) }
   }
-  public var values: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var values: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
     set { raw.setField("values", unlessEmpty: newValue.raw) }
   }
@@ -221,23 +221,23 @@ public struct ListMeta: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var `continue`: ByteString {
+  @_alwaysEmitIntoClient public var `continue`: ByteString {
     get { ByteString(raw: raw.field(0x636f6e74696e7565, 0x0000000000000008, "continue")) }
     set { raw.setField("continue", unlessEmpty: newValue.raw) }
   }
-  public var remainingItemCount: Int64? {
+  @_alwaysEmitIntoClient public var remainingItemCount: Int64? {
     get { Int64(ifPresent: raw.field(0x72656d61696e696e, 0x674974656d436fff, "remainingItemCount")) }
     set { raw.setField("remainingItemCount", newValue?.raw) }
   }
-  public var resourceVersion: ByteString {
+  @_alwaysEmitIntoClient public var resourceVersion: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
     set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
   }
-  public var selfLink: ByteString {
+  @_alwaysEmitIntoClient public var selfLink: ByteString {
     get { ByteString(raw: raw.field(0x73656c664c696e6b, 0x0000000000000008, "selfLink")) }
     set { raw.setField("selfLink", unlessEmpty: newValue.raw) }
   }
-  public var shardInfo: ShardInfo? {
+  @_alwaysEmitIntoClient public var shardInfo: ShardInfo? {
     get { ShardInfo(ifPresent: raw.field(0x7368617264496e66, 0x6f00000000000009, "shardInfo")) }
     set { raw.setField("shardInfo", newValue?.raw) }
   }
@@ -248,31 +248,31 @@ public struct ManagedFieldsEntry: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var fieldsType: ByteString {
+  @_alwaysEmitIntoClient public var fieldsType: ByteString {
     get { ByteString(raw: raw.field(0x6669656c64735479, 0x706500000000000a, "fieldsType")) }
     set { raw.setField("fieldsType", unlessEmpty: newValue.raw) }
   }
-  public var fieldsV1: Value? {
+  @_alwaysEmitIntoClient public var fieldsV1: Value? {
     get { Value(ifPresent: raw.field(0x6669656c64735631, 0x0000000000000008, "fieldsV1")) }
     set { raw.setField("fieldsV1", newValue?.raw) }
   }
-  public var manager: ByteString {
+  @_alwaysEmitIntoClient public var manager: ByteString {
     get { ByteString(raw: raw.field(0x6d616e6167657200, 0x0000000000000007, "manager")) }
     set { raw.setField("manager", unlessEmpty: newValue.raw) }
   }
-  public var operation: ByteString {
+  @_alwaysEmitIntoClient public var operation: ByteString {
     get { ByteString(raw: raw.field(0x6f7065726174696f, 0x6e00000000000009, "operation")) }
     set { raw.setField("operation", unlessEmpty: newValue.raw) }
   }
-  public var subresource: ByteString {
+  @_alwaysEmitIntoClient public var subresource: ByteString {
     get { ByteString(raw: raw.field(0x7375627265736f75, 0x726365000000000b, "subresource")) }
     set { raw.setField("subresource", unlessEmpty: newValue.raw) }
   }
-  public var time: ByteString? {
+  @_alwaysEmitIntoClient public var time: ByteString? {
     get { ByteString(ifPresent: raw.field(0x74696d6500000000, 0x0000000000000004, "time")) }
     set { raw.setField("time", newValue?.raw) }
   }
@@ -283,63 +283,63 @@ public struct ObjectMeta: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var annotations: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var annotations: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x616e6e6f74617469, 0x6f6e73000000000b, "annotations")) }
     set { raw.setField("annotations", unlessEmpty: newValue.raw) }
   }
-  public var creationTimestamp: ByteString? {
+  @_alwaysEmitIntoClient public var creationTimestamp: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6372656174696f6e, 0x54696d65737461ff, "creationTimestamp")) }
     set { raw.setField("creationTimestamp", newValue?.raw) }
   }
-  public var deletionGracePeriodSeconds: Int64? {
+  @_alwaysEmitIntoClient public var deletionGracePeriodSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x64656c6574696f6e, 0x47726163655065ff, "deletionGracePeriodSeconds")) }
     set { raw.setField("deletionGracePeriodSeconds", newValue?.raw) }
   }
-  public var deletionTimestamp: ByteString? {
+  @_alwaysEmitIntoClient public var deletionTimestamp: ByteString? {
     get { ByteString(ifPresent: raw.field(0x64656c6574696f6e, 0x54696d65737461ff, "deletionTimestamp")) }
     set { raw.setField("deletionTimestamp", newValue?.raw) }
   }
-  public var finalizers: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var finalizers: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x66696e616c697a65, 0x727300000000000a, "finalizers")) }
     set { raw.setField("finalizers", unlessEmpty: newValue.raw) }
   }
-  public var generateName: ByteString {
+  @_alwaysEmitIntoClient public var generateName: ByteString {
     get { ByteString(raw: raw.field(0x67656e6572617465, 0x4e616d650000000c, "generateName")) }
     set { raw.setField("generateName", unlessEmpty: newValue.raw) }
   }
-  public var generation: Int64 {
+  @_alwaysEmitIntoClient public var generation: Int64 {
     get { Int64(raw: raw.field(0x67656e6572617469, 0x6f6e00000000000a, "generation")) }
     set { raw.setField("generation", unlessEmpty: newValue.raw) }
   }
-  public var labels: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var labels: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6c6162656c730000, 0x0000000000000006, "labels")) }
     set { raw.setField("labels", unlessEmpty: newValue.raw) }
   }
-  public var managedFields: ListView<ManagedFieldsEntry> {
+  @_alwaysEmitIntoClient public var managedFields: ListView<ManagedFieldsEntry> {
     get { ListView<ManagedFieldsEntry>(raw: raw.field(0x6d616e6167656446, 0x69656c647300000d, "managedFields")) }
     set { raw.setField("managedFields", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
-  public var ownerReferences: ListView<OwnerReference> {
+  @_alwaysEmitIntoClient public var ownerReferences: ListView<OwnerReference> {
     get { ListView<OwnerReference>(raw: raw.field(0x6f776e6572526566, 0x6572656e6365730f, "ownerReferences")) }
     set { raw.setField("ownerReferences", unlessEmpty: newValue.raw) }
   }
-  public var resourceVersion: ByteString {
+  @_alwaysEmitIntoClient public var resourceVersion: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
     set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
   }
-  public var selfLink: ByteString {
+  @_alwaysEmitIntoClient public var selfLink: ByteString {
     get { ByteString(raw: raw.field(0x73656c664c696e6b, 0x0000000000000008, "selfLink")) }
     set { raw.setField("selfLink", unlessEmpty: newValue.raw) }
   }
-  public var uid: ByteString {
+  @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
@@ -350,27 +350,27 @@ public struct OwnerReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", newValue.raw) }
   }
-  public var blockOwnerDeletion: Bool? {
+  @_alwaysEmitIntoClient public var blockOwnerDeletion: Bool? {
     get { Bool(ifPresent: raw.field(0x626c6f636b4f776e, 0x657244656c6574ff, "blockOwnerDeletion")) }
     set { raw.setField("blockOwnerDeletion", newValue?.raw) }
   }
-  public var controller: Bool? {
+  @_alwaysEmitIntoClient public var controller: Bool? {
     get { Bool(ifPresent: raw.field(0x636f6e74726f6c6c, 0x657200000000000a, "controller")) }
     set { raw.setField("controller", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var uid: ByteString {
+  @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", newValue.raw) }
   }
@@ -381,11 +381,11 @@ public struct Preconditions: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var resourceVersion: ByteString? {
+  @_alwaysEmitIntoClient public var resourceVersion: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
     set { raw.setField("resourceVersion", newValue?.raw) }
   }
-  public var uid: ByteString? {
+  @_alwaysEmitIntoClient public var uid: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", newValue?.raw) }
   }
@@ -396,7 +396,7 @@ public struct ShardInfo: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var selector: ByteString {
+  @_alwaysEmitIntoClient public var selector: ByteString {
     get { ByteString(raw: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue.raw) }
   }
@@ -407,35 +407,35 @@ public struct Status: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var code: Int64 {
+  @_alwaysEmitIntoClient public var code: Int64 {
     get { Int64(raw: raw.field(0x636f646500000000, 0x0000000000000004, "code")) }
     set { raw.setField("code", unlessEmpty: newValue.raw) }
   }
-  public var details: StatusDetails? {
+  @_alwaysEmitIntoClient public var details: StatusDetails? {
     get { StatusDetails(ifPresent: raw.field(0x64657461696c7300, 0x0000000000000007, "details")) }
     set { raw.setField("details", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ListMeta {
+  @_alwaysEmitIntoClient public var metadata: ListMeta {
     get { ListMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
-  public var status: ByteString {
+  @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", unlessEmpty: newValue.raw) }
   }
@@ -446,15 +446,15 @@ public struct StatusCause: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var field: ByteString {
+  @_alwaysEmitIntoClient public var field: ByteString {
     get { ByteString(raw: raw.field(0x6669656c64000000, 0x0000000000000005, "field")) }
     set { raw.setField("field", unlessEmpty: newValue.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var reason: ByteString {
+  @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
@@ -465,27 +465,27 @@ public struct StatusDetails: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var causes: ListView<StatusCause> {
+  @_alwaysEmitIntoClient public var causes: ListView<StatusCause> {
     get { ListView<StatusCause>(raw: raw.field(0x6361757365730000, 0x0000000000000006, "causes")) }
     set { raw.setField("causes", unlessEmpty: newValue.raw) }
   }
-  public var group: ByteString {
+  @_alwaysEmitIntoClient public var group: ByteString {
     get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
     set { raw.setField("group", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var retryAfterSeconds: Int64 {
+  @_alwaysEmitIntoClient public var retryAfterSeconds: Int64 {
     get { Int64(raw: raw.field(0x7265747279416674, 0x65725365636f6eff, "retryAfterSeconds")) }
     set { raw.setField("retryAfterSeconds", unlessEmpty: newValue.raw) }
   }
-  public var uid: ByteString {
+  @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
@@ -496,11 +496,11 @@ public struct WatchEvent: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var object: Value? {
+  @_alwaysEmitIntoClient public var object: Value? {
     get { Value(ifPresent: raw.field(0x6f626a6563740000, 0x0000000000000006, "object")) }
     set { raw.setField("object", newValue?.raw) }
   }
-  public var type: ByteString {
+  @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue.raw) }
   }
@@ -511,27 +511,27 @@ public struct APIGroup: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var preferredVersion: GroupVersionForDiscovery {
+  @_alwaysEmitIntoClient public var preferredVersion: GroupVersionForDiscovery {
     get { GroupVersionForDiscovery(raw: raw.field(0x7072656665727265, 0x6456657273696fff, "preferredVersion")) }
     set { raw.setField("preferredVersion", newValue.raw) }
   }
-  public var serverAddressByClientCIDRs: ListView<ServerAddressByClientCIDR> {
+  @_alwaysEmitIntoClient public var serverAddressByClientCIDRs: ListView<ServerAddressByClientCIDR> {
     get { ListView<ServerAddressByClientCIDR>(raw: raw.field(0x7365727665724164, 0x64726573734279ff, "serverAddressByClientCIDRs")) }
     set { raw.setField("serverAddressByClientCIDRs", unlessEmpty: newValue.raw) }
   }
-  public var versions: ListView<GroupVersionForDiscovery> {
+  @_alwaysEmitIntoClient public var versions: ListView<GroupVersionForDiscovery> {
     get { ListView<GroupVersionForDiscovery>(raw: raw.field(0x76657273696f6e73, 0x0000000000000008, "versions")) }
     set { raw.setField("versions", unlessEmpty: newValue.raw) }
   }
@@ -542,15 +542,15 @@ public struct APIGroupList: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var groups: ListView<APIGroup> {
+  @_alwaysEmitIntoClient public var groups: ListView<APIGroup> {
     get { ListView<APIGroup>(raw: raw.field(0x67726f7570730000, 0x0000000000000006, "groups")) }
     set { raw.setField("groups", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
@@ -561,11 +561,11 @@ public struct GroupVersionForDiscovery: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var groupVersion: ByteString {
+  @_alwaysEmitIntoClient public var groupVersion: ByteString {
     get { ByteString(raw: raw.field(0x67726f7570566572, 0x73696f6e0000000c, "groupVersion")) }
     set { raw.setField("groupVersion", newValue.raw) }
   }
-  public var version: ByteString {
+  @_alwaysEmitIntoClient public var version: ByteString {
     get { ByteString(raw: raw.field(0x76657273696f6e00, 0x0000000000000007, "version")) }
     set { raw.setField("version", newValue.raw) }
   }
@@ -576,15 +576,15 @@ public struct FieldSelectorRequirement: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  public var `operator`: ByteString {
+  @_alwaysEmitIntoClient public var `operator`: ByteString {
     get { ByteString(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
     set { raw.setField("operator", newValue.raw) }
   }
-  public var values: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var values: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
     set { raw.setField("values", unlessEmpty: newValue.raw) }
   }

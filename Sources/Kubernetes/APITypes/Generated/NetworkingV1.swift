@@ -9,15 +9,15 @@ public struct HTTPIngressPath: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var backend: IngressBackend {
+  @_alwaysEmitIntoClient public var backend: IngressBackend {
     get { IngressBackend(raw: raw.field(0x6261636b656e6400, 0x0000000000000007, "backend")) }
     set { raw.setField("backend", newValue.raw) }
   }
-  public var path: ByteString {
+  @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", unlessEmpty: newValue.raw) }
   }
-  public var pathType: HTTPIngressPathPathType? {
+  @_alwaysEmitIntoClient public var pathType: HTTPIngressPathPathType? {
     get { HTTPIngressPathPathType(ifPresent: raw.field(0x7061746854797065, 0x0000000000000008, "pathType")) }
     set { raw.setField("pathType", newValue?.raw) }
   }
@@ -28,7 +28,7 @@ public struct HTTPIngressRuleValue: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var paths: ListView<HTTPIngressPath> {
+  @_alwaysEmitIntoClient public var paths: ListView<HTTPIngressPath> {
     get { ListView<HTTPIngressPath>(raw: raw.field(0x7061746873000000, 0x0000000000000005, "paths")) }
     set { raw.setField("paths", unlessEmpty: newValue.raw) }
   }
@@ -39,19 +39,19 @@ public struct NetworkingV1IPAddress: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: IPAddressSpec {
+  @_alwaysEmitIntoClient public var spec: IPAddressSpec {
     get { IPAddressSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -62,7 +62,7 @@ public struct IPAddressSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var parentRef: ParentReference? {
+  @_alwaysEmitIntoClient public var parentRef: ParentReference? {
     get { ParentReference(ifPresent: raw.field(0x706172656e745265, 0x6600000000000009, "parentRef")) }
     set { raw.setField("parentRef", newValue?.raw) }
   }
@@ -73,11 +73,11 @@ public struct IPBlock: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var cidr: ByteString {
+  @_alwaysEmitIntoClient public var cidr: ByteString {
     get { ByteString(raw: raw.field(0x6369647200000000, 0x0000000000000004, "cidr")) }
     set { raw.setField("cidr", newValue.raw) }
   }
-  public var except: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var except: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6578636570740000, 0x0000000000000006, "except")) }
     set { raw.setField("except", unlessEmpty: newValue.raw) }
   }
@@ -88,23 +88,23 @@ public struct Ingress: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: IngressSpec {
+  @_alwaysEmitIntoClient public var spec: IngressSpec {
     get { IngressSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: IngressStatus {
+  @_alwaysEmitIntoClient public var status: IngressStatus {
     get { IngressStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -115,11 +115,11 @@ public struct IngressBackend: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var resource: TypedLocalObjectReference? {
+  @_alwaysEmitIntoClient public var resource: TypedLocalObjectReference? {
     get { TypedLocalObjectReference(ifPresent: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
     set { raw.setField("resource", newValue?.raw) }
   }
-  public var service: IngressServiceBackend? {
+  @_alwaysEmitIntoClient public var service: IngressServiceBackend? {
     get { IngressServiceBackend(ifPresent: raw.field(0x7365727669636500, 0x0000000000000007, "service")) }
     set { raw.setField("service", newValue?.raw) }
   }
@@ -130,19 +130,19 @@ public struct IngressClass: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: IngressClassSpec {
+  @_alwaysEmitIntoClient public var spec: IngressClassSpec {
     get { IngressClassSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -153,23 +153,23 @@ public struct IngressClassParametersReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiGroup: ByteString? {
+  @_alwaysEmitIntoClient public var apiGroup: ByteString? {
     get { ByteString(ifPresent: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var namespace: ByteString? {
+  @_alwaysEmitIntoClient public var namespace: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", newValue?.raw) }
   }
-  public var scope: ByteString? {
+  @_alwaysEmitIntoClient public var scope: ByteString? {
     get { ByteString(ifPresent: raw.field(0x73636f7065000000, 0x0000000000000005, "scope")) }
     set { raw.setField("scope", newValue?.raw) }
   }
@@ -180,11 +180,11 @@ public struct IngressClassSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var controller: ByteString {
+  @_alwaysEmitIntoClient public var controller: ByteString {
     get { ByteString(raw: raw.field(0x636f6e74726f6c6c, 0x657200000000000a, "controller")) }
     set { raw.setField("controller", unlessEmpty: newValue.raw) }
   }
-  public var parameters: IngressClassParametersReference? {
+  @_alwaysEmitIntoClient public var parameters: IngressClassParametersReference? {
     get { IngressClassParametersReference(ifPresent: raw.field(0x706172616d657465, 0x727300000000000a, "parameters")) }
     set { raw.setField("parameters", newValue?.raw) }
   }
@@ -195,15 +195,15 @@ public struct IngressLoadBalancerIngress: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var hostname: ByteString {
+  @_alwaysEmitIntoClient public var hostname: ByteString {
     get { ByteString(raw: raw.field(0x686f73746e616d65, 0x0000000000000008, "hostname")) }
     set { raw.setField("hostname", unlessEmpty: newValue.raw) }
   }
-  public var ip: ByteString {
+  @_alwaysEmitIntoClient public var ip: ByteString {
     get { ByteString(raw: raw.field(0x6970000000000000, 0x0000000000000002, "ip")) }
     set { raw.setField("ip", unlessEmpty: newValue.raw) }
   }
-  public var ports: ListView<IngressPortStatus> {
+  @_alwaysEmitIntoClient public var ports: ListView<IngressPortStatus> {
     get { ListView<IngressPortStatus>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
     set { raw.setField("ports", unlessEmpty: newValue.raw) }
   }
@@ -214,7 +214,7 @@ public struct IngressLoadBalancerStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var ingress: ListView<IngressLoadBalancerIngress> {
+  @_alwaysEmitIntoClient public var ingress: ListView<IngressLoadBalancerIngress> {
     get { ListView<IngressLoadBalancerIngress>(raw: raw.field(0x696e677265737300, 0x0000000000000007, "ingress")) }
     set { raw.setField("ingress", unlessEmpty: newValue.raw) }
   }
@@ -225,15 +225,15 @@ public struct IngressPortStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var error: ByteString? {
+  @_alwaysEmitIntoClient public var error: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6572726f72000000, 0x0000000000000005, "error")) }
     set { raw.setField("error", newValue?.raw) }
   }
-  public var port: Int64 {
+  @_alwaysEmitIntoClient public var port: Int64 {
     get { Int64(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue.raw) }
   }
-  public var `protocol`: PortProtocol {
+  @_alwaysEmitIntoClient public var `protocol`: PortProtocol {
     get { PortProtocol(raw: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
     set { raw.setField("protocol", newValue.raw) }
   }
@@ -244,11 +244,11 @@ public struct IngressRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var host: ByteString {
+  @_alwaysEmitIntoClient public var host: ByteString {
     get { ByteString(raw: raw.field(0x686f737400000000, 0x0000000000000004, "host")) }
     set { raw.setField("host", unlessEmpty: newValue.raw) }
   }
-  public var http: HTTPIngressRuleValue? {
+  @_alwaysEmitIntoClient public var http: HTTPIngressRuleValue? {
     get { HTTPIngressRuleValue(ifPresent: raw.field(0x6874747000000000, 0x0000000000000004, "http")) }
     set { raw.setField("http", newValue?.raw) }
   }
@@ -259,11 +259,11 @@ public struct IngressServiceBackend: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var port: ServiceBackendPort {
+  @_alwaysEmitIntoClient public var port: ServiceBackendPort {
     get { ServiceBackendPort(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue.raw) }
   }
@@ -274,19 +274,19 @@ public struct IngressSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var defaultBackend: IngressBackend? {
+  @_alwaysEmitIntoClient public var defaultBackend: IngressBackend? {
     get { IngressBackend(ifPresent: raw.field(0x64656661756c7442, 0x61636b656e64000e, "defaultBackend")) }
     set { raw.setField("defaultBackend", newValue?.raw) }
   }
-  public var ingressClassName: ByteString? {
+  @_alwaysEmitIntoClient public var ingressClassName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x696e677265737343, 0x6c6173734e616dff, "ingressClassName")) }
     set { raw.setField("ingressClassName", newValue?.raw) }
   }
-  public var rules: ListView<IngressRule> {
+  @_alwaysEmitIntoClient public var rules: ListView<IngressRule> {
     get { ListView<IngressRule>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
     set { raw.setField("rules", unlessEmpty: newValue.raw) }
   }
-  public var tls: ListView<IngressTLS> {
+  @_alwaysEmitIntoClient public var tls: ListView<IngressTLS> {
     get { ListView<IngressTLS>(raw: raw.field(0x746c730000000000, 0x0000000000000003, "tls")) }
     set { raw.setField("tls", unlessEmpty: newValue.raw) }
   }
@@ -297,7 +297,7 @@ public struct IngressStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var loadBalancer: IngressLoadBalancerStatus {
+  @_alwaysEmitIntoClient public var loadBalancer: IngressLoadBalancerStatus {
     get { IngressLoadBalancerStatus(raw: raw.field(0x6c6f616442616c61, 0x6e6365720000000c, "loadBalancer")) }
     set { raw.setField("loadBalancer", newValue.raw) }
   }
@@ -308,11 +308,11 @@ public struct IngressTLS: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var hosts: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var hosts: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x686f737473000000, 0x0000000000000005, "hosts")) }
     set { raw.setField("hosts", unlessEmpty: newValue.raw) }
   }
-  public var secretName: ByteString {
+  @_alwaysEmitIntoClient public var secretName: ByteString {
     get { ByteString(raw: raw.field(0x7365637265744e61, 0x6d6500000000000a, "secretName")) }
     set { raw.setField("secretName", unlessEmpty: newValue.raw) }
   }
@@ -323,19 +323,19 @@ public struct NetworkPolicy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: NetworkPolicySpec {
+  @_alwaysEmitIntoClient public var spec: NetworkPolicySpec {
     get { NetworkPolicySpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -346,11 +346,11 @@ public struct NetworkPolicyEgressRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var ports: ListView<NetworkPolicyPort> {
+  @_alwaysEmitIntoClient public var ports: ListView<NetworkPolicyPort> {
     get { ListView<NetworkPolicyPort>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
     set { raw.setField("ports", unlessEmpty: newValue.raw) }
   }
-  public var to: ListView<NetworkPolicyPeer> {
+  @_alwaysEmitIntoClient public var to: ListView<NetworkPolicyPeer> {
     get { ListView<NetworkPolicyPeer>(raw: raw.field(0x746f000000000000, 0x0000000000000002, "to")) }
     set { raw.setField("to", unlessEmpty: newValue.raw) }
   }
@@ -361,11 +361,11 @@ public struct NetworkPolicyIngressRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var from: ListView<NetworkPolicyPeer> {
+  @_alwaysEmitIntoClient public var from: ListView<NetworkPolicyPeer> {
     get { ListView<NetworkPolicyPeer>(raw: raw.field(0x66726f6d00000000, 0x0000000000000004, "from")) }
     set { raw.setField("from", unlessEmpty: newValue.raw) }
   }
-  public var ports: ListView<NetworkPolicyPort> {
+  @_alwaysEmitIntoClient public var ports: ListView<NetworkPolicyPort> {
     get { ListView<NetworkPolicyPort>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
     set { raw.setField("ports", unlessEmpty: newValue.raw) }
   }
@@ -376,15 +376,15 @@ public struct NetworkPolicyPeer: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var ipBlock: IPBlock? {
+  @_alwaysEmitIntoClient public var ipBlock: IPBlock? {
     get { IPBlock(ifPresent: raw.field(0x6970426c6f636b00, 0x0000000000000007, "ipBlock")) }
     set { raw.setField("ipBlock", newValue?.raw) }
   }
-  public var namespaceSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var namespaceSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6e616d6573706163, 0x6553656c656374ff, "namespaceSelector")) }
     set { raw.setField("namespaceSelector", newValue?.raw) }
   }
-  public var podSelector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var podSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x706f6453656c6563, 0x746f72000000000b, "podSelector")) }
     set { raw.setField("podSelector", newValue?.raw) }
   }
@@ -395,15 +395,15 @@ public struct NetworkPolicyPort: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var endPort: Int64? {
+  @_alwaysEmitIntoClient public var endPort: Int64? {
     get { Int64(ifPresent: raw.field(0x656e64506f727400, 0x0000000000000007, "endPort")) }
     set { raw.setField("endPort", newValue?.raw) }
   }
-  public var port: Value? {
+  @_alwaysEmitIntoClient public var port: Value? {
     get { Value(ifPresent: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue?.raw) }
   }
-  public var `protocol`: PortProtocol? {
+  @_alwaysEmitIntoClient public var `protocol`: PortProtocol? {
     get { PortProtocol(ifPresent: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
     set { raw.setField("protocol", newValue?.raw) }
   }
@@ -414,19 +414,19 @@ public struct NetworkPolicySpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var egress: ListView<NetworkPolicyEgressRule> {
+  @_alwaysEmitIntoClient public var egress: ListView<NetworkPolicyEgressRule> {
     get { ListView<NetworkPolicyEgressRule>(raw: raw.field(0x6567726573730000, 0x0000000000000006, "egress")) }
     set { raw.setField("egress", unlessEmpty: newValue.raw) }
   }
-  public var ingress: ListView<NetworkPolicyIngressRule> {
+  @_alwaysEmitIntoClient public var ingress: ListView<NetworkPolicyIngressRule> {
     get { ListView<NetworkPolicyIngressRule>(raw: raw.field(0x696e677265737300, 0x0000000000000007, "ingress")) }
     set { raw.setField("ingress", unlessEmpty: newValue.raw) }
   }
-  public var podSelector: MetaV1LabelSelector {
+  @_alwaysEmitIntoClient public var podSelector: MetaV1LabelSelector {
     get { MetaV1LabelSelector(raw: raw.field(0x706f6453656c6563, 0x746f72000000000b, "podSelector")) }
     set { raw.setField("podSelector", newValue.raw) }
   }
-  public var policyTypes: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var policyTypes: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x706f6c6963795479, 0x706573000000000b, "policyTypes")) }
     set { raw.setField("policyTypes", unlessEmpty: newValue.raw) }
   }
@@ -437,19 +437,19 @@ public struct ParentReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var group: ByteString {
+  @_alwaysEmitIntoClient public var group: ByteString {
     get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
     set { raw.setField("group", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
-  public var resource: ByteString {
+  @_alwaysEmitIntoClient public var resource: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
     set { raw.setField("resource", unlessEmpty: newValue.raw) }
   }
@@ -460,11 +460,11 @@ public struct ServiceBackendPort: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  public var number: Int64 {
+  @_alwaysEmitIntoClient public var number: Int64 {
     get { Int64(raw: raw.field(0x6e756d6265720000, 0x0000000000000006, "number")) }
     set { raw.setField("number", unlessEmpty: newValue.raw) }
   }
@@ -475,23 +475,23 @@ public struct ServiceCIDR: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ServiceCIDRSpec {
+  @_alwaysEmitIntoClient public var spec: ServiceCIDRSpec {
     get { ServiceCIDRSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: ServiceCIDRStatus {
+  @_alwaysEmitIntoClient public var status: ServiceCIDRStatus {
     get { ServiceCIDRStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -502,7 +502,7 @@ public struct ServiceCIDRSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var cidrs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var cidrs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6369647273000000, 0x0000000000000005, "cidrs")) }
     set { raw.setField("cidrs", unlessEmpty: newValue.raw) }
   }
@@ -513,7 +513,7 @@ public struct ServiceCIDRStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var conditions: ListView<Condition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
     get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }

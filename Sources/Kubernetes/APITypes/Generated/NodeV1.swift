@@ -9,7 +9,7 @@ public struct Overhead: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var podFixed: MapView<Value> {
+  @_alwaysEmitIntoClient public var podFixed: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x706f644669786564, 0x0000000000000008, "podFixed")) }
     set { raw.setField("podFixed", unlessEmpty: newValue.raw) }
   }
@@ -20,27 +20,27 @@ public struct RuntimeClass: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var handler: ByteString {
+  @_alwaysEmitIntoClient public var handler: ByteString {
     get { ByteString(raw: raw.field(0x68616e646c657200, 0x0000000000000007, "handler")) }
     set { raw.setField("handler", newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var overhead: Overhead? {
+  @_alwaysEmitIntoClient public var overhead: Overhead? {
     get { Overhead(ifPresent: raw.field(0x6f76657268656164, 0x0000000000000008, "overhead")) }
     set { raw.setField("overhead", newValue?.raw) }
   }
-  public var scheduling: Scheduling? {
+  @_alwaysEmitIntoClient public var scheduling: Scheduling? {
     get { Scheduling(ifPresent: raw.field(0x7363686564756c69, 0x6e6700000000000a, "scheduling")) }
     set { raw.setField("scheduling", newValue?.raw) }
   }
@@ -51,11 +51,11 @@ public struct Scheduling: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var nodeSelector: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var nodeSelector: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6e6f646553656c65, 0x63746f720000000c, "nodeSelector")) }
     set { raw.setField("nodeSelector", unlessEmpty: newValue.raw) }
   }
-  public var tolerations: ListView<Toleration> {
+  @_alwaysEmitIntoClient public var tolerations: ListView<Toleration> {
     get { ListView<Toleration>(raw: raw.field(0x746f6c6572617469, 0x6f6e73000000000b, "tolerations")) }
     set { raw.setField("tolerations", unlessEmpty: newValue.raw) }
   }

@@ -9,19 +9,19 @@ public struct Eviction: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var deleteOptions: DeleteOptions? {
+  @_alwaysEmitIntoClient public var deleteOptions: DeleteOptions? {
     get { DeleteOptions(ifPresent: raw.field(0x64656c6574654f70, 0x74696f6e7300000d, "deleteOptions")) }
     set { raw.setField("deleteOptions", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
@@ -32,23 +32,23 @@ public struct PodDisruptionBudget: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: PodDisruptionBudgetSpec {
+  @_alwaysEmitIntoClient public var spec: PodDisruptionBudgetSpec {
     get { PodDisruptionBudgetSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: PodDisruptionBudgetStatus {
+  @_alwaysEmitIntoClient public var status: PodDisruptionBudgetStatus {
     get { PodDisruptionBudgetStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -59,19 +59,19 @@ public struct PodDisruptionBudgetSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var maxUnavailable: Value? {
+  @_alwaysEmitIntoClient public var maxUnavailable: Value? {
     get { Value(ifPresent: raw.field(0x6d6178556e617661, 0x696c61626c65000e, "maxUnavailable")) }
     set { raw.setField("maxUnavailable", newValue?.raw) }
   }
-  public var minAvailable: Value? {
+  @_alwaysEmitIntoClient public var minAvailable: Value? {
     get { Value(ifPresent: raw.field(0x6d696e417661696c, 0x61626c650000000c, "minAvailable")) }
     set { raw.setField("minAvailable", newValue?.raw) }
   }
-  public var selector: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue?.raw) }
   }
-  public var unhealthyPodEvictionPolicy: PodDisruptionBudgetUnhealthyPodEvictionPolicy? {
+  @_alwaysEmitIntoClient public var unhealthyPodEvictionPolicy: PodDisruptionBudgetUnhealthyPodEvictionPolicy? {
     get { PodDisruptionBudgetUnhealthyPodEvictionPolicy(ifPresent: raw.field(0x756e6865616c7468, 0x79506f64457669ff, "unhealthyPodEvictionPolicy")) }
     set { raw.setField("unhealthyPodEvictionPolicy", newValue?.raw) }
   }
@@ -82,31 +82,31 @@ public struct PodDisruptionBudgetStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var conditions: ListView<Condition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
     get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var currentHealthy: Int64 {
+  @_alwaysEmitIntoClient public var currentHealthy: Int64 {
     get { Int64(raw: raw.field(0x63757272656e7448, 0x65616c746879000e, "currentHealthy")) }
     set { raw.setField("currentHealthy", newValue.raw) }
   }
-  public var desiredHealthy: Int64 {
+  @_alwaysEmitIntoClient public var desiredHealthy: Int64 {
     get { Int64(raw: raw.field(0x6465736972656448, 0x65616c746879000e, "desiredHealthy")) }
     set { raw.setField("desiredHealthy", newValue.raw) }
   }
-  public var disruptedPods: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var disruptedPods: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6469737275707465, 0x64506f647300000d, "disruptedPods")) }
     set { raw.setField("disruptedPods", unlessEmpty: newValue.raw) }
   }
-  public var disruptionsAllowed: Int64 {
+  @_alwaysEmitIntoClient public var disruptionsAllowed: Int64 {
     get { Int64(raw: raw.field(0x6469737275707469, 0x6f6e73416c6c6fff, "disruptionsAllowed")) }
     set { raw.setField("disruptionsAllowed", newValue.raw) }
   }
-  public var expectedPods: Int64 {
+  @_alwaysEmitIntoClient public var expectedPods: Int64 {
     get { Int64(raw: raw.field(0x6578706563746564, 0x506f64730000000c, "expectedPods")) }
     set { raw.setField("expectedPods", newValue.raw) }
   }
-  public var observedGeneration: Int64 {
+  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
     get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }

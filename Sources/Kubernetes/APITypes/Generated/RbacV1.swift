@@ -9,7 +9,7 @@ public struct AggregationRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var clusterRoleSelectors: ListView<MetaV1LabelSelector> {
+  @_alwaysEmitIntoClient public var clusterRoleSelectors: ListView<MetaV1LabelSelector> {
     get { ListView<MetaV1LabelSelector>(raw: raw.field(0x636c757374657252, 0x6f6c6553656c65ff, "clusterRoleSelectors")) }
     set { raw.setField("clusterRoleSelectors", unlessEmpty: newValue.raw) }
   }
@@ -20,23 +20,23 @@ public struct ClusterRole: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var aggregationRule: AggregationRule? {
+  @_alwaysEmitIntoClient public var aggregationRule: AggregationRule? {
     get { AggregationRule(ifPresent: raw.field(0x6167677265676174, 0x696f6e52756c650f, "aggregationRule")) }
     set { raw.setField("aggregationRule", newValue?.raw) }
   }
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var rules: ListView<RbacV1PolicyRule> {
+  @_alwaysEmitIntoClient public var rules: ListView<RbacV1PolicyRule> {
     get { ListView<RbacV1PolicyRule>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
     set { raw.setField("rules", unlessEmpty: newValue.raw) }
   }
@@ -47,23 +47,23 @@ public struct ClusterRoleBinding: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var roleRef: RoleRef {
+  @_alwaysEmitIntoClient public var roleRef: RoleRef {
     get { RoleRef(raw: raw.field(0x726f6c6552656600, 0x0000000000000007, "roleRef")) }
     set { raw.setField("roleRef", newValue.raw) }
   }
-  public var subjects: ListView<Subject> {
+  @_alwaysEmitIntoClient public var subjects: ListView<Subject> {
     get { ListView<Subject>(raw: raw.field(0x7375626a65637473, 0x0000000000000008, "subjects")) }
     set { raw.setField("subjects", unlessEmpty: newValue.raw) }
   }
@@ -74,23 +74,23 @@ public struct RbacV1PolicyRule: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiGroups: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var apiGroups: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x61706947726f7570, 0x7300000000000009, "apiGroups")) }
     set { raw.setField("apiGroups", unlessEmpty: newValue.raw) }
   }
-  public var nonResourceURLs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var nonResourceURLs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6e6f6e5265736f75, 0x72636555524c730f, "nonResourceURLs")) }
     set { raw.setField("nonResourceURLs", unlessEmpty: newValue.raw) }
   }
-  public var resourceNames: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var resourceNames: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x4e616d657300000d, "resourceNames")) }
     set { raw.setField("resourceNames", unlessEmpty: newValue.raw) }
   }
-  public var resources: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var resources: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", unlessEmpty: newValue.raw) }
   }
-  public var verbs: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
     set { raw.setField("verbs", unlessEmpty: newValue.raw) }
   }
@@ -101,19 +101,19 @@ public struct Role: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var rules: ListView<RbacV1PolicyRule> {
+  @_alwaysEmitIntoClient public var rules: ListView<RbacV1PolicyRule> {
     get { ListView<RbacV1PolicyRule>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
     set { raw.setField("rules", unlessEmpty: newValue.raw) }
   }
@@ -124,23 +124,23 @@ public struct RoleBinding: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var roleRef: RoleRef {
+  @_alwaysEmitIntoClient public var roleRef: RoleRef {
     get { RoleRef(raw: raw.field(0x726f6c6552656600, 0x0000000000000007, "roleRef")) }
     set { raw.setField("roleRef", newValue.raw) }
   }
-  public var subjects: ListView<Subject> {
+  @_alwaysEmitIntoClient public var subjects: ListView<Subject> {
     get { ListView<Subject>(raw: raw.field(0x7375626a65637473, 0x0000000000000008, "subjects")) }
     set { raw.setField("subjects", unlessEmpty: newValue.raw) }
   }
@@ -151,15 +151,15 @@ public struct RoleRef: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiGroup: ByteString {
+  @_alwaysEmitIntoClient public var apiGroup: ByteString {
     get { ByteString(raw: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -170,19 +170,19 @@ public struct Subject: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiGroup: ByteString {
+  @_alwaysEmitIntoClient public var apiGroup: ByteString {
     get { ByteString(raw: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var namespace: ByteString {
+  @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }

@@ -9,31 +9,31 @@ public struct AllocatedDeviceStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var conditions: ListView<Condition> {
+  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
     get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  public var data: Value? {
+  @_alwaysEmitIntoClient public var data: Value? {
     get { Value(ifPresent: raw.field(0x6461746100000000, 0x0000000000000004, "data")) }
     set { raw.setField("data", newValue?.raw) }
   }
-  public var device: ByteString {
+  @_alwaysEmitIntoClient public var device: ByteString {
     get { ByteString(raw: raw.field(0x6465766963650000, 0x0000000000000006, "device")) }
     set { raw.setField("device", newValue.raw) }
   }
-  public var driver: ByteString {
+  @_alwaysEmitIntoClient public var driver: ByteString {
     get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
     set { raw.setField("driver", newValue.raw) }
   }
-  public var networkData: NetworkDeviceData? {
+  @_alwaysEmitIntoClient public var networkData: NetworkDeviceData? {
     get { NetworkDeviceData(ifPresent: raw.field(0x6e6574776f726b44, 0x617461000000000b, "networkData")) }
     set { raw.setField("networkData", newValue?.raw) }
   }
-  public var pool: ByteString {
+  @_alwaysEmitIntoClient public var pool: ByteString {
     get { ByteString(raw: raw.field(0x706f6f6c00000000, 0x0000000000000004, "pool")) }
     set { raw.setField("pool", newValue.raw) }
   }
-  public var shareID: ByteString? {
+  @_alwaysEmitIntoClient public var shareID: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7368617265494400, 0x0000000000000007, "shareID")) }
     set { raw.setField("shareID", newValue?.raw) }
   }
@@ -44,15 +44,15 @@ public struct AllocationResult: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allocationTimestamp: ByteString? {
+  @_alwaysEmitIntoClient public var allocationTimestamp: ByteString? {
     get { ByteString(ifPresent: raw.field(0x616c6c6f63617469, 0x6f6e54696d6573ff, "allocationTimestamp")) }
     set { raw.setField("allocationTimestamp", newValue?.raw) }
   }
-  public var devices: DeviceAllocationResult {
+  @_alwaysEmitIntoClient public var devices: DeviceAllocationResult {
     get { DeviceAllocationResult(raw: raw.field(0x6465766963657300, 0x0000000000000007, "devices")) }
     set { raw.setField("devices", newValue.raw) }
   }
-  public var nodeSelector: NodeSelector? {
+  @_alwaysEmitIntoClient public var nodeSelector: NodeSelector? {
     get { NodeSelector(ifPresent: raw.field(0x6e6f646553656c65, 0x63746f720000000c, "nodeSelector")) }
     set { raw.setField("nodeSelector", newValue?.raw) }
   }
@@ -63,7 +63,7 @@ public struct CELDeviceSelector: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var expression: ByteString {
+  @_alwaysEmitIntoClient public var expression: ByteString {
     get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
     set { raw.setField("expression", newValue.raw) }
   }
@@ -74,15 +74,15 @@ public struct CapacityRequestPolicy: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var `default`: Value? {
+  @_alwaysEmitIntoClient public var `default`: Value? {
     get { Value(ifPresent: raw.field(0x64656661756c7400, 0x0000000000000007, "default")) }
     set { raw.setField("default", newValue?.raw) }
   }
-  public var validRange: CapacityRequestPolicyRange? {
+  @_alwaysEmitIntoClient public var validRange: CapacityRequestPolicyRange? {
     get { CapacityRequestPolicyRange(ifPresent: raw.field(0x76616c696452616e, 0x676500000000000a, "validRange")) }
     set { raw.setField("validRange", newValue?.raw) }
   }
-  public var validValues: ListView<Value> {
+  @_alwaysEmitIntoClient public var validValues: ListView<Value> {
     get { ListView<Value>(raw: raw.field(0x76616c696456616c, 0x756573000000000b, "validValues")) }
     set { raw.setField("validValues", unlessEmpty: newValue.raw) }
   }
@@ -93,15 +93,15 @@ public struct CapacityRequestPolicyRange: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var max: Value? {
+  @_alwaysEmitIntoClient public var max: Value? {
     get { Value(ifPresent: raw.field(0x6d61780000000000, 0x0000000000000003, "max")) }
     set { raw.setField("max", newValue?.raw) }
   }
-  public var min: Value? {
+  @_alwaysEmitIntoClient public var min: Value? {
     get { Value(ifPresent: raw.field(0x6d696e0000000000, 0x0000000000000003, "min")) }
     set { raw.setField("min", newValue?.raw) }
   }
-  public var step: Value? {
+  @_alwaysEmitIntoClient public var step: Value? {
     get { Value(ifPresent: raw.field(0x7374657000000000, 0x0000000000000004, "step")) }
     set { raw.setField("step", newValue?.raw) }
   }
@@ -112,7 +112,7 @@ public struct CapacityRequirements: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var requests: MapView<Value> {
+  @_alwaysEmitIntoClient public var requests: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x7265717565737473, 0x0000000000000008, "requests")) }
     set { raw.setField("requests", unlessEmpty: newValue.raw) }
   }
@@ -123,7 +123,7 @@ public struct Counter: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var value: Value? {
+  @_alwaysEmitIntoClient public var value: Value? {
     get { Value(ifPresent: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", newValue?.raw) }
   }
@@ -134,11 +134,11 @@ public struct CounterSet: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var counters: MapView<Counter> {
+  @_alwaysEmitIntoClient public var counters: MapView<Counter> {
     get { MapView<Counter>(raw: raw.field(0x636f756e74657273, 0x0000000000000008, "counters")) }
     set { raw.setField("counters", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -149,55 +149,55 @@ public struct Device: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allNodes: Bool? {
+  @_alwaysEmitIntoClient public var allNodes: Bool? {
     get { Bool(ifPresent: raw.field(0x616c6c4e6f646573, 0x0000000000000008, "allNodes")) }
     set { raw.setField("allNodes", newValue?.raw) }
   }
-  public var allowMultipleAllocations: Bool? {
+  @_alwaysEmitIntoClient public var allowMultipleAllocations: Bool? {
     get { Bool(ifPresent: raw.field(0x616c6c6f774d756c, 0x7469706c65416cff, "allowMultipleAllocations")) }
     set { raw.setField("allowMultipleAllocations", newValue?.raw) }
   }
-  public var attributes: MapView<DeviceAttribute> {
+  @_alwaysEmitIntoClient public var attributes: MapView<DeviceAttribute> {
     get { MapView<DeviceAttribute>(raw: raw.field(0x6174747269627574, 0x657300000000000a, "attributes")) }
     set { raw.setField("attributes", unlessEmpty: newValue.raw) }
   }
-  public var bindingConditions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var bindingConditions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x62696e64696e6743, 0x6f6e646974696fff, "bindingConditions")) }
     set { raw.setField("bindingConditions", unlessEmpty: newValue.raw) }
   }
-  public var bindingFailureConditions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var bindingFailureConditions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x62696e64696e6746, 0x61696c75726543ff, "bindingFailureConditions")) }
     set { raw.setField("bindingFailureConditions", unlessEmpty: newValue.raw) }
   }
-  public var bindsToNode: Bool? {
+  @_alwaysEmitIntoClient public var bindsToNode: Bool? {
     get { Bool(ifPresent: raw.field(0x62696e6473546f4e, 0x6f6465000000000b, "bindsToNode")) }
     set { raw.setField("bindsToNode", newValue?.raw) }
   }
-  public var capacity: MapView<DeviceCapacity> {
+  @_alwaysEmitIntoClient public var capacity: MapView<DeviceCapacity> {
     get { MapView<DeviceCapacity>(raw: raw.field(0x6361706163697479, 0x0000000000000008, "capacity")) }
     set { raw.setField("capacity", unlessEmpty: newValue.raw) }
   }
-  public var consumesCounters: ListView<DeviceCounterConsumption> {
+  @_alwaysEmitIntoClient public var consumesCounters: ListView<DeviceCounterConsumption> {
     get { ListView<DeviceCounterConsumption>(raw: raw.field(0x636f6e73756d6573, 0x436f756e746572ff, "consumesCounters")) }
     set { raw.setField("consumesCounters", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var nodeAllocatableResourceMappings: MapView<NodeAllocatableResourceMapping> {
+  @_alwaysEmitIntoClient public var nodeAllocatableResourceMappings: MapView<NodeAllocatableResourceMapping> {
     get { MapView<NodeAllocatableResourceMapping>(raw: raw.field(0x6e6f6465416c6c6f, 0x63617461626c65ff, "nodeAllocatableResourceMappings")) }
     set { raw.setField("nodeAllocatableResourceMappings", unlessEmpty: newValue.raw) }
   }
-  public var nodeName: ByteString? {
+  @_alwaysEmitIntoClient public var nodeName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e6f64654e616d65, 0x0000000000000008, "nodeName")) }
     set { raw.setField("nodeName", newValue?.raw) }
   }
-  public var nodeSelector: NodeSelector? {
+  @_alwaysEmitIntoClient public var nodeSelector: NodeSelector? {
     get { NodeSelector(ifPresent: raw.field(0x6e6f646553656c65, 0x63746f720000000c, "nodeSelector")) }
     set { raw.setField("nodeSelector", newValue?.raw) }
   }
-  public var taints: ListView<DeviceTaint> {
+  @_alwaysEmitIntoClient public var taints: ListView<DeviceTaint> {
     get { ListView<DeviceTaint>(raw: raw.field(0x7461696e74730000, 0x0000000000000006, "taints")) }
     set { raw.setField("taints", unlessEmpty: newValue.raw) }
   }
@@ -208,15 +208,15 @@ public struct DeviceAllocationConfiguration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var opaque: OpaqueDeviceConfiguration? {
+  @_alwaysEmitIntoClient public var opaque: OpaqueDeviceConfiguration? {
     get { OpaqueDeviceConfiguration(ifPresent: raw.field(0x6f70617175650000, 0x0000000000000006, "opaque")) }
     set { raw.setField("opaque", newValue?.raw) }
   }
-  public var requests: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var requests: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265717565737473, 0x0000000000000008, "requests")) }
     set { raw.setField("requests", unlessEmpty: newValue.raw) }
   }
-  public var source: DeviceAllocationConfigurationSource {
+  @_alwaysEmitIntoClient public var source: DeviceAllocationConfigurationSource {
     get { DeviceAllocationConfigurationSource(raw: raw.field(0x736f757263650000, 0x0000000000000006, "source")) }
     set { raw.setField("source", newValue.raw) }
   }
@@ -227,11 +227,11 @@ public struct DeviceAllocationResult: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var config: ListView<DeviceAllocationConfiguration> {
+  @_alwaysEmitIntoClient public var config: ListView<DeviceAllocationConfiguration> {
     get { ListView<DeviceAllocationConfiguration>(raw: raw.field(0x636f6e6669670000, 0x0000000000000006, "config")) }
     set { raw.setField("config", unlessEmpty: newValue.raw) }
   }
-  public var results: ListView<DeviceRequestAllocationResult> {
+  @_alwaysEmitIntoClient public var results: ListView<DeviceRequestAllocationResult> {
     get { ListView<DeviceRequestAllocationResult>(raw: raw.field(0x726573756c747300, 0x0000000000000007, "results")) }
     set { raw.setField("results", unlessEmpty: newValue.raw) }
   }
@@ -242,35 +242,35 @@ public struct DeviceAttribute: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var bool: Bool? {
+  @_alwaysEmitIntoClient public var bool: Bool? {
     get { Bool(ifPresent: raw.field(0x626f6f6c00000000, 0x0000000000000004, "bool")) }
     set { raw.setField("bool", newValue?.raw) }
   }
-  public var bools: ListView<Bool> {
+  @_alwaysEmitIntoClient public var bools: ListView<Bool> {
     get { ListView<Bool>(raw: raw.field(0x626f6f6c73000000, 0x0000000000000005, "bools")) }
     set { raw.setField("bools", unlessEmpty: newValue.raw) }
   }
-  public var int: Int64? {
+  @_alwaysEmitIntoClient public var int: Int64? {
     get { Int64(ifPresent: raw.field(0x696e740000000000, 0x0000000000000003, "int")) }
     set { raw.setField("int", newValue?.raw) }
   }
-  public var ints: ListView<Int64> {
+  @_alwaysEmitIntoClient public var ints: ListView<Int64> {
     get { ListView<Int64>(raw: raw.field(0x696e747300000000, 0x0000000000000004, "ints")) }
     set { raw.setField("ints", unlessEmpty: newValue.raw) }
   }
-  public var string: ByteString? {
+  @_alwaysEmitIntoClient public var string: ByteString? {
     get { ByteString(ifPresent: raw.field(0x737472696e670000, 0x0000000000000006, "string")) }
     set { raw.setField("string", newValue?.raw) }
   }
-  public var strings: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var strings: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x737472696e677300, 0x0000000000000007, "strings")) }
     set { raw.setField("strings", unlessEmpty: newValue.raw) }
   }
-  public var version: ByteString? {
+  @_alwaysEmitIntoClient public var version: ByteString? {
     get { ByteString(ifPresent: raw.field(0x76657273696f6e00, 0x0000000000000007, "version")) }
     set { raw.setField("version", newValue?.raw) }
   }
-  public var versions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var versions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x76657273696f6e73, 0x0000000000000008, "versions")) }
     set { raw.setField("versions", unlessEmpty: newValue.raw) }
   }
@@ -281,11 +281,11 @@ public struct DeviceCapacity: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var requestPolicy: CapacityRequestPolicy? {
+  @_alwaysEmitIntoClient public var requestPolicy: CapacityRequestPolicy? {
     get { CapacityRequestPolicy(ifPresent: raw.field(0x7265717565737450, 0x6f6c69637900000d, "requestPolicy")) }
     set { raw.setField("requestPolicy", newValue?.raw) }
   }
-  public var value: Value? {
+  @_alwaysEmitIntoClient public var value: Value? {
     get { Value(ifPresent: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", newValue?.raw) }
   }
@@ -296,15 +296,15 @@ public struct DeviceClaim: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var config: ListView<DeviceClaimConfiguration> {
+  @_alwaysEmitIntoClient public var config: ListView<DeviceClaimConfiguration> {
     get { ListView<DeviceClaimConfiguration>(raw: raw.field(0x636f6e6669670000, 0x0000000000000006, "config")) }
     set { raw.setField("config", unlessEmpty: newValue.raw) }
   }
-  public var constraints: ListView<DeviceConstraint> {
+  @_alwaysEmitIntoClient public var constraints: ListView<DeviceConstraint> {
     get { ListView<DeviceConstraint>(raw: raw.field(0x636f6e7374726169, 0x6e7473000000000b, "constraints")) }
     set { raw.setField("constraints", unlessEmpty: newValue.raw) }
   }
-  public var requests: ListView<DeviceRequest> {
+  @_alwaysEmitIntoClient public var requests: ListView<DeviceRequest> {
     get { ListView<DeviceRequest>(raw: raw.field(0x7265717565737473, 0x0000000000000008, "requests")) }
     set { raw.setField("requests", unlessEmpty: newValue.raw) }
   }
@@ -315,11 +315,11 @@ public struct DeviceClaimConfiguration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var opaque: OpaqueDeviceConfiguration? {
+  @_alwaysEmitIntoClient public var opaque: OpaqueDeviceConfiguration? {
     get { OpaqueDeviceConfiguration(ifPresent: raw.field(0x6f70617175650000, 0x0000000000000006, "opaque")) }
     set { raw.setField("opaque", newValue?.raw) }
   }
-  public var requests: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var requests: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265717565737473, 0x0000000000000008, "requests")) }
     set { raw.setField("requests", unlessEmpty: newValue.raw) }
   }
@@ -330,19 +330,19 @@ public struct DeviceClass: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: DeviceClassSpec {
+  @_alwaysEmitIntoClient public var spec: DeviceClassSpec {
     get { DeviceClassSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -353,7 +353,7 @@ public struct DeviceClassConfiguration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var opaque: OpaqueDeviceConfiguration? {
+  @_alwaysEmitIntoClient public var opaque: OpaqueDeviceConfiguration? {
     get { OpaqueDeviceConfiguration(ifPresent: raw.field(0x6f70617175650000, 0x0000000000000006, "opaque")) }
     set { raw.setField("opaque", newValue?.raw) }
   }
@@ -364,15 +364,15 @@ public struct DeviceClassSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var config: ListView<DeviceClassConfiguration> {
+  @_alwaysEmitIntoClient public var config: ListView<DeviceClassConfiguration> {
     get { ListView<DeviceClassConfiguration>(raw: raw.field(0x636f6e6669670000, 0x0000000000000006, "config")) }
     set { raw.setField("config", unlessEmpty: newValue.raw) }
   }
-  public var extendedResourceName: ByteString? {
+  @_alwaysEmitIntoClient public var extendedResourceName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x657874656e646564, 0x5265736f757263ff, "extendedResourceName")) }
     set { raw.setField("extendedResourceName", newValue?.raw) }
   }
-  public var selectors: ListView<DeviceSelector> {
+  @_alwaysEmitIntoClient public var selectors: ListView<DeviceSelector> {
     get { ListView<DeviceSelector>(raw: raw.field(0x73656c6563746f72, 0x7300000000000009, "selectors")) }
     set { raw.setField("selectors", unlessEmpty: newValue.raw) }
   }
@@ -383,15 +383,15 @@ public struct DeviceConstraint: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var distinctAttribute: ByteString? {
+  @_alwaysEmitIntoClient public var distinctAttribute: ByteString? {
     get { ByteString(ifPresent: raw.field(0x64697374696e6374, 0x41747472696275ff, "distinctAttribute")) }
     set { raw.setField("distinctAttribute", newValue?.raw) }
   }
-  public var matchAttribute: ByteString? {
+  @_alwaysEmitIntoClient public var matchAttribute: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6d61746368417474, 0x726962757465000e, "matchAttribute")) }
     set { raw.setField("matchAttribute", newValue?.raw) }
   }
-  public var requests: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var requests: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265717565737473, 0x0000000000000008, "requests")) }
     set { raw.setField("requests", unlessEmpty: newValue.raw) }
   }
@@ -402,11 +402,11 @@ public struct DeviceCounterConsumption: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var counterSet: ByteString {
+  @_alwaysEmitIntoClient public var counterSet: ByteString {
     get { ByteString(raw: raw.field(0x636f756e74657253, 0x657400000000000a, "counterSet")) }
     set { raw.setField("counterSet", newValue.raw) }
   }
-  public var counters: MapView<Counter> {
+  @_alwaysEmitIntoClient public var counters: MapView<Counter> {
     get { MapView<Counter>(raw: raw.field(0x636f756e74657273, 0x0000000000000008, "counters")) }
     set { raw.setField("counters", unlessEmpty: newValue.raw) }
   }
@@ -417,15 +417,15 @@ public struct DeviceRequest: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var exactly: ExactDeviceRequest? {
+  @_alwaysEmitIntoClient public var exactly: ExactDeviceRequest? {
     get { ExactDeviceRequest(ifPresent: raw.field(0x65786163746c7900, 0x0000000000000007, "exactly")) }
     set { raw.setField("exactly", newValue?.raw) }
   }
-  public var firstAvailable: ListView<DeviceSubRequest> {
+  @_alwaysEmitIntoClient public var firstAvailable: ListView<DeviceSubRequest> {
     get { ListView<DeviceSubRequest>(raw: raw.field(0x6669727374417661, 0x696c61626c65000e, "firstAvailable")) }
     set { raw.setField("firstAvailable", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
@@ -436,43 +436,43 @@ public struct DeviceRequestAllocationResult: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var adminAccess: Bool? {
+  @_alwaysEmitIntoClient public var adminAccess: Bool? {
     get { Bool(ifPresent: raw.field(0x61646d696e416363, 0x657373000000000b, "adminAccess")) }
     set { raw.setField("adminAccess", newValue?.raw) }
   }
-  public var bindingConditions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var bindingConditions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x62696e64696e6743, 0x6f6e646974696fff, "bindingConditions")) }
     set { raw.setField("bindingConditions", unlessEmpty: newValue.raw) }
   }
-  public var bindingFailureConditions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var bindingFailureConditions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x62696e64696e6746, 0x61696c75726543ff, "bindingFailureConditions")) }
     set { raw.setField("bindingFailureConditions", unlessEmpty: newValue.raw) }
   }
-  public var consumedCapacity: MapView<Value> {
+  @_alwaysEmitIntoClient public var consumedCapacity: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x636f6e73756d6564, 0x43617061636974ff, "consumedCapacity")) }
     set { raw.setField("consumedCapacity", unlessEmpty: newValue.raw) }
   }
-  public var device: ByteString {
+  @_alwaysEmitIntoClient public var device: ByteString {
     get { ByteString(raw: raw.field(0x6465766963650000, 0x0000000000000006, "device")) }
     set { raw.setField("device", newValue.raw) }
   }
-  public var driver: ByteString {
+  @_alwaysEmitIntoClient public var driver: ByteString {
     get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
     set { raw.setField("driver", newValue.raw) }
   }
-  public var pool: ByteString {
+  @_alwaysEmitIntoClient public var pool: ByteString {
     get { ByteString(raw: raw.field(0x706f6f6c00000000, 0x0000000000000004, "pool")) }
     set { raw.setField("pool", newValue.raw) }
   }
-  public var request: ByteString {
+  @_alwaysEmitIntoClient public var request: ByteString {
     get { ByteString(raw: raw.field(0x7265717565737400, 0x0000000000000007, "request")) }
     set { raw.setField("request", newValue.raw) }
   }
-  public var shareID: ByteString? {
+  @_alwaysEmitIntoClient public var shareID: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7368617265494400, 0x0000000000000007, "shareID")) }
     set { raw.setField("shareID", newValue?.raw) }
   }
-  public var tolerations: ListView<DeviceToleration> {
+  @_alwaysEmitIntoClient public var tolerations: ListView<DeviceToleration> {
     get { ListView<DeviceToleration>(raw: raw.field(0x746f6c6572617469, 0x6f6e73000000000b, "tolerations")) }
     set { raw.setField("tolerations", unlessEmpty: newValue.raw) }
   }
@@ -483,7 +483,7 @@ public struct DeviceSelector: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var cel: CELDeviceSelector? {
+  @_alwaysEmitIntoClient public var cel: CELDeviceSelector? {
     get { CELDeviceSelector(ifPresent: raw.field(0x63656c0000000000, 0x0000000000000003, "cel")) }
     set { raw.setField("cel", newValue?.raw) }
   }
@@ -494,31 +494,31 @@ public struct DeviceSubRequest: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allocationMode: DeviceAllocationMode {
+  @_alwaysEmitIntoClient public var allocationMode: DeviceAllocationMode {
     get { DeviceAllocationMode(raw: raw.field(0x616c6c6f63617469, 0x6f6e4d6f6465000e, "allocationMode")) }
     set { raw.setField("allocationMode", unlessEmpty: newValue.raw) }
   }
-  public var capacity: CapacityRequirements? {
+  @_alwaysEmitIntoClient public var capacity: CapacityRequirements? {
     get { CapacityRequirements(ifPresent: raw.field(0x6361706163697479, 0x0000000000000008, "capacity")) }
     set { raw.setField("capacity", newValue?.raw) }
   }
-  public var count: Int64 {
+  @_alwaysEmitIntoClient public var count: Int64 {
     get { Int64(raw: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
     set { raw.setField("count", unlessEmpty: newValue.raw) }
   }
-  public var deviceClassName: ByteString {
+  @_alwaysEmitIntoClient public var deviceClassName: ByteString {
     get { ByteString(raw: raw.field(0x646576696365436c, 0x6173734e616d650f, "deviceClassName")) }
     set { raw.setField("deviceClassName", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var selectors: ListView<DeviceSelector> {
+  @_alwaysEmitIntoClient public var selectors: ListView<DeviceSelector> {
     get { ListView<DeviceSelector>(raw: raw.field(0x73656c6563746f72, 0x7300000000000009, "selectors")) }
     set { raw.setField("selectors", unlessEmpty: newValue.raw) }
   }
-  public var tolerations: ListView<DeviceToleration> {
+  @_alwaysEmitIntoClient public var tolerations: ListView<DeviceToleration> {
     get { ListView<DeviceToleration>(raw: raw.field(0x746f6c6572617469, 0x6f6e73000000000b, "tolerations")) }
     set { raw.setField("tolerations", unlessEmpty: newValue.raw) }
   }
@@ -529,19 +529,19 @@ public struct DeviceTaint: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var effect: DeviceTaintEffect {
+  @_alwaysEmitIntoClient public var effect: DeviceTaintEffect {
     get { DeviceTaintEffect(raw: raw.field(0x6566666563740000, 0x0000000000000006, "effect")) }
     set { raw.setField("effect", newValue.raw) }
   }
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  public var timeAdded: ByteString? {
+  @_alwaysEmitIntoClient public var timeAdded: ByteString? {
     get { ByteString(ifPresent: raw.field(0x74696d6541646465, 0x6400000000000009, "timeAdded")) }
     set { raw.setField("timeAdded", newValue?.raw) }
   }
-  public var value: ByteString {
+  @_alwaysEmitIntoClient public var value: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", unlessEmpty: newValue.raw) }
   }
@@ -552,23 +552,23 @@ public struct DeviceToleration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var effect: DeviceTaintEffect {
+  @_alwaysEmitIntoClient public var effect: DeviceTaintEffect {
     get { DeviceTaintEffect(raw: raw.field(0x6566666563740000, 0x0000000000000006, "effect")) }
     set { raw.setField("effect", unlessEmpty: newValue.raw) }
   }
-  public var key: ByteString {
+  @_alwaysEmitIntoClient public var key: ByteString {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", unlessEmpty: newValue.raw) }
   }
-  public var `operator`: DeviceTolerationOperator {
+  @_alwaysEmitIntoClient public var `operator`: DeviceTolerationOperator {
     get { DeviceTolerationOperator(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
     set { raw.setField("operator", newValue.raw) }
   }
-  public var tolerationSeconds: Int64? {
+  @_alwaysEmitIntoClient public var tolerationSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x746f6c6572617469, 0x6f6e5365636f6eff, "tolerationSeconds")) }
     set { raw.setField("tolerationSeconds", newValue?.raw) }
   }
-  public var value: ByteString {
+  @_alwaysEmitIntoClient public var value: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", unlessEmpty: newValue.raw) }
   }
@@ -579,31 +579,31 @@ public struct ExactDeviceRequest: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var adminAccess: Bool? {
+  @_alwaysEmitIntoClient public var adminAccess: Bool? {
     get { Bool(ifPresent: raw.field(0x61646d696e416363, 0x657373000000000b, "adminAccess")) }
     set { raw.setField("adminAccess", newValue?.raw) }
   }
-  public var allocationMode: DeviceAllocationMode {
+  @_alwaysEmitIntoClient public var allocationMode: DeviceAllocationMode {
     get { DeviceAllocationMode(raw: raw.field(0x616c6c6f63617469, 0x6f6e4d6f6465000e, "allocationMode")) }
     set { raw.setField("allocationMode", unlessEmpty: newValue.raw) }
   }
-  public var capacity: CapacityRequirements? {
+  @_alwaysEmitIntoClient public var capacity: CapacityRequirements? {
     get { CapacityRequirements(ifPresent: raw.field(0x6361706163697479, 0x0000000000000008, "capacity")) }
     set { raw.setField("capacity", newValue?.raw) }
   }
-  public var count: Int64 {
+  @_alwaysEmitIntoClient public var count: Int64 {
     get { Int64(raw: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
     set { raw.setField("count", unlessEmpty: newValue.raw) }
   }
-  public var deviceClassName: ByteString {
+  @_alwaysEmitIntoClient public var deviceClassName: ByteString {
     get { ByteString(raw: raw.field(0x646576696365436c, 0x6173734e616d650f, "deviceClassName")) }
     set { raw.setField("deviceClassName", newValue.raw) }
   }
-  public var selectors: ListView<DeviceSelector> {
+  @_alwaysEmitIntoClient public var selectors: ListView<DeviceSelector> {
     get { ListView<DeviceSelector>(raw: raw.field(0x73656c6563746f72, 0x7300000000000009, "selectors")) }
     set { raw.setField("selectors", unlessEmpty: newValue.raw) }
   }
-  public var tolerations: ListView<DeviceToleration> {
+  @_alwaysEmitIntoClient public var tolerations: ListView<DeviceToleration> {
     get { ListView<DeviceToleration>(raw: raw.field(0x746f6c6572617469, 0x6f6e73000000000b, "tolerations")) }
     set { raw.setField("tolerations", unlessEmpty: newValue.raw) }
   }
@@ -614,15 +614,15 @@ public struct NetworkDeviceData: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var hardwareAddress: ByteString {
+  @_alwaysEmitIntoClient public var hardwareAddress: ByteString {
     get { ByteString(raw: raw.field(0x6861726477617265, 0x416464726573730f, "hardwareAddress")) }
     set { raw.setField("hardwareAddress", unlessEmpty: newValue.raw) }
   }
-  public var interfaceName: ByteString {
+  @_alwaysEmitIntoClient public var interfaceName: ByteString {
     get { ByteString(raw: raw.field(0x696e746572666163, 0x654e616d6500000d, "interfaceName")) }
     set { raw.setField("interfaceName", unlessEmpty: newValue.raw) }
   }
-  public var ips: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var ips: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6970730000000000, 0x0000000000000003, "ips")) }
     set { raw.setField("ips", unlessEmpty: newValue.raw) }
   }
@@ -633,11 +633,11 @@ public struct NodeAllocatableResourceMapping: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allocationMultiplier: Value? {
+  @_alwaysEmitIntoClient public var allocationMultiplier: Value? {
     get { Value(ifPresent: raw.field(0x616c6c6f63617469, 0x6f6e4d756c7469ff, "allocationMultiplier")) }
     set { raw.setField("allocationMultiplier", newValue?.raw) }
   }
-  public var capacityKey: ByteString {
+  @_alwaysEmitIntoClient public var capacityKey: ByteString {
     get { ByteString(raw: raw.field(0x6361706163697479, 0x4b6579000000000b, "capacityKey")) }
     set { raw.setField("capacityKey", unlessEmpty: newValue.raw) }
   }
@@ -648,11 +648,11 @@ public struct OpaqueDeviceConfiguration: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var driver: ByteString {
+  @_alwaysEmitIntoClient public var driver: ByteString {
     get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
     set { raw.setField("driver", newValue.raw) }
   }
-  public var parameters: Value? {
+  @_alwaysEmitIntoClient public var parameters: Value? {
     get { Value(ifPresent: raw.field(0x706172616d657465, 0x727300000000000a, "parameters")) }
     set { raw.setField("parameters", newValue?.raw) }
   }
@@ -663,23 +663,23 @@ public struct ResourceClaim: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ResourceClaimSpec {
+  @_alwaysEmitIntoClient public var spec: ResourceClaimSpec {
     get { ResourceClaimSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: ResourceClaimStatus {
+  @_alwaysEmitIntoClient public var status: ResourceClaimStatus {
     get { ResourceClaimStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -690,19 +690,19 @@ public struct ResourceClaimConsumerReference: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiGroup: ByteString {
+  @_alwaysEmitIntoClient public var apiGroup: ByteString {
     get { ByteString(raw: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", unlessEmpty: newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var resource: ByteString {
+  @_alwaysEmitIntoClient public var resource: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
     set { raw.setField("resource", newValue.raw) }
   }
-  public var uid: ByteString {
+  @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
     set { raw.setField("uid", newValue.raw) }
   }
@@ -713,7 +713,7 @@ public struct ResourceClaimSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var devices: DeviceClaim {
+  @_alwaysEmitIntoClient public var devices: DeviceClaim {
     get { DeviceClaim(raw: raw.field(0x6465766963657300, 0x0000000000000007, "devices")) }
     set { raw.setField("devices", newValue.raw) }
   }
@@ -724,15 +724,15 @@ public struct ResourceClaimStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allocation: AllocationResult? {
+  @_alwaysEmitIntoClient public var allocation: AllocationResult? {
     get { AllocationResult(ifPresent: raw.field(0x616c6c6f63617469, 0x6f6e00000000000a, "allocation")) }
     set { raw.setField("allocation", newValue?.raw) }
   }
-  public var devices: ListView<AllocatedDeviceStatus> {
+  @_alwaysEmitIntoClient public var devices: ListView<AllocatedDeviceStatus> {
     get { ListView<AllocatedDeviceStatus>(raw: raw.field(0x6465766963657300, 0x0000000000000007, "devices")) }
     set { raw.setField("devices", unlessEmpty: newValue.raw) }
   }
-  public var reservedFor: ListView<ResourceClaimConsumerReference> {
+  @_alwaysEmitIntoClient public var reservedFor: ListView<ResourceClaimConsumerReference> {
     get { ListView<ResourceClaimConsumerReference>(raw: raw.field(0x7265736572766564, 0x466f72000000000b, "reservedFor")) }
     set { raw.setField("reservedFor", unlessEmpty: newValue.raw) }
   }
@@ -743,19 +743,19 @@ public struct ResourceClaimTemplate: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ResourceClaimTemplateSpec {
+  @_alwaysEmitIntoClient public var spec: ResourceClaimTemplateSpec {
     get { ResourceClaimTemplateSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -766,11 +766,11 @@ public struct ResourceClaimTemplateSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ResourceClaimSpec {
+  @_alwaysEmitIntoClient public var spec: ResourceClaimSpec {
     get { ResourceClaimSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -781,15 +781,15 @@ public struct ResourcePool: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var generation: Int64 {
+  @_alwaysEmitIntoClient public var generation: Int64 {
     get { Int64(raw: raw.field(0x67656e6572617469, 0x6f6e00000000000a, "generation")) }
     set { raw.setField("generation", newValue.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var resourceSliceCount: Int64 {
+  @_alwaysEmitIntoClient public var resourceSliceCount: Int64 {
     get { Int64(raw: raw.field(0x7265736f75726365, 0x536c696365436fff, "resourceSliceCount")) }
     set { raw.setField("resourceSliceCount", newValue.raw) }
   }
@@ -800,19 +800,19 @@ public struct ResourceSlice: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: ResourceSliceSpec {
+  @_alwaysEmitIntoClient public var spec: ResourceSliceSpec {
     get { ResourceSliceSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -823,35 +823,35 @@ public struct ResourceSliceSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allNodes: Bool? {
+  @_alwaysEmitIntoClient public var allNodes: Bool? {
     get { Bool(ifPresent: raw.field(0x616c6c4e6f646573, 0x0000000000000008, "allNodes")) }
     set { raw.setField("allNodes", newValue?.raw) }
   }
-  public var devices: ListView<Device> {
+  @_alwaysEmitIntoClient public var devices: ListView<Device> {
     get { ListView<Device>(raw: raw.field(0x6465766963657300, 0x0000000000000007, "devices")) }
     set { raw.setField("devices", unlessEmpty: newValue.raw) }
   }
-  public var driver: ByteString {
+  @_alwaysEmitIntoClient public var driver: ByteString {
     get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
     set { raw.setField("driver", newValue.raw) }
   }
-  public var nodeName: ByteString? {
+  @_alwaysEmitIntoClient public var nodeName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e6f64654e616d65, 0x0000000000000008, "nodeName")) }
     set { raw.setField("nodeName", newValue?.raw) }
   }
-  public var nodeSelector: NodeSelector? {
+  @_alwaysEmitIntoClient public var nodeSelector: NodeSelector? {
     get { NodeSelector(ifPresent: raw.field(0x6e6f646553656c65, 0x63746f720000000c, "nodeSelector")) }
     set { raw.setField("nodeSelector", newValue?.raw) }
   }
-  public var perDeviceNodeSelection: Bool? {
+  @_alwaysEmitIntoClient public var perDeviceNodeSelection: Bool? {
     get { Bool(ifPresent: raw.field(0x7065724465766963, 0x654e6f64655365ff, "perDeviceNodeSelection")) }
     set { raw.setField("perDeviceNodeSelection", newValue?.raw) }
   }
-  public var pool: ResourcePool {
+  @_alwaysEmitIntoClient public var pool: ResourcePool {
     get { ResourcePool(raw: raw.field(0x706f6f6c00000000, 0x0000000000000004, "pool")) }
     set { raw.setField("pool", newValue.raw) }
   }
-  public var sharedCounters: ListView<CounterSet> {
+  @_alwaysEmitIntoClient public var sharedCounters: ListView<CounterSet> {
     get { ListView<CounterSet>(raw: raw.field(0x736861726564436f, 0x756e74657273000e, "sharedCounters")) }
     set { raw.setField("sharedCounters", unlessEmpty: newValue.raw) }
   }

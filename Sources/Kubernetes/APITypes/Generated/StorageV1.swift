@@ -9,19 +9,19 @@ public struct CSIDriver: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: CSIDriverSpec {
+  @_alwaysEmitIntoClient public var spec: CSIDriverSpec {
     get { CSIDriverSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -32,47 +32,47 @@ public struct CSIDriverSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var attachRequired: Bool? {
+  @_alwaysEmitIntoClient public var attachRequired: Bool? {
     get { Bool(ifPresent: raw.field(0x6174746163685265, 0x717569726564000e, "attachRequired")) }
     set { raw.setField("attachRequired", newValue?.raw) }
   }
-  public var fsGroupPolicy: ByteString? {
+  @_alwaysEmitIntoClient public var fsGroupPolicy: ByteString? {
     get { ByteString(ifPresent: raw.field(0x667347726f757050, 0x6f6c69637900000d, "fsGroupPolicy")) }
     set { raw.setField("fsGroupPolicy", newValue?.raw) }
   }
-  public var nodeAllocatableUpdatePeriodSeconds: Int64? {
+  @_alwaysEmitIntoClient public var nodeAllocatableUpdatePeriodSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x6e6f6465416c6c6f, 0x63617461626c65ff, "nodeAllocatableUpdatePeriodSeconds")) }
     set { raw.setField("nodeAllocatableUpdatePeriodSeconds", newValue?.raw) }
   }
-  public var podInfoOnMount: Bool? {
+  @_alwaysEmitIntoClient public var podInfoOnMount: Bool? {
     get { Bool(ifPresent: raw.field(0x706f64496e666f4f, 0x6e4d6f756e74000e, "podInfoOnMount")) }
     set { raw.setField("podInfoOnMount", newValue?.raw) }
   }
-  public var preventPodSchedulingIfMissing: Bool? {
+  @_alwaysEmitIntoClient public var preventPodSchedulingIfMissing: Bool? {
     get { Bool(ifPresent: raw.field(0x70726576656e7450, 0x6f645363686564ff, "preventPodSchedulingIfMissing")) }
     set { raw.setField("preventPodSchedulingIfMissing", newValue?.raw) }
   }
-  public var requiresRepublish: Bool? {
+  @_alwaysEmitIntoClient public var requiresRepublish: Bool? {
     get { Bool(ifPresent: raw.field(0x7265717569726573, 0x52657075626c69ff, "requiresRepublish")) }
     set { raw.setField("requiresRepublish", newValue?.raw) }
   }
-  public var seLinuxMount: Bool? {
+  @_alwaysEmitIntoClient public var seLinuxMount: Bool? {
     get { Bool(ifPresent: raw.field(0x73654c696e75784d, 0x6f756e740000000c, "seLinuxMount")) }
     set { raw.setField("seLinuxMount", newValue?.raw) }
   }
-  public var serviceAccountTokenInSecrets: Bool? {
+  @_alwaysEmitIntoClient public var serviceAccountTokenInSecrets: Bool? {
     get { Bool(ifPresent: raw.field(0x7365727669636541, 0x63636f756e7454ff, "serviceAccountTokenInSecrets")) }
     set { raw.setField("serviceAccountTokenInSecrets", newValue?.raw) }
   }
-  public var storageCapacity: Bool? {
+  @_alwaysEmitIntoClient public var storageCapacity: Bool? {
     get { Bool(ifPresent: raw.field(0x73746f7261676543, 0x617061636974790f, "storageCapacity")) }
     set { raw.setField("storageCapacity", newValue?.raw) }
   }
-  public var tokenRequests: ListView<StorageV1TokenRequest> {
+  @_alwaysEmitIntoClient public var tokenRequests: ListView<StorageV1TokenRequest> {
     get { ListView<StorageV1TokenRequest>(raw: raw.field(0x746f6b656e526571, 0x756573747300000d, "tokenRequests")) }
     set { raw.setField("tokenRequests", unlessEmpty: newValue.raw) }
   }
-  public var volumeLifecycleModes: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var volumeLifecycleModes: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x766f6c756d654c69, 0x66656379636c65ff, "volumeLifecycleModes")) }
     set { raw.setField("volumeLifecycleModes", unlessEmpty: newValue.raw) }
   }
@@ -83,19 +83,19 @@ public struct CSINode: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: CSINodeSpec {
+  @_alwaysEmitIntoClient public var spec: CSINodeSpec {
     get { CSINodeSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
@@ -106,19 +106,19 @@ public struct CSINodeDriver: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allocatable: VolumeNodeResources? {
+  @_alwaysEmitIntoClient public var allocatable: VolumeNodeResources? {
     get { VolumeNodeResources(ifPresent: raw.field(0x616c6c6f63617461, 0x626c65000000000b, "allocatable")) }
     set { raw.setField("allocatable", newValue?.raw) }
   }
-  public var name: ByteString {
+  @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  public var nodeID: ByteString {
+  @_alwaysEmitIntoClient public var nodeID: ByteString {
     get { ByteString(raw: raw.field(0x6e6f646549440000, 0x0000000000000006, "nodeID")) }
     set { raw.setField("nodeID", newValue.raw) }
   }
-  public var topologyKeys: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var topologyKeys: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x746f706f6c6f6779, 0x4b6579730000000c, "topologyKeys")) }
     set { raw.setField("topologyKeys", unlessEmpty: newValue.raw) }
   }
@@ -129,7 +129,7 @@ public struct CSINodeSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var drivers: ListView<CSINodeDriver> {
+  @_alwaysEmitIntoClient public var drivers: ListView<CSINodeDriver> {
     get { ListView<CSINodeDriver>(raw: raw.field(0x6472697665727300, 0x0000000000000007, "drivers")) }
     set { raw.setField("drivers", unlessEmpty: newValue.raw) }
   }
@@ -140,31 +140,31 @@ public struct CSIStorageCapacity: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var capacity: Value? {
+  @_alwaysEmitIntoClient public var capacity: Value? {
     get { Value(ifPresent: raw.field(0x6361706163697479, 0x0000000000000008, "capacity")) }
     set { raw.setField("capacity", newValue?.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var maximumVolumeSize: Value? {
+  @_alwaysEmitIntoClient public var maximumVolumeSize: Value? {
     get { Value(ifPresent: raw.field(0x6d6178696d756d56, 0x6f6c756d655369ff, "maximumVolumeSize")) }
     set { raw.setField("maximumVolumeSize", newValue?.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var nodeTopology: MetaV1LabelSelector? {
+  @_alwaysEmitIntoClient public var nodeTopology: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6e6f6465546f706f, 0x6c6f67790000000c, "nodeTopology")) }
     set { raw.setField("nodeTopology", newValue?.raw) }
   }
-  public var storageClassName: ByteString {
+  @_alwaysEmitIntoClient public var storageClassName: ByteString {
     get { ByteString(raw: raw.field(0x73746f7261676543, 0x6c6173734e616dff, "storageClassName")) }
     set { raw.setField("storageClassName", newValue.raw) }
   }
@@ -175,43 +175,43 @@ public struct StorageClass: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var allowVolumeExpansion: Bool? {
+  @_alwaysEmitIntoClient public var allowVolumeExpansion: Bool? {
     get { Bool(ifPresent: raw.field(0x616c6c6f77566f6c, 0x756d6545787061ff, "allowVolumeExpansion")) }
     set { raw.setField("allowVolumeExpansion", newValue?.raw) }
   }
-  public var allowedTopologies: ListView<TopologySelectorTerm> {
+  @_alwaysEmitIntoClient public var allowedTopologies: ListView<TopologySelectorTerm> {
     get { ListView<TopologySelectorTerm>(raw: raw.field(0x616c6c6f77656454, 0x6f706f6c6f6769ff, "allowedTopologies")) }
     set { raw.setField("allowedTopologies", unlessEmpty: newValue.raw) }
   }
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var mountOptions: ListView<ByteString> {
+  @_alwaysEmitIntoClient public var mountOptions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6d6f756e744f7074, 0x696f6e730000000c, "mountOptions")) }
     set { raw.setField("mountOptions", unlessEmpty: newValue.raw) }
   }
-  public var parameters: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var parameters: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x706172616d657465, 0x727300000000000a, "parameters")) }
     set { raw.setField("parameters", unlessEmpty: newValue.raw) }
   }
-  public var provisioner: ByteString {
+  @_alwaysEmitIntoClient public var provisioner: ByteString {
     get { ByteString(raw: raw.field(0x70726f766973696f, 0x6e6572000000000b, "provisioner")) }
     set { raw.setField("provisioner", newValue.raw) }
   }
-  public var reclaimPolicy: ReclaimPolicy? {
+  @_alwaysEmitIntoClient public var reclaimPolicy: ReclaimPolicy? {
     get { ReclaimPolicy(ifPresent: raw.field(0x7265636c61696d50, 0x6f6c69637900000d, "reclaimPolicy")) }
     set { raw.setField("reclaimPolicy", newValue?.raw) }
   }
-  public var volumeBindingMode: StorageClassVolumeBindingMode? {
+  @_alwaysEmitIntoClient public var volumeBindingMode: StorageClassVolumeBindingMode? {
     get { StorageClassVolumeBindingMode(ifPresent: raw.field(0x766f6c756d654269, 0x6e64696e674d6fff, "volumeBindingMode")) }
     set { raw.setField("volumeBindingMode", newValue?.raw) }
   }
@@ -222,11 +222,11 @@ public struct StorageV1TokenRequest: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var audience: ByteString {
+  @_alwaysEmitIntoClient public var audience: ByteString {
     get { ByteString(raw: raw.field(0x61756469656e6365, 0x0000000000000008, "audience")) }
     set { raw.setField("audience", newValue.raw) }
   }
-  public var expirationSeconds: Int64? {
+  @_alwaysEmitIntoClient public var expirationSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x6578706972617469, 0x6f6e5365636f6eff, "expirationSeconds")) }
     set { raw.setField("expirationSeconds", newValue?.raw) }
   }
@@ -237,23 +237,23 @@ public struct VolumeAttachment: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var spec: VolumeAttachmentSpec {
+  @_alwaysEmitIntoClient public var spec: VolumeAttachmentSpec {
     get { VolumeAttachmentSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
-  public var status: VolumeAttachmentStatus {
+  @_alwaysEmitIntoClient public var status: VolumeAttachmentStatus {
     get { VolumeAttachmentStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
@@ -264,11 +264,11 @@ public struct VolumeAttachmentSource: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var inlineVolumeSpec: PersistentVolumeSpec? {
+  @_alwaysEmitIntoClient public var inlineVolumeSpec: PersistentVolumeSpec? {
     get { PersistentVolumeSpec(ifPresent: raw.field(0x696e6c696e65566f, 0x6c756d65537065ff, "inlineVolumeSpec")) }
     set { raw.setField("inlineVolumeSpec", newValue?.raw) }
   }
-  public var persistentVolumeName: ByteString? {
+  @_alwaysEmitIntoClient public var persistentVolumeName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7065727369737465, 0x6e74566f6c756dff, "persistentVolumeName")) }
     set { raw.setField("persistentVolumeName", newValue?.raw) }
   }
@@ -279,15 +279,15 @@ public struct VolumeAttachmentSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var attacher: ByteString {
+  @_alwaysEmitIntoClient public var attacher: ByteString {
     get { ByteString(raw: raw.field(0x6174746163686572, 0x0000000000000008, "attacher")) }
     set { raw.setField("attacher", newValue.raw) }
   }
-  public var nodeName: ByteString {
+  @_alwaysEmitIntoClient public var nodeName: ByteString {
     get { ByteString(raw: raw.field(0x6e6f64654e616d65, 0x0000000000000008, "nodeName")) }
     set { raw.setField("nodeName", newValue.raw) }
   }
-  public var source: VolumeAttachmentSource {
+  @_alwaysEmitIntoClient public var source: VolumeAttachmentSource {
     get { VolumeAttachmentSource(raw: raw.field(0x736f757263650000, 0x0000000000000006, "source")) }
     set { raw.setField("source", newValue.raw) }
   }
@@ -298,19 +298,19 @@ public struct VolumeAttachmentStatus: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var attachError: VolumeError? {
+  @_alwaysEmitIntoClient public var attachError: VolumeError? {
     get { VolumeError(ifPresent: raw.field(0x6174746163684572, 0x726f72000000000b, "attachError")) }
     set { raw.setField("attachError", newValue?.raw) }
   }
-  public var attached: Bool {
+  @_alwaysEmitIntoClient public var attached: Bool {
     get { Bool(raw: raw.field(0x6174746163686564, 0x0000000000000008, "attached")) }
     set { raw.setField("attached", newValue.raw) }
   }
-  public var attachmentMetadata: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var attachmentMetadata: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6174746163686d65, 0x6e744d65746164ff, "attachmentMetadata")) }
     set { raw.setField("attachmentMetadata", unlessEmpty: newValue.raw) }
   }
-  public var detachError: VolumeError? {
+  @_alwaysEmitIntoClient public var detachError: VolumeError? {
     get { VolumeError(ifPresent: raw.field(0x6465746163684572, 0x726f72000000000b, "detachError")) }
     set { raw.setField("detachError", newValue?.raw) }
   }
@@ -321,23 +321,23 @@ public struct VolumeAttributesClass: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var apiVersion: ByteString {
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  public var driverName: ByteString {
+  @_alwaysEmitIntoClient public var driverName: ByteString {
     get { ByteString(raw: raw.field(0x6472697665724e61, 0x6d6500000000000a, "driverName")) }
     set { raw.setField("driverName", newValue.raw) }
   }
-  public var kind: ByteString {
+  @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
-  public var metadata: ObjectMeta {
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
     get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
   }
-  public var parameters: MapView<ByteString> {
+  @_alwaysEmitIntoClient public var parameters: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x706172616d657465, 0x727300000000000a, "parameters")) }
     set { raw.setField("parameters", unlessEmpty: newValue.raw) }
   }
@@ -348,15 +348,15 @@ public struct VolumeError: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var errorCode: Int64? {
+  @_alwaysEmitIntoClient public var errorCode: Int64? {
     get { Int64(ifPresent: raw.field(0x6572726f72436f64, 0x6500000000000009, "errorCode")) }
     set { raw.setField("errorCode", newValue?.raw) }
   }
-  public var message: ByteString {
+  @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
-  public var time: ByteString? {
+  @_alwaysEmitIntoClient public var time: ByteString? {
     get { ByteString(ifPresent: raw.field(0x74696d6500000000, 0x0000000000000004, "time")) }
     set { raw.setField("time", newValue?.raw) }
   }
@@ -367,7 +367,7 @@ public struct VolumeNodeResources: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  public var count: Int64? {
+  @_alwaysEmitIntoClient public var count: Int64? {
     get { Int64(ifPresent: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
     set { raw.setField("count", newValue?.raw) }
   }

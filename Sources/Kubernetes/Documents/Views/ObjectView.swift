@@ -1,4 +1,4 @@
-package import Primitives
+public import Primitives
 
 /// Typed access to the fields of a JSON object. It keeps the fields that it does not know.
 ///
@@ -38,14 +38,14 @@ extension ObjectView {
 // What the generated properties call.
 extension Value {
   /// Returns a member, or null. The two numbers are the `StringKey` of its name.
-  @inline(never)
+  @usableFromInline @inline(never)
   package func field(_ high: UInt64, _ low: UInt64, _ name: ByteString) -> Value {
     guard case .object(let object) = self else { return traced(.field(name)) }
     return object.value(StringKey(high: high, low: low), name) ?? .null
   }
 
   /// Sets a member, or removes it for nil and null. Only setting one creates an absent object.
-  @inline(never)
+  @usableFromInline @inline(never)
   package mutating func setField(_ name: ByteString, _ value: Value?) {
     let value = value?.isNull == true ? nil : value
     guard var object = object ?? (value == nil ? nil : Object()) else { return }
@@ -56,7 +56,7 @@ extension Value {
   }
 
   /// Sets a member, or removes it if it is zero or empty, like Go's `omitempty`.
-  @inline(never)
+  @usableFromInline @inline(never)
   package mutating func setField(_ name: ByteString, unlessEmpty value: Value) {
     let isEmpty =
       switch value {

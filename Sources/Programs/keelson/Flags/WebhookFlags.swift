@@ -2,7 +2,7 @@ internal import Documents
 internal import HTTPTransport
 internal import KubernetesAPI
 internal import Primitives
-internal import S3
+internal import URLs
 
 /// Parses the flags and the kubeconfigs of the token and authorization webhooks.
 struct WebhookFlags {

@@ -1,10 +1,11 @@
 internal import Documents
+internal import KubernetesConnection
 internal import Primitives
 
 /// The requests of `kube init-cluster`. They go to the address that nodes use, which tests it.
 struct JoinableCluster {
   private let access: KubernetesAccess
-  private let administrator: KubernetesClient
+  private let administrator: APIClient
 
   private static let secrets = "/api/v1/namespaces/kube-system/secrets"
   private static let clusterInfo = "/api/v1/namespaces/kube-public/configmaps/cluster-info"
@@ -15,10 +16,10 @@ struct JoinableCluster {
 
   init(_ access: KubernetesAccess) {
     self.access = access
-    administrator = KubernetesClient(access, timeoutSeconds: 30)
+    administrator = APIClient(access, timeoutSeconds: 30)
   }
 
-  func network(pods: String) async throws(Failure) -> JoinObjects.Network {
+  func network(pods: String) async throws -> JoinObjects.Network {
     let ranges = try await send("GET", "/apis/networking.k8s.io/v1/servicecidrs/kubernetes")
       .list("spec", "cidrs").compactMap(\.string)
     guard var dns = ranges.first.flatMap({ IPRange($0) })?.network else {
@@ -31,7 +32,7 @@ struct JoinableCluster {
   }
 
   /// Creates the objects that are missing, and updates `cluster-info`.
-  func create(_ objects: JoinObjects) async throws(Failure) {
+  func create(_ objects: JoinObjects) async throws {
     for (collection, object) in objects.all {
       let path = "\(collection)/\(object.string("metadata", "name"))"
       let title = path.split(separator: "/").suffix(2).joined(separator: "/")
@@ -53,7 +54,7 @@ struct JoinableCluster {
   }
 
   /// Returns the bootstrap token of an earlier run, or a new one.
-  func token() async throws(Failure) -> (text: String, expiration: String) {
+  func token() async throws -> (text: String, expiration: String) {
     func field(_ name: String, of secret: Value) -> String {
       String(decoding: Base64.decoded(secret.string("data", ByteString(name))) ?? [], as: UTF8.self)
     }
@@ -90,7 +91,7 @@ struct JoinableCluster {
   }
 
   /// Makes the first requests of a joining node, and names the flags that the member lacks.
-  func checkJoining(with token: String) async throws(Failure) {
+  func checkJoining(with token: String) async throws {
     var missing: [String] = []
     for (flag, authorization, path) in [
       ("--anonymous-auth", nil, Self.clusterInfo),
@@ -100,8 +101,8 @@ struct JoinableCluster {
       ),
     ] {
       var node = access
-      node.credentials = .init(authorization: authorization)
-      let response = try await KubernetesClient(node, timeoutSeconds: 30).send("GET", path)
+      (node.credentials.authorization, node.credentials.identity) = (authorization, nil)
+      let response = try await APIClient(node, timeoutSeconds: 30).send("GET", path)
       if [401, 403].contains(response.status) {
         missing.append(flag)
       } else {
@@ -115,7 +116,7 @@ struct JoinableCluster {
     )
   }
 
-  private func send(_ method: String, _ path: String, _ body: Value? = nil) async throws(Failure)
+  private func send(_ method: String, _ path: String, _ body: Value? = nil) async throws
     -> Value
   {
     let response = try await administrator.send(method, path, body: body?.json ?? [])
@@ -123,8 +124,7 @@ struct JoinableCluster {
     return response.body
   }
 
-  private static func check(_ response: (status: Int, body: Value), _ path: String) throws(Failure)
-  {
+  private static func check(_ response: (status: Int, body: Value), _ path: String) throws {
     if response.status >= 300 {
       throw Failure(.error, "\(path): \(response.body.string("message"))")
     }

@@ -7,8 +7,9 @@ internal import Documents
 internal import HTTPTransport
 internal import KeelsonClient
 internal import Primitives
-internal import S3
+internal import Processes
 internal import Serialization
+internal import URLs
 
 struct KubeInitCluster: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -2,10 +2,11 @@ internal import Certificates
 internal import Descriptors
 internal import Environment
 internal import Glibc
+internal import KubernetesConnection
 internal import LinuxEnvironment
 internal import Primitives
-internal import S3
 internal import Storage
+internal import URLs
 
 /// The files that `kube init-cluster` writes. Only their owner can read them.
 struct SetupFolder {
@@ -41,7 +42,7 @@ struct SetupFolder {
     Output.writeError(old == nil ? "wrote \(file)\n" : "replaced \(file): restart its users\n")
   }
 
-  func access(_ name: String) throws(Failure) -> KubernetesAccess {
+  func access(_ name: String) throws -> KubernetesAccess {
     try KubernetesAccess(kubeconfig: "\(path)/\(name)", context: nil)
   }
 
@@ -56,7 +57,7 @@ struct SetupFolder {
       CertificateIssuer.hasSigned(signer.certificate, certificate),
       try CertificateIssuer.secondsLeft(of: certificate) > least
     else { return false }
-    return try await KubernetesClient(access, timeoutSeconds: 30).send("GET", "/api").status != 401
+    return try await APIClient(access, timeoutSeconds: 30).send("GET", "/api").status != 401
   }
 
   /// Writes the components' settings and units, and returns the paths of the units.

@@ -3,6 +3,7 @@ internal import Descriptors
 internal import Glibc
 internal import KeelsonClient
 internal import Primitives
+internal import Processes
 
 /// The flags of a watch, on the command line and on lines of an interactive one.
 struct WatchArguments: ParsableArguments {

@@ -2,17 +2,18 @@ internal import APIMachinery
 internal import AccessReview
 internal import Authorization
 internal import Documents
+internal import KubernetesConnection
 internal import Manifests
 internal import Primitives
 internal import Requests
-internal import S3
+internal import URLs
 
 /// The data of the console's views. It is no proxy: the page can reach only these few reads, and
 /// none of them returns the values of a Secret.
 struct ConsoleAPI: Sendable {
   typealias Response = (status: Int, body: Value)
 
-  let client: KubernetesClient
+  let client: APIClient
 
   static func failure(_ status: Int, _ message: String) -> Response {
     (status, .object(["message": .string(ByteString(message))]))
@@ -89,7 +90,7 @@ struct ConsoleAPI: Sendable {
 
     let (status, object) = try await client.send(
       "GET",
-      KubernetesClient.path(
+      APIClient.path(
         ByteString(apiVersion), ByteString(plural), in: namespace.map(ByteString.init)) + "/"
         + percentEncoded(name))
     guard status == 200 else { return Self.failure(status, String(object.string("message"))) }

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Authorization
 internal import Documents
 internal import HTTPTransport
+internal import KubernetesConnection
 internal import Primitives
 
 struct UI: AsyncParsableCommand {
@@ -30,7 +31,7 @@ struct UI: AsyncParsableCommand {
     let listed = environment["KUBECONFIG"]?.split(separator: ":").first.map(String.init)
     let path = kube.kubeconfig ?? listed ?? "\(environment["HOME"] ?? "")/.kube/config"
     let access = try KubernetesAccess(kubeconfig: path, context: kube.context)
-    let api = ConsoleAPI(client: KubernetesClient(access, timeoutSeconds: 20))
+    let api = ConsoleAPI(client: APIClient(access, timeoutSeconds: 20))
     // This also runs a credential plugin while the user still looks at the terminal.
     let (status, response) = try await api.session()
     guard status < 300 else {

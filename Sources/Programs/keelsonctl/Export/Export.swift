@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
 internal import Glibc
+internal import KubernetesConnection
 internal import Manifests
 internal import Primitives
 internal import Serialization

@@ -1,9 +1,10 @@
 internal import APIMachinery
 internal import Documents
+internal import KubernetesConnection
 internal import Manifests
 internal import Primitives
-internal import S3
 internal import Serialization
+internal import URLs
 
 /// Lists the objects of several kinds at one revision.
 protocol ExportSource {
@@ -72,12 +73,12 @@ struct StoreExportSource: ExportSource {
 struct APIExportSource: ExportSource {
   private(set) var table = ResourceTable.kubernetes
   private(set) var unavailableGroups: [(name: ByteString, reason: ByteString)] = []
-  private let client: KubernetesClient
+  private let client: APIClient
   /// The preferred `apiVersion` of each served resource, by its qualified name.
   private var apiVersions: [ByteString: ByteString] = [:]
   private var resourceVersion: ByteString?
 
-  init(_ client: KubernetesClient) async throws {
+  init(_ client: APIClient) async throws {
     self.client = client
     let groups = try await client.send("GET", "/apis")
     guard groups.status == 200 else { throw Failure(.error, Self.reason(groups)) }

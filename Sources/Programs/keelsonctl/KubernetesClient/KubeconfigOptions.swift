@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import KubernetesConnection
 
 /// The flags that make a command use the Kubernetes API instead of the etcd API.
 struct KubeconfigOptions: ParsableArguments {
@@ -15,11 +16,13 @@ struct KubeconfigOptions: ParsableArguments {
 
   /// Returns nil without `--kubeconfig`. `KUBECONFIG` is ignored, or a variable that is meant for
   /// kubectl would send a command with `--endpoints` to another cluster.
-  func client() throws(Failure) -> KubernetesClient? {
+  func client() throws(Failure) -> APIClient? {
     guard let kubeconfig else {
       if context != nil { throw .badArguments("--context needs --kubeconfig") }
       return nil
     }
-    return KubernetesClient(try KubernetesAccess(kubeconfig: kubeconfig, context: context))
+    do { return APIClient(try KubernetesAccess(kubeconfig: kubeconfig, context: context)) } catch {
+      throw Failure(error)
+    }
   }
 }

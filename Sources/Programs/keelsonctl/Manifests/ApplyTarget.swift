@@ -3,6 +3,7 @@ internal import Documents
 internal import Encryption
 internal import Glibc
 internal import KeelsonClient
+internal import KubernetesConnection
 internal import Manifests
 internal import Primitives
 internal import Requests
@@ -12,7 +13,7 @@ internal import Serialization
 enum ApplyTarget {
   /// `root` is the key prefix of objects.
   case store(any WritableObjectStore, root: Bytes, user: String)
-  case api(KubernetesClient)
+  case api(APIClient)
 
   /// The parameters of an `AtomicRequest`.
   typealias Query = [String: String]
@@ -88,7 +89,7 @@ enum ApplyTarget {
   }
 
   private static func send(
-    _ method: String, _ query: Query, _ body: Bytes, to client: KubernetesClient
+    _ method: String, _ query: Query, _ body: Bytes, to client: APIClient
   ) async throws -> Value {
     var query = query
     query["defaultNamespace"] = client.namespace

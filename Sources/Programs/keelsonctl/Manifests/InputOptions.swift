@@ -4,6 +4,7 @@ internal import Documents
 internal import Glibc
 internal import Manifests
 internal import Primitives
+internal import Processes
 
 /// The flags with which `validate`, `diff` and `apply` read manifests.
 struct InputOptions: ParsableArguments {
@@ -73,8 +74,10 @@ struct InputOptions: ParsableArguments {
       folders.contains { unsafe access("\($0)/\(command[0])", X_OK) == 0 }
     }
     guard let command else { throw Failure(.error, "-k needs kustomize or kubectl in PATH") }
-    let output = try Subprocess.output(
-      of: command + ["--", folder], adding: [:], bytesMax: renderedBytesMax)
-    return LoadedFile(name: "\(folder) (rendered)", bytes: output)
+    do {
+      let output = try Subprocess.output(
+        of: command + ["--", folder], bytesMax: renderedBytesMax, encoding: ArgumentText.bytes)
+      return LoadedFile(name: "\(folder) (rendered)", bytes: output)
+    } catch { throw Failure(error) }
   }
 }

@@ -2,12 +2,13 @@ internal import APIMachinery
 internal import AccessReview
 internal import Authorization
 internal import Documents
+internal import KubernetesConnection
 internal import Primitives
-internal import S3
+internal import URLs
 
 /// Reads built-in kinds through the Kubernetes API, as far as the user may.
 struct APIReviewSource: ReviewSource {
-  let client: KubernetesClient
+  let client: APIClient
   /// The time since 1970 whose state to read from the history, if any.
   var time: Duration?
 
@@ -36,7 +37,7 @@ struct APIReviewSource: ReviewSource {
     async throws -> ByteString?
   {
     let apiVersion = type.apiVersion(type.versions[0])
-    var path = KubernetesClient.path(apiVersion, type.plural, in: namespace)
+    var path = APIClient.path(apiVersion, type.plural, in: namespace)
     var query = [("limit", "2000")]
     if type.isA(.secrets) {
       query.append(("fieldSelector", "type=kubernetes.io/service-account-token"))
@@ -69,7 +70,7 @@ struct APIReviewSource: ReviewSource {
   }
 }
 
-extension KubernetesClient {
+extension APIClient {
   /// Returns the percent-encoded path of a collection.
   static func path(_ apiVersion: ByteString, _ plural: ByteString, in namespace: ByteString?)
     -> String

@@ -5,6 +5,7 @@ internal import Authorization
 internal import Documents
 internal import Encryption
 internal import KeelsonClient
+internal import KubernetesConnection
 internal import Manifests
 internal import Primitives
 internal import ReplicaCore
@@ -29,7 +30,7 @@ struct ReviewTarget {
   ]
   private let etcd: () async throws -> AccessState
 
-  init(_ client: KubernetesClient, at time: PastTime? = nil) {
+  init(_ client: APIClient, at time: PastTime? = nil) {
     source = APIReviewSource(client: client, time: time?.time)
     etcd = { throw Failure(.error, "the Kubernetes API does not show them") }
     namespace = client.namespace

@@ -17,6 +17,7 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     let limit: Int
     let room: (@Sendable (Int) -> Bool)?
     let acceptsUncleanEnd: Bool
+    let stream: HTTP1ResponseBody?
     var response = HTTPResponse(status: 0)
     /// Whether all of the request has been written.
     var isSent = false
@@ -62,7 +63,8 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     }
     exchange = Exchange(
       promise: promise, limit: limit, room: request.room,
-      acceptsUncleanEnd: request.acceptsUncleanEnd)
+      acceptsUncleanEnd: request.acceptsUncleanEnd, stream: request.responseBody)
+    request.responseBody?.attach(to: channel)
     var headers: HTTPHeaders = [
       "host": request.host ?? server.endpoint.authority, "user-agent": "keelson",
     ]
@@ -142,6 +144,9 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
   }
 
   private func take(_ bytes: ByteBuffer) {
+    if let stream = exchange?.stream, exchange?.response.status == 200 {
+      return stream.deliver(bytes, from: channel)
+    }
     if let rejection = exchange?.rejection(about: bytes.readableBytes) {
       finish(TransportError(.closed, rejection))
       return close()

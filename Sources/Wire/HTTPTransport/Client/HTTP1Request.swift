@@ -21,6 +21,8 @@ public struct HTTP1Request: Sendable {
   public var room: (@Sendable (Int) -> Bool)?
   /// Whether a body without a length may end without a TLS close_notify, and so may be truncated.
   package var acceptsUncleanEnd = false
+  /// Gets the body of a 200 response as it arrives. Such a request must not use a pool.
+  package var responseBody: HTTP1ResponseBody?
 
   public init(_ method: String, _ path: String) {
     self.method = method

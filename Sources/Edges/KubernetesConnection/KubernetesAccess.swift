@@ -1,35 +1,60 @@
 internal import Descriptors
 internal import Documents
-internal import HTTPTransport
-internal import Primitives
-internal import S3
+package import HTTPTransport
+package import Primitives
+internal import Processes
+package import URLs
 
 /// How to reach an API server, and as which user.
-struct KubernetesAccess: Sendable {
-  struct Credentials: Sendable {
+package struct KubernetesAccess: Sendable {
+  package struct Credentials: Sendable {
     /// The value of the `Authorization` header.
-    var authorization: String?
-    var identity: (chain: Bytes, key: Bytes)?
+    package var authorization: String?
+    package var identity: (chain: Bytes, key: Bytes)?
 
     var isEmpty: Bool { authorization == nil && identity == nil }
   }
 
-  var server: HTTPAddress
-  var serverName: String?
+  package var server: HTTPAddress
+  package var serverName: String?
   /// The server's CAs in PEM; empty for those of the system.
-  var authorities: Bytes = []
-  var verifiesServer = true
-  var proxy: HTTPProxy?
-  var credentials = Credentials()
+  package var authorities: Bytes = []
+  package var verifiesServer = true
+  package var proxy: HTTPProxy?
+  package var credentials = Credentials()
   var plugin: CredentialPlugin?
-  var impersonation: Headers = []
-  var namespace: String?
+  /// A file with a bearer token, which is read again because it rotates.
+  var tokenFile: String?
+  package var impersonation: Headers = []
+  package var namespace: String?
+}
+
+extension KubernetesAccess {
+  /// Uses a pod's service account, whose `token` and `ca.crt` are in `folder`.
+  package init(serviceAccount folder: String) throws(ConnectionError) {
+    let environment = Subprocess.environment
+    guard let host = environment["KUBERNETES_SERVICE_HOST"],
+      let port = environment["KUBERNETES_SERVICE_PORT"],
+      let server = HTTPAddress("https://\(host.contains(":") ? "[\(host)]" : host):\(port)")
+    else { throw ConnectionError(.other, "KUBERNETES_SERVICE_HOST or _PORT is not set") }
+
+    self.init(server: server, authorities: try KubeconfigFile.contents(of: folder + "/ca.crt"))
+    tokenFile = folder + "/token"
+    namespace = Descriptor.contents(of: folder + "/namespace").map {
+      String(ByteString(decoding: $0).trimmed)
+    }
+  }
+
+  static func authorization(fromFile path: String) throws(ConnectionError) -> String {
+    let token = try KubeconfigFile.contents(of: path).filter { $0 > UInt8(ascii: " ") }
+    return "Bearer " + String(decoding: token, as: UTF8.self)
+  }
 }
 
 /// Source: https://kubernetes.io/docs/reference/config-api/kubeconfig.v1.
 extension KubernetesAccess {
   /// Reads a context of a kubeconfig, or its current one.
-  init(kubeconfig path: String, context name: String?) throws(Failure) {
+  package init(kubeconfig path: String, context name: String?) throws(ConnectionError) {
     let file = try KubeconfigFile(path)
     guard let name = name ?? file.root.setting("current-context") else {
       throw file.failure("there is no current-context: use --context")
@@ -48,7 +73,7 @@ extension KubernetesAccess {
     }
   }
 
-  private mutating func read(cluster: Value, in file: KubeconfigFile) throws(Failure) {
+  private mutating func read(cluster: Value, in file: KubeconfigFile) throws(ConnectionError) {
     if server.path.hasSuffix("/") { server.path.removeLast() }
     if let name = cluster.setting("tls-server-name"), name != server.host { serverName = name }
     authorities = try file.data("certificate-authority", in: cluster) ?? []
@@ -61,13 +86,15 @@ extension KubernetesAccess {
       proxy = HTTPAddress(url)?.asProxy
       if proxy == nil { throw file.failure("proxy-url must be http://HOST:PORT") }
     } else {
-      let environment = Session.environment.filter { !$0.value.isEmpty }
-      do { proxy = try server.proxy(in: environment) } catch { throw Failure(error) }
+      let environment = Subprocess.environment.filter { !$0.value.isEmpty }
+      do { proxy = try server.proxy(in: environment) } catch {
+        throw ConnectionError(.other, "\(error)")
+      }
     }
   }
 
   private mutating func read(user: Value, of cluster: Value, in file: KubeconfigFile)
-    throws(Failure)
+    throws(ConnectionError)
   {
     readImpersonation(of: user)
     // Like kubectl, never send credentials in clear text.
@@ -77,8 +104,8 @@ extension KubernetesAccess {
     }
 
     if let path = user.setting("tokenFile") {
-      let token = try file.contents(of: path).filter { $0 > UInt8(ascii: " ") }
-      credentials.authorization = "Bearer " + String(decoding: token, as: UTF8.self)
+      tokenFile = file.resolved(path)
+      credentials.authorization = try Self.authorization(fromFile: file.resolved(path))
     } else if let token = user.setting("token") {
       credentials.authorization = "Bearer " + token
     } else if let name = user.setting("username") {
@@ -122,21 +149,23 @@ private struct KubeconfigFile {
   let path: String
   let root: Value
 
-  init(_ path: String) throws(Failure) {
+  init(_ path: String) throws(ConnectionError) {
     guard let text = Descriptor.contents(of: path, bytesMax: Self.bytesMax) else {
       throw .ofSystem(path)
     }
     var reader = DocumentReader(text)
     do throws(SyntaxError) { root = try reader.next()?.value ?? .emptyObject } catch {
-      throw Failure(.error, "\(path):\(error.position): \(error.message)")
+      throw ConnectionError(.other, "\(path):\(error.position): \(error.message)")
     }
     self.path = path
   }
 
-  func failure(_ reason: String) -> Failure { Failure(.error, "\(path): \(reason)") }
+  func failure(_ reason: String) -> ConnectionError {
+    ConnectionError(.other, "\(path): \(reason)")
+  }
 
   /// Returns the cluster, context or user of a name.
-  func entry(_ kind: String, named name: String) throws(Failure) -> Value {
+  func entry(_ kind: String, named name: String) throws(ConnectionError) -> Value {
     let found = root.list("\(kind)s").filter { $0.string("name") == ByteString(name) }
     guard found.count == 1 else {
       throw failure("there is \(found.isEmpty ? "no" : "more than one") \(kind) \"\(name)\"")
@@ -150,16 +179,15 @@ private struct KubeconfigFile {
     return String(path[...slash]) + other
   }
 
-  func contents(of other: String) throws(Failure) -> Bytes {
-    let path = resolved(other)
+  static func contents(of path: String) throws(ConnectionError) -> Bytes {
     guard let bytes = Descriptor.contents(of: path) else { throw .ofSystem(path) }
     // An empty CA file must not select the system's CAs.
-    if bytes.isEmpty { throw failure("\(path) is empty") }
+    if bytes.isEmpty { throw ConnectionError(.other, "\(path) is empty") }
     return bytes
   }
 
   /// Returns `FIELD-data`, or else the contents of the file that `FIELD` names.
-  func data(_ field: String, in entry: Value) throws(Failure) -> Bytes? {
+  func data(_ field: String, in entry: Value) throws(ConnectionError) -> Bytes? {
     if let text = entry.setting("\(field)-data") {
       guard let bytes = Base64.decoded(Base64.unbroken(ByteString(text))) else {
         throw failure("\(field)-data is not base64")
@@ -167,7 +195,7 @@ private struct KubeconfigFile {
       return bytes
     }
     guard let path = entry.setting(ByteString(field)) else { return nil }
-    return try contents(of: path)
+    return try Self.contents(of: resolved(path))
   }
 }
 

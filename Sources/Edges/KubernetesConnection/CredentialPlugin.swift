@@ -1,6 +1,7 @@
 internal import Documents
 internal import Glibc
 internal import Primitives
+internal import Processes
 
 /// The `exec` entry of a kubeconfig's user: a program that prints credentials.
 ///
@@ -13,7 +14,7 @@ struct CredentialPlugin: Sendable {
 
   private static let outputBytesMax = 1 << 20
 
-  func run() throws(Failure) -> KubernetesAccess.Credentials {
+  func run() throws(ConnectionError) -> KubernetesAccess.Credentials {
     let mode = exec.string("interactiveMode")
     let isInteractive = mode != "Never" && isatty(STDIN_FILENO) == 1
     if mode == "Always", !isInteractive { throw failure("\(command) needs a terminal") }
@@ -24,12 +25,12 @@ struct CredentialPlugin: Sendable {
     variables["KUBERNETES_EXEC_INFO"] = String(decoding: request(isInteractive).json, as: UTF8.self)
 
     let output: Bytes
-    do throws(Failure) {
+    do {
       output = try Subprocess.output(
         of: [command] + exec.list("args").compactMap(\.string).map(String.init), adding: variables,
         bytesMax: Self.outputBytesMax, isInteractive: isInteractive)
     } catch {
-      throw failure(error.message + (exec.setting("installHint").map { "\n" + $0 } ?? ""))
+      throw failure(error.description + (exec.setting("installHint").map { "\n" + $0 } ?? ""))
     }
 
     // No message quotes the output, which may hold a secret.
@@ -62,7 +63,7 @@ struct CredentialPlugin: Sendable {
       .with("spec", spec)
   }
 
-  private func failure(_ reason: String) -> Failure {
-    Failure(.badConnection, "the kubeconfig's exec plugin failed: \(reason)")
+  private func failure(_ reason: String) -> ConnectionError {
+    ConnectionError(.connection, "the kubeconfig's exec plugin failed: \(reason)")
   }
 }

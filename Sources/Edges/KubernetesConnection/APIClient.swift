@@ -1,12 +1,12 @@
-internal import Documents
-internal import HTTPTransport
-internal import Primitives
-internal import S3
+package import Documents
+package import HTTPTransport
+package import Primitives
+internal import URLs
 
 /// A client of the Kubernetes API, in JSON.
-actor KubernetesClient {
+package actor APIClient {
   /// The namespace of the kubeconfig's context, if it has one.
-  nonisolated let namespace: String?
+  package nonisolated let namespace: String?
 
   private let access: KubernetesAccess
   private let timeoutSeconds: Double
@@ -16,7 +16,7 @@ actor KubernetesClient {
   private static let responseBytesMax = 256 << 20
   private static let attemptsMax = 10
 
-  init(_ access: KubernetesAccess, timeoutSeconds: Double = 300) {
+  package init(_ access: KubernetesAccess, timeoutSeconds: Double = 300) {
     self.access = access
     self.timeoutSeconds = timeoutSeconds
     namespace = access.namespace
@@ -24,14 +24,33 @@ actor KubernetesClient {
 
   /// Sends a request, and returns any response. An error that is not JSON becomes a `message`.
   /// - Parameter path: percent-encoded, unlike `query`.
-  func send(
+  package func send(
     _ method: String, _ path: String, query: [(String, String)] = [], contentType: String? = nil,
     body: Bytes = []
-  ) async throws(Failure) -> (status: Int, body: Value) {
+  ) async throws(ConnectionError) -> (status: Int, body: Value) {
     guard body.count <= BatchLimits.applyBodyBytes else {
-      throw Failure(
-        .error, "the request has \(body.count) bytes; the limit is \(BatchLimits.applyBodyBytes)")
+      throw ConnectionError(
+        .other, "the request has \(body.count) bytes; the limit is \(BatchLimits.applyBodyBytes)")
     }
+    let request = request(method, path, query, contentType, body)
+    return try decoded(await exchangeWithRetries(request), path)
+  }
+
+  /// Sends a GET whose body goes to `body` as it arrives, unless the status is not 200.
+  package func stream(_ path: String, query: [(String, String)], to body: HTTP1ResponseBody)
+    async throws(ConnectionError) -> (status: Int, body: Value)
+  {
+    defer { body.close() }
+    var request = request("GET", path, query)
+    request.responseBody = body
+    let response = try await exchangeWithRetries(request)
+    return response.status == 200 ? (200, .null) : try decoded(response, path)
+  }
+
+  private func request(
+    _ method: String, _ path: String, _ query: [(String, String)], _ contentType: String? = nil,
+    _ body: Bytes = []
+  ) -> HTTP1Request {
     let parameters = query.map { "\($0.0)=\(percentEncoded($0.1))" }.joined(separator: "&")
     var request = HTTP1Request(method, access.server.path + path)
     if !parameters.isEmpty { request.path += "?" + parameters }
@@ -44,18 +63,25 @@ actor KubernetesClient {
       request.headers.append("content-type", ByteString(contentType ?? "application/json"))
     }
     request.body = body
+    return request
+  }
 
-    let response = try await exchangeWithRetries(request)
+  private func decoded(_ response: HTTPResponse, _ path: String) throws(ConnectionError) -> (
+    status: Int, body: Value
+  ) {
     if let value = try? Value(json: response.body) { return (response.status, value) }
     guard response.status >= 300 else {
-      throw Failure(.error, "\(access.server.authority): the response for \(path) is not JSON")
+      throw ConnectionError(
+        .other, "\(access.server.authority): the response for \(path) is not JSON")
     }
     let text = String(decoding: response.body.prefix(200).prefix { $0 >= 0x20 }, as: UTF8.self)
     return (response.status, Value.emptyObject.with("message", .string(ByteString(text))))
   }
 
   /// Repeats only requests that the server has rejected without executing them.
-  private func exchangeWithRetries(_ request: HTTP1Request) async throws(Failure) -> HTTPResponse {
+  private func exchangeWithRetries(_ request: HTTP1Request) async throws(ConnectionError)
+    -> HTTPResponse
+  {
     let mayHaveExpired = login != nil && access.plugin != nil
     var response = try await exchange(request)
     if response.status == 401, mayHaveExpired {
@@ -70,12 +96,15 @@ actor KubernetesClient {
     return response
   }
 
-  private func exchange(_ request: HTTP1Request) async throws(Failure) -> HTTPResponse {
-    let (authorization, trust) = try logIn()
+  private func exchange(_ request: HTTP1Request) async throws(ConnectionError) -> HTTPResponse {
+    var (authorization, trust) = try logIn()
+    if let file = access.tokenFile {
+      authorization = try KubernetesAccess.authorization(fromFile: file)
+    }
     var request = request
     if let authorization { request.headers.append("authorization", ByteString(authorization)) }
     // The pool may deliver a request twice.
-    let pool = request.method == "GET" ? connections : nil
+    let pool = request.method == "GET" && request.responseBody == nil ? connections : nil
     let result = await withCheckedContinuation { continuation in
       request.send(
         to: access.server.endpoint, trusting: trust, seconds: timeoutSeconds,
@@ -83,13 +112,13 @@ actor KubernetesClient {
       ) { continuation.resume(returning: $0) }
     }
     do throws(TransportError) { return try result.get() } catch {
-      let isUncertain = pool == nil && (error.code == .timeout || error.code == .closed)
+      let isUncertain = request.method != "GET" && (error.code == .timeout || error.code == .closed)
       let outcome = isUncertain ? "; the request may have been applied" : ""
-      throw Failure(.badConnection, "\(access.server.authority): \(error)\(outcome)")
+      throw ConnectionError(.connection, "\(access.server.authority): \(error)\(outcome)")
     }
   }
 
-  private func logIn() throws(Failure) -> (authorization: String?, trust: ServerTrust?) {
+  private func logIn() throws(ConnectionError) -> (authorization: String?, trust: ServerTrust?) {
     if let login { return login }
     guard access.server.isSecure else { return (nil, nil) }
     var credentials = access.credentials
@@ -100,6 +129,6 @@ actor KubernetesClient {
         verifies: access.verifiesServer)
       login = (credentials.authorization, trust)
       return (credentials.authorization, trust)
-    } catch { throw Failure(error) }
+    } catch { throw ConnectionError(.other, "\(error)") }
   }
 }

@@ -1,15 +1,38 @@
 internal import Descriptors
 internal import Glibc
 internal import LinuxEnvironment
-internal import Primitives
+package import Primitives
 internal import Synchronization
 
-enum Subprocess {
-  enum Outcome: Equatable {
+package enum Subprocess {
+  package enum Outcome: Equatable {
     case exited(Int32)
     case signalled(Int32)
     /// The program could not be started.
     case failed(String)
+  }
+
+  package struct Failure: Error, CustomStringConvertible {
+    package let description: String
+
+    init(_ description: String) { self.description = description }
+
+    static func ofSystem(_ program: String) -> Failure {
+      Failure("\(program): \(unsafe String(cString: strerror(errno)).lowercased())")
+    }
+  }
+
+  /// The variables of this process.
+  package static var environment: [String: String] {
+    var environment: [String: String] = [:]
+    var entry = unsafe environ
+    while let text = unsafe entry.pointee {
+      let pair = unsafe String(cString: text).split(
+        separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+      if pair.count == 2 { environment[String(pair[0])] = String(pair[1]) }
+      unsafe entry += 1
+    }
+    return environment
   }
 
   /// Runs a program from `PATH`, and waits for it to exit.
@@ -17,12 +40,12 @@ enum Subprocess {
   /// - Parameter running: a handle for sending signals to the program.
   /// - Parameter redirections: the descriptors that the program gets in place of its own.
   /// - Parameter meanwhile: called when the program has started.
-  static func run(
+  package static func run(
     _ arguments: [Bytes], adding variables: [String: String],
     as running: RunningProgram = RunningProgram(),
     redirecting redirections: [(from: Int32, to: Int32)] = [], meanwhile: () -> Void = {}
   ) -> Outcome {
-    var environment = Session.environment
+    var environment = Self.environment
     for (name, value) in variables { environment[name] = value }
     let entries = environment.map { Bytes("\($0.key)=\($0.value)".utf8) }
     var process: pid_t = 0
@@ -49,9 +72,9 @@ enum Subprocess {
 
   /// Runs a program, and returns its standard output. Throws unless it exits with 0.
   /// - Parameter isInteractive: whether it may read this process's standard input.
-  static func output(
+  package static func output(
     of arguments: [String], adding variables: [String: String] = [:], bytesMax: Int,
-    isInteractive: Bool = false
+    isInteractive: Bool = false, encoding: (String) -> Bytes = { Bytes($0.utf8) }
   ) throws(Failure) -> Bytes {
     var ends: [Int32] = [-1, -1]
     guard unsafe pipe(&ends) == 0 else { throw .ofSystem(arguments[0]) }
@@ -63,7 +86,7 @@ enum Subprocess {
 
     var output: Bytes?
     let outcome = run(
-      arguments.map(ArgumentText.bytes), adding: variables, redirecting: redirections
+      arguments.map(encoding), adding: variables, redirecting: redirections
     ) {
       close(ends.removeLast())
       output = Descriptor.contents(ofOpen: ends[0], bytesMax: bytesMax)
@@ -71,17 +94,17 @@ enum Subprocess {
       close(ends.removeLast())
     }
     switch (outcome, output) {
-    case (.failed(let reason), _): throw Failure(.error, reason)
-    case (_, nil): throw Failure(.error, "\(arguments[0]) printed more than \(bytesMax) bytes")
+    case (.failed(let reason), _): throw Failure(reason)
+    case (_, nil): throw Failure("\(arguments[0]) printed more than \(bytesMax) bytes")
     case (.exited(0), let output?): return output
-    case (.exited(let code), _): throw Failure(.error, "\(arguments[0]) exited with \(code)")
-    case (.signalled(let signal), _): throw Failure(.error, "\(arguments[0]) got signal \(signal)")
+    case (.exited(let code), _): throw Failure("\(arguments[0]) exited with \(code)")
+    case (.signalled(let signal), _): throw Failure("\(arguments[0]) got signal \(signal)")
     }
   }
 
   /// Executes a program from `PATH` in this process. SIGTERM and SIGINT stay pending until it waits
   /// for them, because PID 1 of a container would lose them in between.
-  static func replaceThisProcess(with arguments: [String]) throws(Failure) -> Never {
+  package static func replaceThisProcess(with arguments: [String]) throws(Failure) -> Never {
     var blocked = sigset_t()
     unsafe sigemptyset(&blocked)
     for number in [SIGTERM, SIGINT] { unsafe sigaddset(&blocked, number) }
@@ -95,7 +118,7 @@ enum Subprocess {
   }
 
   /// Returns whether `NAME=VALUE` and its terminator fit in `MAX_ARG_STRLEN` of execve(2).
-  static func takes(_ name: String, _ value: String) -> Bool {
+  package static func takes(_ name: String, _ value: String) -> Bool {
     name.utf8.count + value.utf8.count + 2 <= 131_072
   }
 
@@ -133,7 +156,7 @@ enum Subprocess {
 }
 
 /// A handle for signalling a subprocess that is running or about to start.
-final class RunningProgram: Sendable {
+package final class RunningProgram: Sendable {
   private enum State {
     case waiting(signals: [Int32])
     case running(pid_t)
@@ -142,8 +165,10 @@ final class RunningProgram: Sendable {
 
   private let state = Mutex(State.waiting(signals: []))
 
+  package init() {}
+
   /// Sends a signal. It is deferred if the program has not started, and dropped if it has exited.
-  func signal(_ number: Int32) {
+  package func signal(_ number: Int32) {
     state.withLock { state in
       switch state {
       case .waiting(let signals): state = .waiting(signals: signals + [number])
@@ -171,21 +196,4 @@ final class RunningProgram: Sendable {
       return status
     }
   }
-}
-
-func detachThread(_ body: @escaping @Sendable () -> Void) {
-  final class Box {
-    let body: @Sendable () -> Void
-    init(_ body: @escaping @Sendable () -> Void) { self.body = body }
-  }
-  var thread = pthread_t()
-  let box = unsafe Unmanaged.passRetained(Box(body)).toOpaque()
-  let error = unsafe pthread_create(
-    &thread, nil,
-    { argument in
-      unsafe Unmanaged<Box>.fromOpaque(argument!).takeRetainedValue().body()
-      return nil
-    }, box)
-  invariant(error == 0, "a thread cannot be started: error \(error)")
-  pthread_detach(thread)
 }

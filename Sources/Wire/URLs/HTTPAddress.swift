@@ -6,8 +6,8 @@ internal import Primitives
 package struct HTTPAddress: Hashable, Sendable {
   package var isSecure: Bool
   package var host: String
-  var port: Int
-  var userInfo: String?
+  package var port: Int
+  package var userInfo: String?
   /// The path and query. A single slash is dropped.
   package var path: String
 
@@ -43,7 +43,9 @@ package struct HTTPAddress: Hashable, Sendable {
     (host.contains(":") ? "[\(host)]" : host) + (port == (isSecure ? 443 : 80) ? "" : ":\(port)")
   }
 
-  var isLoopback: Bool { host == "localhost" || IPAddress(ByteString(host))?.isLoopback == true }
+  package var isLoopback: Bool {
+    host == "localhost" || IPAddress(ByteString(host))?.isLoopback == true
+  }
 
   /// Returns the proxy that `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` select, by the rules of Go programs.
   package func proxy(in environment: [String: String]) throws(TransportError) -> HTTPProxy? {
@@ -77,7 +79,7 @@ package struct HTTPAddress: Hashable, Sendable {
 }
 
 /// Whether a byte needs no percent-encoding (RFC 3986, section 2.3).
-func isUnreserved(_ byte: UInt8) -> Bool {
+package func isUnreserved(_ byte: UInt8) -> Bool {
   (byte | 0x20) &- 0x61 < 26 || byte &- 0x30 < 10 || "-._~".utf8.contains(byte)
 }
 
@@ -90,7 +92,7 @@ package func percentEncoded(_ text: String, keepingSlashes: Bool = false) -> Str
 }
 
 /// Decodes `%XX` escapes, and keeps any other percent sign.
-func percentDecoded(_ text: Substring) -> String {
+package func percentDecoded(_ text: Substring) -> String {
   var (bytes, rest) = (Bytes(), text.utf8)
   while let byte = rest.popFirst() {
     let digits = String(decoding: rest.prefix(2), as: UTF8.self)

@@ -1,0 +1,55 @@
+public import APITypes
+internal import Documents
+internal import FoundationEssentials
+public import Primitives
+
+/// A kind that the API serves. The built-in kinds conform, and so can a `Codable` type for a custom
+/// resource. It needs no properties for `apiVersion` and `kind`.
+public protocol KubernetesObject: Codable, Sendable {
+  static var resource: ResourceDescription { get }
+
+  var metadata: ObjectMeta { get set }
+}
+
+/// The names under which the API serves a kind.
+public struct ResourceDescription: Hashable, Sendable {
+  public let apiVersion: ByteString
+  public let kind: ByteString
+  public let plural: ByteString
+  public let isNamespaced: Bool
+
+  public init(
+    apiVersion: ByteString, kind: ByteString, plural: ByteString, isNamespaced: Bool = true
+  ) {
+    (self.apiVersion, self.kind) = (apiVersion, kind)
+    (self.plural, self.isNamespaced) = (plural, isNamespaced)
+  }
+}
+
+extension KubernetesObject {
+  /// The reference by which dependents name this object as their controller.
+  public var controllerReference: OwnerReference {
+    OwnerReference {
+      ($0.apiVersion, $0.kind) = (Self.resource.apiVersion, Self.resource.kind)
+      ($0.name, $0.uid, $0.controller) = (metadata.name, metadata.uid, true)
+    }
+  }
+
+  static func decoded(_ value: Value) throws(KubernetesError) -> Self {
+    if let view = (self as? any ObjectView.Type)?.init(raw: value) as? Self { return view }
+    do { return try JSONDecoder().decode(self, from: Data(value.json)) } catch {
+      throw KubernetesError("\(resource.kind) \(value.metadata.name) cannot be decoded: \(error)")
+    }
+  }
+
+  func encoded() throws(KubernetesError) -> Value {
+    do {
+      let value =
+        try (self as? any ObjectView)?.raw ?? Value(json: Bytes(JSONEncoder().encode(self)))
+      return value.with("apiVersion", Self.resource.apiVersion.raw).with(
+        "kind", Self.resource.kind.raw)
+    } catch {
+      throw KubernetesError("\(Self.resource.kind) \(metadata.name) cannot be encoded: \(error)")
+    }
+  }
+}

@@ -1,0 +1,141 @@
+internal import APITypes
+public import Documents
+public import Primitives
+internal import URLs
+
+/// The objects of one kind. A write goes to the object's own namespace, if it has one.
+///
+/// A `subresource` must have the kind's own schema, as `status` does.
+public struct ResourceClient<Object: KubernetesObject>: Sendable {
+  let client: KubernetesClient
+  /// Empty for all namespaces.
+  let namespace: ByteString
+
+  /// Returns an object, or nil if it does not exist.
+  public func get(_ name: ByteString) async throws(KubernetesError) -> Object? {
+    do { return try Object.decoded(await client.send("GET", path(of: name))) } catch {
+      if error.status == 404 { return nil }
+      throw error
+    }
+  }
+
+  /// Returns the objects that match the selectors, such as `app=web`, at one revision.
+  public func list(labels: String = "", fields: String = "") async throws(KubernetesError)
+    -> [Object]
+  {
+    try await pages([("labelSelector", labels), ("fieldSelector", fields)]).items.map(
+      Object.decoded)
+  }
+
+  /// Returns the changes of the objects that match the selectors, and caches the objects.
+  public func informer(labels: String = "", fields: String = "") -> Informer<Object> {
+    Informer(self, selectors: [("labelSelector", labels), ("fieldSelector", fields)])
+  }
+
+  @discardableResult
+  public func create(_ object: Object) async throws(KubernetesError) -> Object {
+    try Object.decoded(await client.send("POST", scope(of: object).path(), body: object.encoded()))
+  }
+
+  /// Replaces an object. It fails with 409 if the object has changed since it was read.
+  @discardableResult
+  public func update(_ object: Object, subresource: ByteString? = nil) async throws(KubernetesError)
+    -> Object
+  {
+    let path = try scope(of: object).path(of: object.metadata.name, subresource)
+    return try Object.decoded(await client.send("PUT", path, body: object.encoded()))
+  }
+
+  @discardableResult
+  public func patch(_ name: ByteString, _ patch: Patch, subresource: ByteString? = nil)
+    async throws(KubernetesError) -> Object
+  {
+    try Object.decoded(
+      await client.send("PATCH", path(of: name, subresource), type: patch.type, body: patch.body))
+  }
+
+  /// Creates or updates an object by server-side apply. `manager` then owns the fields that it has.
+  /// - Parameter force: whether to take fields over from other managers, instead of failing with 409.
+  @discardableResult
+  public func apply(
+    _ object: Object, as manager: String, force: Bool = false, subresource: ByteString? = nil
+  )
+    async throws(KubernetesError) -> Object
+  {
+    var body = try object.encoded()
+    body.metadata.managedFields = []
+    return try Object.decoded(
+      await client.send(
+        "PATCH", scope(of: object).path(of: object.metadata.name, subresource),
+        query: [("fieldManager", manager), ("force", "\(force)")],
+        type: "application/apply-patch+yaml", body: body))
+  }
+
+  /// Deletes an object and, in the background, its dependents. Returns false if it did not exist.
+  @discardableResult
+  public func delete(_ name: ByteString) async throws(KubernetesError) -> Bool {
+    do {
+      _ = try await client.send(
+        "DELETE", path(of: name), query: [("propagationPolicy", "Background")])
+      return true
+    } catch {
+      if error.status == 404 { return false }
+      throw error
+    }
+  }
+
+  func pages(_ selectors: [(String, String)]) async throws(KubernetesError) -> (
+    items: [Value], resourceVersion: ByteString
+  ) {
+    var (items, metadata) = ([Value](), ListMeta())
+    repeat {
+      let query = selectors + [("limit", "500"), ("continue", String(metadata.continue))]
+      let page = try await client.send("GET", path(), query: query)
+      items += page.list("items")
+      metadata = ListMeta(page.metadata.raw)
+    } while !metadata.continue.isEmpty
+    return (items, metadata.resourceVersion)
+  }
+
+  private func scope(of object: Object) -> Self {
+    object.metadata.namespace.isEmpty
+      ? self : Self(client: client, namespace: object.metadata.namespace)
+  }
+
+  func path(of name: ByteString? = nil, _ subresource: ByteString? = nil) throws(KubernetesError)
+    -> String
+  {
+    let resource = Object.resource
+    var segments = [resource.plural, name, subresource].compactMap(\.self)
+    if resource.isNamespaced, name != nil || !namespace.isEmpty {
+      segments = ["namespaces", namespace] + segments
+    }
+    // With an empty name, a deletion would address the whole collection.
+    if let bad = segments.first(where: { ["", ".", ".."].contains($0) || $0.contains("/") }) {
+      throw KubernetesError("\(bad.debugDescription) is not a valid name or namespace")
+    }
+    return "/\(resource.apiVersion.contains("/") ? "apis" : "api")/\(resource.apiVersion)/"
+      + segments.map { percentEncoded(String($0)) }.joined(separator: "/")
+  }
+}
+
+/// A change of some fields. Write its body as a `Value`, or take the `raw` value of a partial object.
+public struct Patch: Sendable {
+  let type: String
+  let body: Value
+
+  /// A JSON merge patch (RFC 7386): it replaces lists, and null removes a field.
+  public static func merge(_ body: Value) -> Self {
+    Self(type: "application/merge-patch+json", body: body)
+  }
+
+  /// Like `merge`, but lists are merged by their keys. Only built-in kinds support it.
+  public static func strategicMerge(_ body: Value) -> Self {
+    Self(type: "application/strategic-merge-patch+json", body: body)
+  }
+
+  /// A JSON patch (RFC 6902).
+  public static func json(_ operations: [Value]) -> Self {
+    Self(type: "application/json-patch+json", body: .array(operations))
+  }
+}

@@ -1,0 +1,20 @@
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: greetings.example.org
+spec:
+  group: example.org
+  scope: Namespaced
+  names: {kind: Greeting, plural: greetings}
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources: {status: {}}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required: [spec]
+          properties:
+            spec: {type: object, required: [name], properties: {name: {type: string}}}
+            status: {type: object, properties: {observedGeneration: {type: integer}}}
