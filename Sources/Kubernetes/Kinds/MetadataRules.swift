@@ -1,20 +1,21 @@
 public import APIMachinery
+internal import APITypes
 public import Documents
 internal import Primitives
 
 /// Validates that an update does not change immutable metadata.
 public enum MetadataRules {
-  private static let fixed = [
-    "name", "namespace", "uid", "creationTimestamp", "deletionTimestamp",
-    "deletionGracePeriodSeconds",
+  private static let fixed: [ObjectMeta.Field] = [
+    \.name, \.namespace, \.uid, \.creationTimestamp, \.deletionTimestamp,
+    \.deletionGracePeriodSeconds,
   ]
 
   public static func errors(from old: Value, to new: Value) -> [FieldError] {
-    let (old, new) = (old["metadata"], new["metadata"])
+    let (old, new) = (old.metadata, new.metadata)
     return fixed.compactMap { field in
-      let (before, after) = (old?[field], new?[field])
+      let (before, after) = (old[field], new[field])
       if before == after { return nil }
-      return .invalid("metadata.\(field)", after, "field is immutable")
+      return .invalid("\(\GenericObject.metadata).\(field)", after, "field is immutable")
     }
   }
 }

@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import APITypes
 public import Documents
 internal import Primitives
 
@@ -24,7 +25,7 @@ public enum ObjectRules {
       }
         + updateErrors(from: existing, to: object, type)
     }
-    guard let version = existing["apiVersion"]?.string,
+    guard let version = GenericObject(existing)[\.apiVersion]?.string,
       let schema = StorageVersion.schema(of: type, version, in: .kubernetes)
     else { return errors(in: object, replacing: existing) }
     // kube-apiserver also defaults the stored object when it reads it.
@@ -47,26 +48,26 @@ public enum ObjectRules {
 
   /// Returns whether a `LabelSelector` object matches the labels. A nil selector matches nothing.
   public static func selects(_ selector: Value?, _ labels: Value?) -> Bool {
-    RuleChecker.matches(selector, labels)
+    RuleChecker.matches(selector.map(MetaV1LabelSelector.init(raw:)), MapView(raw: labels ?? .null))
   }
 
   private static func updateErrors(from old: Value, to new: Value, _ type: ResourceType)
     -> [FieldError]
   {
-    addedFinalizers(old["metadata"], new["metadata"])
+    addedFinalizers(old.metadata, new.metadata)
       + type.strategy.validateUpdate(from: old, to: new)
   }
 
   /// Rejects new finalizers on an object that is being deleted.
-  private static func addedFinalizers(_ old: Value?, _ new: Value?) -> [FieldError] {
-    guard old?["deletionTimestamp"] != nil else { return [] }
-    let known = Set(old?["finalizers"]?.elements ?? [])
-    let added = (new?["finalizers"]?.elements ?? []).filter { !known.contains($0) }
+  private static func addedFinalizers(_ old: ObjectMeta, _ new: ObjectMeta) -> [FieldError] {
+    guard old.deletionTimestamp != nil else { return [] }
+    let known = Set(old.finalizers.values)
+    let added = new.finalizers.values.filter { !known.contains($0) }
     if added.isEmpty { return [] }
     let names = added.map(FieldError.text).joined(separator: ", ")
     return [
       .forbidden(
-        "metadata.finalizers",
+        \GenericObject.metadata.finalizers,
         "no new finalizers can be added if the object is being deleted, found new finalizers "
           + "[]string{\(names)}")
     ]

@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import APITypes
 public import Documents
 public import Primitives
 
@@ -10,14 +11,15 @@ public enum ObjectWarnings {
   {
     if type.isCustom { return finalizerWarnings(for: object, replacing: old) }
     let strategy = type.strategy
-    if let old, old["spec"] == object["spec"], old["metadata"] == object["metadata"],
+    if let old, GenericObject(old).spec == GenericObject(object).spec,
+      old.metadata == object.metadata,
       !strategy.traits.warnsOnEveryUpdate
     {
       return []
     }
     var warnings: [ByteString] = []
     if old == nil, let use = strategy.traits.useOfNameInDNS {
-      let messages = NameRules.errorMessages(label: object.string("metadata", "name"))
+      let messages = NameRules.errorMessages(label: object.metadata.name)
       if !messages.isEmpty {
         warnings.append(
           "metadata.name: this is used in \(use), which can result in surprising behavior; a DNS label is "
@@ -32,9 +34,9 @@ public enum ObjectWarnings {
 
   /// Warns about the new finalizers of a custom resource that have no domain prefix.
   private static func finalizerWarnings(for object: Value, replacing old: Value?) -> [ByteString] {
-    let known: [Value] =
-      ["orphan", "foregroundDeletion", "kubernetes"] + (old?.list("metadata", "finalizers") ?? [])
-    let added = Set(object.list("metadata", "finalizers")).subtracting(known).compactMap(\.string)
+    let known: [ByteString] =
+      ["orphan", "foregroundDeletion", "kubernetes"] + Array(old?.metadata.finalizers ?? [])
+    let added = Set(object.metadata.finalizers).subtracting(known)
     return added.filter { !$0.contains("/") }.sorted().map { name in
       "metadata.finalizers: \(GoText.quoted(name)): prefer a domain-qualified finalizer name "
         + (name.contains(".") ? "including a path (/) " : "")

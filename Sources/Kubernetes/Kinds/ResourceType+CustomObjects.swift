@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import APITypes
 public import Documents
 public import Primitives
 
@@ -7,15 +8,15 @@ public import Primitives
 extension ResourceType {
   /// Returns a decoded custom resource, pruned and defaulted in its own version.
   public func normalized(stored object: Value) -> Value {
-    guard let schema = storedSchema(object.string("apiVersion")) else { return object }
+    guard let schema = storedSchema(GenericObject(object).apiVersion) else { return object }
     let defaulted = WorkBudget.presenting { schema.defaulted(schema.pruned(object)) }
     return EmbeddedResources.normalized(defaulted, schema)
   }
 
   /// Converts a custom resource without a webhook: it changes the `apiVersion`, and prunes what that version lacks.
   public func relabeled(_ object: Value, as apiVersion: ByteString) -> Value {
-    if object["apiVersion"]?.string == apiVersion { return object }
-    let object = object.with("apiVersion", .string(apiVersion))
+    if GenericObject(object).apiVersion == apiVersion { return object }
+    let object = GenericObject(object).changed { $0.apiVersion = apiVersion }.raw
     guard conversion == nil, let schema = schemas[apiVersion]?.structural else { return object }
     return EmbeddedResources.normalized(schema.pruned(object), schema)
   }

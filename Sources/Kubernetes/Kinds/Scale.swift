@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import APITypes
 public import Documents
 public import Primitives
 
@@ -6,29 +7,30 @@ public import Primitives
 public enum Scale {
   /// Returns the `autoscaling/v1` `Scale` of an object.
   public static func of(_ object: Value, _ paths: ScalePaths) -> Value {
-    var metadata = Value.Object()
-    for field in ["name", "namespace", "uid", "resourceVersion", "creationTimestamp"] {
-      metadata[field] = object[path: "metadata", field]
-    }
-    var spec = Value.Object()
-    let replicas = object.value(at: paths.replicas)?.integerValue ?? 0
-    if replicas != 0 { spec["replicas"] = .integer(replicas) }
-    let current = object.value(at: paths.currentReplicas)?.integerValue ?? 0
-    var status: Value.Object = ["replicas": .integer(current)]
-    let selector = selector(of: object, paths)
-    if !selector.isEmpty { status["selector"] = .string(selector) }
-    return .object([
-      "kind": "Scale", "apiVersion": "autoscaling/v1", "metadata": .object(metadata),
-      "spec": .object(spec), "status": .object(status),
-    ])
+    AutoscalingV1Scale { scale in
+      (scale.kind, scale.apiVersion, scale.metadata, scale.spec) = (
+        "Scale", "autoscaling/v1", .init(), .init()
+      )
+      for field: ObjectMeta.Field in [
+        \.name, \.namespace, \.uid, \.resourceVersion, \.creationTimestamp,
+      ] {
+        scale.metadata[field] = object.metadata[field]
+      }
+      if let replicas = object.value(at: paths.replicas)?.integerValue, replicas != 0 {
+        scale.spec.replicas = replicas
+      }
+      scale.status.replicas = object.value(at: paths.currentReplicas)?.integerValue ?? 0
+      scale.status.selector = selector(of: object, paths)
+    }.raw
   }
 
   private static func selector(of object: Value, _ paths: ScalePaths) -> ByteString {
     if let path = paths.selector { return object.value(at: path)?.string ?? "" }
-    let selector = object[path: "spec", "selector"]
+    let selector = Deployment(object)[\.spec.selector]
     // A ReplicationController's selector is a plain map of labels.
-    let isOld = object["kind"] == "ReplicationController"
-    let text = Cells.selector(isOld ? selector.map { .object(["matchLabels": $0]) } : selector)
+    let isOld = GenericObject(object).kind == "ReplicationController"
+    let text = Cells.selector(
+      isOld ? MetaV1LabelSelector { $0[\.matchLabels] = selector }.raw : selector)
     return text.hasPrefix("<") ? "" : text
   }
 
@@ -41,11 +43,15 @@ public enum Scale {
   public static func applied(
     _ scale: Value, to object: Value, _ paths: ScalePaths, name: ByteString
   ) throws(APIError) -> Value {
-    let replicas = scale.number("spec", "replicas")
+    let replicas = AutoscalingV1Scale(scale).spec.replicas
     if replicas < 0 {
       throw .invalid(
         group: "autoscaling", kind: "Scale", name: name,
-        [.invalid("spec.replicas", .integer(replicas), "must be greater than or equal to 0")])
+        [
+          .invalid(
+            \AutoscalingV1Scale.spec.replicas, .integer(replicas),
+            "must be greater than or equal to 0")
+        ])
     }
     return object.with(path: paths.replicas[...], .integer(replicas))
   }

@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import APITypes
 public import Documents
 public import Primitives
 
@@ -6,17 +7,14 @@ public import Primitives
 public enum ServerFields {
   /// The metadata fields that are ignored in a manifest.
   public static let names = [
-    "creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp", "generation",
-    "generateName", "managedFields", "resourceVersion", "selfLink", "uid",
-  ]
+    \.creationTimestamp, \.deletionGracePeriodSeconds, \.deletionTimestamp, \.generation,
+    \.generateName, \.managedFields, \.resourceVersion, \.selfLink, \.uid,
+  ].map { (field: PartialKeyPath<ObjectMeta>) in field.fieldPath }
 
   /// Returns the part of an object whose changes increment `metadata.generation`.
   public static func counted(_ object: Value) -> Value {
-    guard case .object(var object) = object else { return object }
-    object["metadata"] = nil
-    object["status"] = nil
-    object["apiVersion"] = nil
-    return .object(object)
+    GenericObject(object).changed { ($0[\.metadata], $0.status, $0.apiVersion) = (nil, nil, "") }
+      .raw
   }
 
   /// Returns whether a create request cannot set the status.

@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import APITypes
 internal import Documents
 public import Primitives
 
@@ -26,9 +27,9 @@ public enum TableColumns {
   public static func builtInCell(_ title: ByteString, of type: ResourceType) -> Cell? {
     if let cell = type.strategy.cell(title) { return cell }
     return switch title {
-    case "Name": { object, _ in object.string("metadata", "name") }
-    case "Age": { object, context in context.age(object[path: "metadata", "creationTimestamp"]) }
-    case "Created At": { object, _ in object.string("metadata", "creationTimestamp") }
+    case "Name": { object, _ in object.metadata.name }
+    case "Age": { object, context in context.age(object.metadata.creationTimestamp) }
+    case "Created At": { object, _ in object.metadata.creationTimestamp ?? "" }
     default: nil
     }
   }
@@ -42,7 +43,7 @@ public enum TableColumns {
       case (_, .null): return ""
       case (.date, .string(let text)):
         guard Timestamp.seconds(text) != nil else { return "<invalid>" }
-        return context.age(found)
+        return context.age(text)
       case (.integer, .number(let number)):
         return Int64(exactly: number.rounded(.towardZero)).map(ByteString.init) ?? ""
       case (.integer, .integer), (.number, .integer), (.number, .number), (.boolean, .bool):

@@ -1,3 +1,4 @@
+internal import APITypes
 public import Documents
 public import Primitives
 
@@ -11,12 +12,9 @@ public enum CRDFinalizer {
     conditions.set(
       "Terminating", true, "InstanceDeletionPending",
       "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon")
-    let finalizers = crd.list("metadata", "finalizers")
-    return conditions.applied(to: crd).withMetadata {
-      $0["deletionTimestamp"] = time
-      if !finalizers.contains(.string(finalizer)) {
-        $0["finalizers"] = .array(finalizers + [.string(finalizer)])
-      }
-    }
+    var crd = conditions.applied(to: crd)
+    crd.metadata.deletionTimestamp = time.string
+    if !crd.metadata.finalizers.contains(finalizer) { crd.metadata.finalizers.append(finalizer) }
+    return crd
   }
 }

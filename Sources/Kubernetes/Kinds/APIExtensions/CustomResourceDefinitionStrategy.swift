@@ -1,56 +1,69 @@
 internal import APIMachinery
+internal import APITypes
 internal import CEL
 internal import Documents
 internal import Primitives
 
-struct CustomResourceDefinitionStrategy: UntypedStrategy {
-  var finalizerDomains: FinalizerDomains { .optional }
+typealias CRD = CustomResourceDefinition
+typealias CRDVersion = CustomResourceDefinitionVersion
+
+struct CustomResourceDefinitionStrategy: DeletionStrategy {
+  typealias Object = CRD
+
   var kinds: [ByteString] { ["apiextensions.k8s.io/CustomResourceDefinition"] }
-  var statusWritesMetadata: Bool { false }
-  var allowsUnconditionalUpdate: Bool { false }
-  var generation: GenerationPolicy { .countsChanges }
 
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    establish(crd: &object, now: now)
+  var traits: KindTraits {
+    KindTraits {
+      $0.finalizerDomains = .optional
+      $0.statusWritesMetadata = false
+      $0.allowsUnconditionalUpdate = false
+      $0.generation = .countsChanges
+    }
   }
 
-  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    if old["status"]?["acceptedNames"] == nil { establish(crd: &object, now: now) }
-    keepStoredVersions(&object)
+  func prepareForCreate(_ crd: inout CRD, now: ByteString) { establish(&crd, now: now) }
+
+  func prepareForUpdate(_ crd: inout CRD, from old: CRD, now: ByteString) {
+    if !old.status.acceptedNames.isPresent { establish(&crd, now: now) }
+    // The list keeps every version in which objects may be stored.
+    if let version = storageVersion(of: crd), !crd.status.storedVersions.contains(version) {
+      crd.status.storedVersions.append(version)
+    }
   }
 
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+  func validateUpdate(from old: CRD, to new: CRD) -> [FieldError] {
     RuleChecker.errors(inCRD: new, replacing: old)
   }
 
   /// Validates `status.acceptedNames`. It may repeat the invalid names of a CRD that an earlier release accepted.
-  func validateContent(of new: Value, replacing old: Value?, subresource: ByteString?)
+  func validateContent(of new: CRD, replacing old: CRD?, subresource: ByteString?)
     -> [FieldError]
   {
     guard subresource == "status" else { return [] }
-    func errors(_ names: Value?) -> [FieldError] {
-      var checker = RuleChecker(root: new, kind: "", replacing: old)
-      checker.checkCRDNames(names ?? .emptyObject, at: "status.acceptedNames")
-      return checker.errors
+    func errors(_ names: CustomResourceDefinitionNames?) -> [FieldError] {
+      RuleChecker.collect(new, replacing: old) {
+        $0.checkCRDNames(names ?? .init(), at: \CRD.status.acceptedNames)
+      }
     }
-    let inherited = Set(
-      errors(new[path: "spec", "names"]) + errors(old?[path: "status", "acceptedNames"]))
-    return errors(new[path: "status", "acceptedNames"]).filter { !inherited.contains($0) }
+    let inherited = Set(errors(new.spec.names) + errors(old?.status.acceptedNames))
+    return errors(new.status.acceptedNames).filter { !inherited.contains($0) }
   }
 
   /// Warns about the formats and patterns that are not enforced, unless the stored CRD has them too.
-  func warnings(for object: Value, replacing old: Value?) -> [ByteString] {
-    func warnings(_ crd: Value) -> [ByteString] {
-      RuleChecker.schemaNodes(in: crd["spec"] ?? .emptyObject).flatMap(Self.warnings)
+  func warnings(for object: CRD, replacing old: CRD?) -> [ByteString] {
+    func warnings(_ crd: CRD) -> [ByteString] {
+      RuleChecker.schemaNodes(in: crd.spec).flatMap(Self.warnings)
     }
-    if let old, old["spec"] == object["spec"] { return [] }
+    if let old, old.spec == object.spec { return [] }
     var seen = Set(old.map(warnings) ?? [])
     return warnings(object).filter { seen.insert($0).inserted }
   }
 
   private static func warnings(for node: SchemaNode) -> [ByteString] {
     var warnings: [ByteString] = []
-    let (format, pattern) = (node.value.string("format"), node.value.string("pattern"))
+    let (format, pattern) = (
+      JSONSchemaProps(node.value).format, JSONSchemaProps(node.value).pattern
+    )
     if node.type == "string", !format.isEmpty, StringFormat(name: format) == nil {
       warnings.append("unrecognized format \(GoText.quoted(format))")
     }
@@ -60,82 +73,50 @@ struct CustomResourceDefinitionStrategy: UntypedStrategy {
     return warnings
   }
 
-  func deletion(of object: Value, _ context: DeletionContext) -> Deletion {
+  func deletion(of crd: CRD, _ context: DeletionContext) -> Deletion {
     // An invalid CRD has no custom resources, and validation would reject the update that removes a finalizer.
-    if StoredCRDs.problem(with: object, at: context.key) != nil { return .immediate(object) }
-    if object[path: "metadata", "deletionTimestamp"] != nil { return context.finalize(object) }
-    return .pending(CRDFinalizer.marked(object, time: context.time))
+    if StoredCRDs.problem(with: crd.raw, at: context.key) != nil { return .immediate(crd.raw) }
+    if crd.metadata.deletionTimestamp != nil { return context.finalize(crd.raw) }
+    return .pending(CRDFinalizer.marked(crd.raw, time: context.time))
   }
 
-  var defaults: DefaultValues {
+  var typeRules: [TypeRule] {
     [
-      "apiextensions.v1.CustomResourceDefinitionSpec": [
-        "conversion": .object(["strategy": "None"])
-      ]
+      .defaults(
+        CustomResourceDefinitionSpec.self,
+        values: [\.conversion: CustomResourceConversion { $0.strategy = "None" }.raw]),
+      .computedDefaults(CustomResourceDefinitionNames.self) { names, _ in
+        if names.kind.isEmpty { return }
+        names.setDefaults([
+          \.singular: names.kind.lowercased().raw, \.listKind: .string(names.kind + "List"),
+        ])
+      },
+      .check(CRD.self) { if $0.isNew { $0.checkNewCRD($1) } },
+      // The errors of these fields have other paths than the fields themselves, so `checkNewCRD` reports them.
+      .fields(
+        CustomResourceDefinitionSpec.self, also: CustomResourceDefinitionNames.self,
+        CustomResourceDefinitionVersion.self, CustomResourceColumnDefinition.self,
+        CustomResourceSubresourceScale.self,
+        CustomResourceConversion.self, ApiextensionsV1SelectableField.self,
+        ApiextensionsV1ValidationRule.self,
+        ApiextensionsV1ServiceReference.self, replacesSchema: true),
     ]
   }
 
-  var computedDefaults: DefaultFunctions {
-    [
-      "apiextensions.v1.CustomResourceDefinitionNames": { names, _ in
-        guard let kind = names["kind"]?.string, !kind.isEmpty else { return }
-        if names["singular"] == nil { names["singular"] = .string(kind.lowercased()) }
-        if names["listKind"] == nil { names["listKind"] = .string(kind + "List") }
-      }
-    ]
-  }
-
-  /// The errors of these fields have other paths than the fields themselves, so `checkNewCRD` reports them.
-  var fieldRules: FieldRules {
-    [
-      "apiextensions.v1.CustomResourceDefinitionSpec": ["group": .custom, "scope": .custom],
-      "apiextensions.v1.CustomResourceDefinitionNames": ["plural": .custom, "kind": .custom],
-      "apiextensions.v1.CustomResourceDefinitionVersion": ["name": .custom],
-      "apiextensions.v1.CustomResourceColumnDefinition": [
-        "name": .custom, "type": .custom, "jsonPath": .custom,
-      ],
-      "apiextensions.v1.CustomResourceSubresourceScale": [
-        "specReplicasPath": .custom, "statusReplicasPath": .custom,
-      ],
-      "apiextensions.v1.SelectableField": ["jsonPath": .custom],
-      "apiextensions.v1.ValidationRule": ["rule": .custom, "reason": .custom],
-      "apiextensions.v1.CustomResourceConversion": ["strategy": .custom],
-      "apiextensions.v1.ServiceReference": ["name": .custom, "namespace": .custom],
-    ]
-  }
-
-  var typeChecks: TypeChecks {
-    ["apiextensions.v1.CustomResourceDefinition": { if $0.isNew { $0.checkNewCRD($1) } }]
-  }
-
-  /// Adds the storage version to `status.storedVersions`, which keeps every version in which objects may be stored.
-  private func keepStoredVersions(_ crd: inout Value.Object) {
-    let stored = storedVersions(crd["spec"])
-    let known = crd["status"]?["storedVersions"]?.elements ?? []
-    let added = stored.filter { !known.contains($0) }
-    if !added.isEmpty { setStatus(&crd, "storedVersions", .array(known + added)) }
-  }
-
-  private func storedVersions(_ spec: Value?) -> [Value] {
-    (spec?["versions"]?.elements ?? []).filter { $0["storage"] == true }.prefix(1)
-      .map { $0["name"] ?? "" }
+  private func storageVersion(of crd: CRD) -> ByteString? {
+    crd.spec.versions.first(where: \.storage)?.name
   }
 
   /// Accepts the CRD's names and marks it as established, so that it is served immediately.
-  private func establish(crd: inout Value.Object, now: Value) {
-    func condition(_ type: Value, _ reason: Value, _ message: Value) -> Value {
-      .object([
-        "type": type, "status": "True", "lastTransitionTime": now, "reason": reason,
-        "message": message,
-      ])
+  private func establish(_ crd: inout CRD, now: ByteString) {
+    var conditions = StatusConditions(of: .emptyObject, time: now.raw)
+    conditions.set("NamesAccepted", true, "NoConflicts", "no conflicts found")
+    conditions.set(
+      "Established", true, "InitialNamesAccepted", "the initial names have been accepted")
+    crd.status = CustomResourceDefinitionStatus {
+      $0.conditions.values = conditions.conditions
+      $0.acceptedNames = crd.spec.names.isPresent ? crd.spec.names : .init()
+      $0[\.storedVersions] = .array(storageVersion(of: crd).map { [$0.raw] } ?? [])
     }
-    crd["status"] = .object([
-      "conditions": .array([
-        condition("NamesAccepted", "NoConflicts", "no conflicts found"),
-        condition("Established", "InitialNamesAccepted", "the initial names have been accepted"),
-      ]),
-      "acceptedNames": crd["spec"]?["names"] ?? .emptyObject,
-      "storedVersions": .array(storedVersions(crd["spec"])),
-    ])
   }
 }

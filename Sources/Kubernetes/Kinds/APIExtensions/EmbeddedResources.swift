@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import APITypes
 public import Documents
 internal import Primitives
 
@@ -67,14 +68,14 @@ extension RuleChecker {
     if metadata.number("generation") < 0 {
       invalid("generation", metadata["generation"], "must be greater than or equal to 0")
     }
-    checkLabels(metadata["labels"], at: "labels")
-    checkAnnotations(metadata["annotations"], at: "annotations")
+    checkLabels(ObjectMeta(metadata).labels, at: "labels")
+    checkAnnotations(ObjectMeta(metadata).annotations, at: "annotations")
     for case .string(let finalizer) in metadata.list("finalizers") {
       invalid("finalizers", finalizer, NameRules.errorMessages(qualifiedName: finalizer))
     }
     // The errors about owners name their fields from the resource.
     path.pop()
-    checkOwners(metadata.list("ownerReferences"))
+    checkOwners(ObjectMeta(metadata).ownerReferences)
     path.push(.field("metadata"))
   }
 }

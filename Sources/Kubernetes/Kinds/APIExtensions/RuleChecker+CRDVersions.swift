@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import APITypes
 internal import CEL
 internal import Documents
 internal import Primitives
@@ -7,23 +8,28 @@ internal import Primitives
 ///
 /// kube-apiserver moves a field that is equal in all versions to the top level of `spec`, and reports its errors there.
 extension RuleChecker {
+  private static let legacyVersionField = "spec.version"
+
   /// The value of a field in one version, or in all of them.
   private struct VersionField {
     let value: Value
     let field: ByteString
     /// The versions that have this value.
-    let versions: [Value]
+    let versions: ListView<CRDVersion>
     let isShared: Bool
   }
 
-  private static func isShared(_ name: ByteString, by versions: [Value]) -> Bool {
+  private static func isShared(_ name: CRDVersion.Field, by versions: ListView<CRDVersion>) -> Bool
+  {
     versions.allSatisfy { $0[name] == versions[0][name] }
   }
 
-  private static func values(of name: ByteString, in versions: [Value]) -> [VersionField] {
+  private static func values(of name: CRDVersion.Field, in versions: ListView<CRDVersion>)
+    -> [VersionField]
+  {
     if isShared(name, by: versions) {
       guard let value = versions.first?[name] else { return [] }
-      let field = name == "schema" ? "spec.validation" : "spec.\(name)"
+      let field = name == \CRDVersion.schema ? "spec.validation" : "spec.\(name)"
       return [VersionField(value: value, field: field, versions: versions, isShared: true)]
     }
     return versions.enumerated().compactMap { index, version in
@@ -35,20 +41,20 @@ extension RuleChecker {
   }
 
   /// Returns the nodes of a CRD's schemas. A schema that all versions share counts once.
-  static func schemaNodes(in spec: Value) -> [SchemaNode] {
-    values(of: "schema", in: spec.list("versions")).flatMap { schema in
-      schema.value["openAPIV3Schema"]
+  static func schemaNodes(in spec: CustomResourceDefinitionSpec) -> [SchemaNode] {
+    values(of: \.schema, in: spec.versions).flatMap { schema in
+      CustomResourceValidation(schema.value)[\.openAPIV3Schema]
         .map { SchemaNode($0, at: "\(schema.field).openAPIV3Schema").subtree } ?? []
     }
   }
 
-  mutating func checkSchemas(_ crd: Value, replacing old: Value?) {
-    let stored = old?.list("spec", "versions") ?? []
-    let storedByName = Dictionary(grouping: stored) { $0.string("name") }
-    for schema in Self.values(of: "schema", in: crd.list("spec", "versions")) {
-      guard let root = schema.value["openAPIV3Schema"] else { continue }
+  mutating func checkSchemas(_ crd: CRD, replacing old: CRD?) {
+    let stored = old?.spec.versions ?? []
+    let storedByName = Dictionary(grouping: stored) { $0.name }
+    for schema in Self.values(of: \.schema, in: crd.spec.versions) {
+      guard let root = CustomResourceValidation(schema.value)[\.openAPIV3Schema] else { continue }
       let replaced = schema.versions.compactMap {
-        storedByName[$0.string("name")]?.first?[path: "schema", "openAPIV3Schema"]
+        storedByName[$0.name]?.first?.schema?.openAPIV3Schema?.raw
       }
       let field = "\(schema.field).openAPIV3Schema"
       for error in CRDSchemaValidator.errors(in: root, at: field, replacing: replaced) {
@@ -58,56 +64,60 @@ extension RuleChecker {
   }
 
   /// Validates everything but the content of the schemas.
-  mutating func checkVersions(_ versions: [Value]) {
+  mutating func checkVersions(_ versions: ListView<CRDVersion>) {
     for (index, version) in versions.enumerated() {
       let base = "spec.versions[\(index)]"
-      if version[path: "schema", "openAPIV3Schema"] == nil {
+      if version.schema?.openAPIV3Schema == nil {
         required("\(base).schema.openAPIV3Schema")
       }
-      checkIdentifier(version.string("name"), at: "\(base).name")
+      checkIdentifier(version.name, at: "\(base).name")
       checkDeprecationWarning(version, at: "\(base).deprecationWarning")
     }
-    if Set(versions.map { $0.string("name") }).count < versions.count {
-      invalid("spec.versions", shown: Self.text(versions), "must contain unique version names")
+    if Set(versions.map { $0.name }).count < versions.count {
+      invalid(\CRD.spec.versions, shown: Self.text(versions), "must contain unique version names")
     }
-    if versions.count(where: { $0["storage"] == true }) != 1 {
+    if versions.count(where: \.storage) != 1 {
       invalid(
-        "spec.versions", shown: Self.text(versions),
+        \CRD.spec.versions, shown: Self.text(versions),
         "must have exactly one version marked as storage version")
     }
-    if let first = versions.first?.string("name"), !first.isEmpty {
-      checkIdentifier(first, at: "spec.version")
+    if let first = versions.first?.name, !first.isEmpty {
+      checkIdentifier(first, at: Self.legacyVersionField)
     }
-    for schema in Self.values(of: "schema", in: versions)
-    where schema.versions.contains(where: { $0[path: "subresources", "status"] != nil }) {
+    for schema in Self.values(of: \.schema, in: versions)
+    where schema.versions.contains(where: { $0.subresources?.status != nil }) {
       checkRootBesideStatus(schema)
     }
-    for subresources in Self.values(of: "subresources", in: versions) {
-      if let scale = subresources.value["scale"] { checkScale(scale, at: subresources.field) }
-    }
-    for columns in Self.values(of: "additionalPrinterColumns", in: versions) {
-      for (index, column) in (columns.value.elements ?? []).enumerated() {
-        checkColumn(column, at: "\(columns.field)[\(index)]")
+    for subresources in Self.values(of: \.subresources, in: versions) {
+      if let scale = CustomResourceSubresources(subresources.value).scale {
+        checkScale(scale, at: subresources.field)
       }
     }
-    let sharesSchema = Self.isShared("schema", by: versions)
-    for fields in Self.values(of: "selectableFields", in: versions) {
+    for columns in Self.values(of: \.additionalPrinterColumns, in: versions) {
+      for (index, column) in (columns.value.elements ?? []).enumerated() {
+        checkColumn(Column(column), at: "\(columns.field)[\(index)]")
+      }
+    }
+    let sharesSchema = Self.isShared(\.schema, by: versions)
+    for fields in Self.values(of: \.selectableFields, in: versions) {
       checkSelectableFields(fields, sharesSchema: sharesSchema)
     }
   }
 
-  private static func text(_ versions: [Value]) -> ByteString {
-    let shared = ["schema", "subresources", "additionalPrinterColumns", "selectableFields"]
-      .filter { isShared($0, by: versions) }
+  private static func text(_ versions: ListView<CRDVersion>) -> ByteString {
+    let fields: [CRDVersion.Field] = [
+      \.schema, \.subresources, \.additionalPrinterColumns, \.selectableFields,
+    ]
+    let shared = fields.filter { isShared($0, by: versions) }
     let texts = versions.map { version in
-      GoStruct.text(shared.reduce(version) { $0.with($1, nil) }, as: .crdVersion)
+      GoStruct.text(shared.reduce(into: version) { $0[$1] = nil }.raw, as: .crdVersion)
     }
     return "[\(texts.joined(separator: ","))]"
   }
 
-  private mutating func checkDeprecationWarning(_ version: Value, at field: ByteString) {
-    guard let text = version["deprecationWarning"]?.string else { return }
-    guard version["deprecated"] == true else {
+  private mutating func checkDeprecationWarning(_ version: CRDVersion, at field: ByteString) {
+    guard let text = version.deprecationWarning else { return }
+    guard version.deprecated else {
       return invalid(field, text, ["can only be set for deprecated versions"])
     }
     if text.utf8.count > CRDLimits.deprecationWarningBytes {
@@ -139,13 +149,15 @@ extension RuleChecker {
   ]
 
   private mutating func checkRootBesideStatus(_ schema: VersionField) {
-    guard let value = schema.value["openAPIV3Schema"] else { return }
+    guard let value = CustomResourceValidation(schema.value)[\.openAPIV3Schema] else { return }
     let root = SchemaNode(value, at: "\(schema.field).openAPIV3Schema")
     let place = "at the root of the schema if the status subresource is enabled"
     let allowed =
       Self.rootKeywords + ["x-kubernetes-preserve-unknown-fields", "x-kubernetes-validations"]
     if !["", "object"].contains(root.type), !["id", "$schema", "$ref"].contains(where: root.has) {
-      invalid(root.field("type"), value["type"], "only \"object\" is allowed as the type \(place)")
+      invalid(
+        "\(root.path).\(\JSONSchemaProps.type)", root.type.raw,
+        "only \"object\" is allowed as the type \(place)")
     } else if !root.keywords.allSatisfy(allowed.contains) {
       let names =
         Self.rootKeywords.map { $0.prefix(1).uppercased() + $0.dropFirst() }
@@ -155,13 +167,16 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkScale(_ scale: Value, at base: ByteString) {
+  private typealias Paths = CustomResourceSubresourceScale
+
+  private mutating func checkScale(_ scale: Paths, at base: ByteString) {
     for (name, roots, place) in [
-      ("specReplicasPath", [".spec."], ".spec"), ("statusReplicasPath", [".status."], ".status"),
-      ("labelSelectorPath", [".spec.", ".status."], "either .spec or .status"),
+      (\Paths.specReplicasPath, [".spec."], ".spec"),
+      (\Paths.statusReplicasPath, [".status."], ".status"),
+      (\Paths.labelSelectorPath, [".spec.", ".status."], "either .spec or .status"),
     ] {
       let (path, field) = (scale.string(name), "\(base).scale.\(name)")
-      if path.isEmpty, name == "labelSelectorPath" { continue }
+      if path.isEmpty, name == \Paths.labelSelectorPath { continue }
       if checkSimplePath(path, at: field),
         !roots.contains(where: { path.utf8.starts(with: $0.utf8) })
       {
@@ -183,28 +198,33 @@ extension RuleChecker {
 
   // MARK: Columns and selectable fields
 
-  private mutating func checkColumn(_ column: Value, at base: ByteString) {
-    check(column["name"], .present, at: "\(base).name")
+  private typealias Column = CustomResourceColumnDefinition
+
+  private mutating func checkColumn(_ column: Column, at base: ByteString) {
+    check(column.name.raw, .present, at: "\(base).name")
     for (name, supported) in [
-      ("type", ["boolean", "date", "integer", "number", "string"]),
-      ("format", ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"]),
+      (\Column.type, ["boolean", "date", "integer", "number", "string"]),
+      (
+        \Column.format,
+        ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"]
+      ),
     ] where !supported.contains(column.string(name)) {
       let rule = "must be one of \(supported.joined(separator: ","))"
       if !column.string(name).isEmpty {
         invalid("\(base).\(name)", column[name], rule)
-      } else if name == "type" {
+      } else if name == \Column.type {
         required("\(base).type", rule)
       }
     }
-    _ = checkSimplePath(column.string("jsonPath"), at: "\(base).JSONPath")
+    _ = checkSimplePath(column.jsonPath, at: "\(base).JSONPath")
   }
 
   private mutating func checkSelectableFields(_ fields: VersionField, sharesSchema: Bool) {
-    let paths = (fields.value.elements ?? []).map { $0.string("jsonPath") }
+    let paths = (fields.value.elements ?? []).map { ApiextensionsV1SelectableField($0).jsonPath }
     if paths.isEmpty { return }
     // kube-apiserver finds the schema only if both fields are shared by all versions, or neither is.
     guard fields.isShared == sharesSchema,
-      let schema = fields.versions[0][path: "schema", "openAPIV3Schema"]
+      let schema = fields.versions[0].schema?.openAPIV3Schema?.raw
     else {
       return invalid(
         fields.field, "",
@@ -236,7 +256,7 @@ extension RuleChecker {
   {
     do throws(RulePathError) {
       let found = try RulePath.resolve(path, in: ExpressionNode(schema), allowsBrackets: false)
-      if found.path.parts.first == .field("metadata") {
+      if found.path.parts.first == .field((\GenericObject.metadata).fieldPath) {
         invalid(field, .string(path), "must not point to fields in metadata")
       }
       if !["string", "boolean", "integer"].contains(found.type) {

@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import APITypes
 public import Documents
 public import Primitives
 
@@ -14,9 +15,10 @@ public enum StoredCRDs {
   /// dot keeps them apart from the allocators' keys below `/registry/ranges/`.
   public static func problem(with crd: Value, at key: Bytes) -> ByteString? {
     guard isAtOwnKey(crd, key) else { return "name, key, group and plural do not match" }
-    if let error = nameErrors(in: crd).first { return "\(error)" }
+    let crd = CRD(crd)
+    if let error = nameErrors(in: crd).first { return error.description }
     let (group, plural) = (
-      crd.string("spec", "group"), crd.string("spec", "names", "plural")
+      crd.spec.group, crd.spec.names.plural
     )
     return ResourceTable.builtInType(group: group, plural: plural).map {
       "the name is in use by the built-in resource \($0.qualifiedName)"
@@ -25,26 +27,28 @@ public enum StoredCRDs {
 
   /// Returns whether a CRD's name and key are those that follow from its plural and group.
   public static func isAtOwnKey(_ crd: Value, _ key: Bytes) -> Bool {
-    let name = crd.string("spec", "names", "plural") + "." + crd.string("spec", "group")
+    let crd = CRD(crd)
+    let name = crd.spec.names.plural + "." + crd.spec.group
     let type = ResourceTable.kubernetes.type(named: "customresourcedefinitions")
-    return crd.string("metadata", "name") == name
+    return crd.metadata.name == name
       && type?.key(namespace: nil, name: name) == key
   }
 
   /// Validates the names from which storage keys and URL paths are built. These rules are weaker than those for a new
   /// CRD, so that what earlier releases accepted is still served.
-  private static func nameErrors(in crd: Value) -> [FieldError] {
-    var checker = RuleChecker(root: crd, kind: "", replacing: crd)
+  private static func nameErrors(in crd: CRD) -> [FieldError] {
+    var checker = RuleChecker(root: crd.raw, kind: "", replacing: crd.raw)
     checker.checkCRDName(crd)
-    if !crd.string("spec", "group").isEmpty { checker.checkGroup(crd.string("spec", "group")) }
-    for field in ["plural", "singular", "kind", "listKind"] {
-      guard let name = crd[path: "spec", "names", field]?.string, !name.isEmpty else { continue }
-      let label = field == "kind" || field == "listKind" ? name.lowercased() : name
-      checker.invalid("spec.names.\(field)", name, NameRules.errorMessages(label: label))
+    if !crd.spec.group.isEmpty { checker.checkGroup(crd.spec.group) }
+    let kinds = [\CRD.spec.names.kind, \.spec.names.listKind]
+    for field in [\CRD.spec.names.plural, \.spec.names.singular] + kinds {
+      guard let name = crd[field]?.string, !name.isEmpty else { continue }
+      let label = kinds.contains(field) ? name.lowercased() : name
+      checker.invalid(field, name, NameRules.errorMessages(label: label))
     }
     var names: Set<ByteString> = []
-    for (index, version) in crd.list("spec", "versions").enumerated() {
-      let (name, field) = (version["name"]?.string ?? "", "spec.versions[\(index)].name")
+    for (index, version) in crd.spec.versions.enumerated() {
+      let (name, field) = (version.name, \CRD.spec.versions[index].name)
       if !names.insert(name).inserted { checker.duplicate(field, .string(name)) }
       if !name.isEmpty { checker.checkIdentifier(name, at: field) }
     }
@@ -53,13 +57,14 @@ public enum StoredCRDs {
 
   /// Returns why a CRD's schema is not structural. New CRDs are rejected for that, but stored ones may be older.
   public static func structureErrors(in crd: Value) -> [FieldError] {
-    let preserves = crd[path: "spec", "preserveUnknownFields"] == true
+    let crd = CRD(crd)
+    let preserves = crd.spec.preserveUnknownFields
     return WorkBudget.presenting {
-      (preserves ? [.invalid("spec.preserveUnknownFields", true, "must be false")] : [])
-        + crd.list("spec", "versions").enumerated().flatMap { index, version in
-          version[path: "schema", "openAPIV3Schema"].map {
+      (preserves ? [.invalid(\CRD.spec.preserveUnknownFields, true, "must be false")] : [])
+        + crd.spec.versions.enumerated().flatMap { index, version in
+          version[\.schema?.openAPIV3Schema].map {
             SchemaErrors.structure(
-              of: SchemaNode($0, at: "spec.versions[\(index)].schema.openAPIV3Schema"))
+              of: SchemaNode($0, at: (\CRD.spec.versions[index].schema?.openAPIV3Schema).fieldPath))
           } ?? []
         }
     }

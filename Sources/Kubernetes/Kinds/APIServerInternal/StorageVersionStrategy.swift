@@ -1,8 +1,16 @@
 internal import APIMachinery
+internal import APITypes
 internal import Primitives
 
-struct StorageVersionStrategy: UntypedStrategy {
+struct StorageVersionStrategy: ResourceStrategy {
+  typealias Object = GenericObject
+
   var kinds: [ByteString] { ["internal.apiserver.k8s.io/StorageVersion"] }
-  var statusWritesMetadata: Bool { false }
-  var nameRule: NameRules.Rule { .pathSegment }
+
+  var traits: KindTraits {
+    KindTraits {
+      $0.statusWritesMetadata = false
+      $0.nameRule = .pathSegment
+    }
+  }
 }

@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import APITypes
 public import Documents
 public import Primitives
 
@@ -6,23 +7,26 @@ public import Primitives
 public enum ReviewSelector {
   /// Validates a selector. Unknown operators are allowed, because a newer client may know more.
   public static func errors(in selector: Value, named name: ByteString) -> [FieldError] {
-    let path = "spec.resourceAttributes.\(name)"
+    let selector = LabelSelectorAttributes(selector)
+    let path = "\(\SubjectAccessReview.spec.resourceAttributes).\(name)"
     return RuleChecker.collect(selector) { checker in
       checker.inside(.field(path)) { checker in
-        let raw = selector.string("rawSelector")
-        if !raw.isEmpty, !selector.list("requirements").isEmpty {
+        let raw = selector.rawSelector
+        if !raw.isEmpty, !selector.requirements.isEmpty {
           checker.invalid(
-            "rawSelector", .string(raw), "may not specified at the same time as requirements")
-        } else if raw.isEmpty, selector.list("requirements").isEmpty {
+            \LabelSelectorAttributes.rawSelector, .string(raw),
+            "may not specified at the same time as requirements")
+        } else if raw.isEmpty, selector.requirements.isEmpty {
           checker.required(
-            "requirements", "when \(path) is specified, requirements or rawSelector is required")
+            \LabelSelectorAttributes.requirements,
+            "when \(path) is specified, requirements or rawSelector is required")
         }
-        checker.each("requirements", of: selector) { checker, _, requirement in
+        checker.each(\.requirements, of: selector) { checker, _, requirement in
           _ = checker.checkOperands(of: requirement)
-          if name == "labelSelector" {
+          if name == (\ResourceAttributes.labelSelector).fieldPath {
             checker.checkLabelSyntax(of: requirement)
-          } else if requirement.string("key").isEmpty {
-            checker.required("key", "must be specified")
+          } else if requirement.key.isEmpty {
+            checker.required(\FieldSelectorRequirement.key, "must be specified")
           }
         }
       }

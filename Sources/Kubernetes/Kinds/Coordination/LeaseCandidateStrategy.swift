@@ -1,7 +1,15 @@
+internal import APITypes
 internal import Primitives
 
-struct LeaseCandidateStrategy: UntypedStrategy {
+struct LeaseCandidateStrategy: ResourceStrategy {
+  typealias Object = GenericObject
+
   var kinds: [ByteString] { ["coordination.k8s.io/LeaseCandidate"] }
-  var allowsCreateOnUpdate: Bool { true }
-  var allowsUnconditionalUpdate: Bool { false }
+
+  var traits: KindTraits {
+    KindTraits {
+      $0.allowsCreateOnUpdate = true
+      $0.allowsUnconditionalUpdate = false
+    }
+  }
 }
