@@ -261,9 +261,7 @@ struct ObjectUpdate: Sendable {
     var old = before
     if let subresource {
       // Exempt the otherwise immutable fields that this subresource exists to change.
-      for field in strategy.specFields(writtenBy: subresource) {
-        old = old.with("spec", old["spec"]?.with(field, new[path: "spec", field]))
-      }
+      old = old.resetting(strategy.specFields(writtenBy: subresource), to: new)
     }
     var errors =
       target.type.isCustom

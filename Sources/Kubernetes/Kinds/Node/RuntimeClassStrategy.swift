@@ -1,35 +1,39 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct RuntimeClassStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["node.k8s.io/RuntimeClass"] }
-  var allowsCreateOnUpdate: Bool { true }
-  var allowsUnconditionalUpdate: Bool { false }
-  var cells: [ByteString: Cell] { Cells.runtimeClassCells }
-  var immutableFields: [ImmutableField<Value>] { [.init("handler")] }
-  var finalizerDomains: FinalizerDomains { .optional }
+struct RuntimeClassStrategy: ResourceStrategy {
+  typealias Object = RuntimeClass
 
-  var fieldRules: FieldRules {
-    ["node.v1.RuntimeClass": ["handler": .label], "node.v1.Scheduling": ["nodeSelector": .labels]]
+  var kinds: [ByteString] { ["node.k8s.io/RuntimeClass"] }
+
+  var traits: KindTraits {
+    KindTraits {
+      $0.allowsCreateOnUpdate = true
+      $0.allowsUnconditionalUpdate = false
+      $0.finalizerDomains = .optional
+    }
   }
 
-  var typeChecks: TypeChecks {
+  var immutableFields: [ImmutableField<RuntimeClass>] { [.init(\.handler)] }
+
+  var typeRules: [TypeRule] {
     [
+      .fields(RuntimeClass.self, rules: [\.handler: .label]),
+      .fields(Scheduling.self, rules: [\.nodeSelector: .labels]),
       // The overhead follows the rules for a container's limits, and errors name it so.
-      "node.v1.Overhead": { $0.checkResources(Value.emptyObject.with("limits", $1["podFixed"])) },
-      "node.v1.Scheduling": { checker, scheduling in
-        var seen: Set<Value> = []
-        checker.each("tolerations", in: scheduling.list("tolerations")) {
-          if !seen.insert($1.with("tolerationSeconds", nil)).inserted { $0.duplicate("", $1) }
+      .check(Overhead.self) { $0.checkOverhead($1.podFixed) },
+      .check(Scheduling.self) { checker, scheduling in
+        var seen: Set<Toleration> = []
+        checker.each(\.tolerations, of: scheduling) {
+          if !seen.insert($2.withoutDuration).inserted { $0.duplicate("", $2.raw) }
         }
       },
     ]
   }
 }
 
-extension Cells {
-  fileprivate static let runtimeClassCells: [ByteString: Cell] = [
-    "Handler": { object, _ in object.string("handler") }
-  ]
+extension RuntimeClassStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<RuntimeClass>] { ["Handler": { object, _ in object.handler }] }
 }

@@ -1,23 +1,31 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct DeviceClassStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["resource.k8s.io/DeviceClass"] }
-  var returnsDeletedObject: Bool { true }
-  var generation: GenerationPolicy { .countsChanges }
+struct DeviceClassStrategy: ResourceStrategy {
+  typealias Object = DeviceClass
 
-  var typeChecks: TypeChecks { ["resource.v1.DeviceClassSpec": { $0.checkDeviceClass($1) }] }
+  var kinds: [ByteString] { ["resource.k8s.io/DeviceClass"] }
+
+  var traits: KindTraits {
+    KindTraits {
+      $0.returnsDeletedObject = true
+      $0.generation = .countsChanges
+    }
+  }
+
+  var typeRules: [TypeRule] { [.check(DeviceClassSpec.self) { $0.checkDeviceClass($1) }] }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkDeviceClass(_ spec: Value) {
+  fileprivate mutating func checkDeviceClass(_ spec: DeviceClassSpec) {
     checkDeviceSelectors(of: spec)
-    eachLimited("config", of: spec, max: 32) { $0.checkDeviceConfiguration($1) }
-    if let name = spec["extendedResourceName"]?.string,
+    eachLimited(\.config, of: spec, max: 32) { $0.checkDeviceConfiguration($1) }
+    if let name = spec.extendedResourceName,
       !Self.isExtended(name) || !NameRules.isQualifiedName("requests." + name)
     {
-      invalid("extendedResourceName", name, ["must be a valid extended resource name"])
+      invalid(\.extendedResourceName, of: spec, "must be a valid extended resource name")
     }
   }
 }

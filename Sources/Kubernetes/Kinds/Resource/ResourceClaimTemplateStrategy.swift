@@ -1,40 +1,28 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct ResourceClaimTemplateStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["resource.k8s.io/ResourceClaimTemplate"] }
-  var returnsDeletedObject: Bool { true }
-  var immutableFields: [ImmutableField<Value>] { [.init("spec")] }
+struct ResourceClaimTemplateStrategy: RequestStrategy {
+  typealias Object = ResourceClaimTemplate
 
-  func validateEmptyLists(in request: Value) -> [FieldError] {
-    ["finalizers", "managedFields", "ownerReferences"].filter {
-      request[path: "spec", "metadata", $0] == .array([])
-    }.map {
-      .forbidden("spec.metadata.\($0)", "cannot be set")
-    }
+  var kinds: [ByteString] { ["resource.k8s.io/ResourceClaimTemplate"] }
+  var traits: KindTraits { KindTraits { $0.returnsDeletedObject = true } }
+  var immutableFields: [ImmutableField<ResourceClaimTemplate>] { [.init(\.spec)] }
+
+  func validateEmptyLists(in request: ResourceClaimTemplate) -> [FieldError] {
+    let fields: [Object.Field] = [
+      \.spec.metadata.finalizers, \.spec.metadata.managedFields, \.spec.metadata.ownerReferences,
+    ]
+    return fields.filter { request[$0] == .array([]) }.map { .forbidden($0, "cannot be set") }
   }
 
-  var typeChecks: TypeChecks {
+  var typeRules: [TypeRule] {
     [
-      "resource.v1.ResourceClaimTemplateSpec": { checker, template in
-        checker.ifSet("metadata", of: template) { $0.checkClaimTemplateMetadata($1) }
-        checker.ifSet("spec", of: template) { $0.checkResourceClaim($1) }
+      .check(ResourceClaimTemplateSpec.self) { checker, template in
+        checker.ifSet(\.metadata, of: template) { $0.checkClaimTemplateMetadata($1) }
+        checker.ifSet(\.spec, of: template) { $0.checkResourceClaim($1) }
       }
     ]
-  }
-}
-
-extension RuleChecker {
-  fileprivate mutating func checkClaimTemplateMetadata(_ metadata: Value) {
-    for member in metadata.object?.members ?? [] {
-      switch member.name {
-      case "labels": checkLabels(member.value, at: "labels")
-      case "annotations": checkAnnotations(member.value, at: "annotations")
-      // kube-apiserver derives the path from the name of the Go field.
-      case "uid": forbidden("uID", "cannot be set")
-      default: if !member.value.isNull { forbidden(member.name, "cannot be set") }
-      }
-    }
   }
 }

@@ -1,78 +1,77 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
 extension RuleChecker {
   // MARK: Spec
 
-  mutating func checkResourceClaim(_ spec: Value) {
+  mutating func checkResourceClaim(_ spec: ResourceClaimSpec) {
     let names = Self.requestNames(in: spec)
-    ifSet("devices", of: spec) { checker, claim in
-      checker.eachLimited("requests", of: claim, max: 32, key: { $0["name"] }) {
+    ifSet(\.devices, of: spec) { checker, claim in
+      checker.eachLimited(\.requests, of: claim, max: 32, key: { $0[\.name] }) {
         $0.checkDeviceRequest($1)
       }
-      checker.eachLimited("constraints", of: claim, max: 32) { checker, constraint in
+      checker.eachLimited(\.constraints, of: claim, max: 32) { checker, constraint in
         checker.checkRequestReferences(of: constraint, names)
         checker.checkConstrainedAttribute(of: constraint)
       }
-      checker.eachLimited("config", of: claim, max: 32) { checker, configuration in
-        checker.checkRequestReferences(of: configuration, names)
-        checker.checkDeviceConfiguration(configuration)
+      checker.eachLimited(\.config, of: claim, max: 32) { checker, configuration in
+        checker.checkRequestReferences(of: configuration.as(DeviceConstraint.self), names)
+        checker.checkDeviceConfiguration(configuration.as(DeviceClassConfiguration.self))
       }
     }
   }
 
   /// Returns the names of a claim's requests, and those of their subrequests as `request/subrequest`.
-  private static func requestNames(in spec: Value?) -> Set<ByteString> {
+  private static func requestNames(in spec: ResourceClaimSpec) -> Set<ByteString> {
     Set(
-      (spec?.list("devices", "requests") ?? []).flatMap { request in
-        let name = request.string("name")
-        return [name] + request.list("firstAvailable").map { "\(name)/\($0.string("name"))" }
+      spec.devices.requests.flatMap { request in
+        [request.name] + request.firstAvailable.map { "\(request.name)/\($0.name)" }
       })
   }
 
-  private mutating func checkDeviceRequest(_ request: Value) {
-    checkDeviceLabel(request.string("name"), at: "name")
+  private mutating func checkDeviceRequest(_ request: DeviceRequest) {
+    checkDeviceLabel(request.name, at: \DeviceRequest.name)
     let rule = "exactly one of `exactly` or `firstAvailable` is required"
-    switch (request["exactly"], request["firstAvailable"]) {
+    switch (request.exactly, request[\.firstAvailable]) {
     case (nil, nil): required("", rule)
     case (_?, _?): invalid("", nil, "\(rule), but multiple fields are set")
     default:
-      ifSet("exactly", of: request) { $0.checkRequestedDevices($1) }
-      eachLimited("firstAvailable", of: request, max: 8, key: { $0["name"] }) {
+      ifSet(\.exactly, of: request) { $0.checkRequestedDevices($1) }
+      eachLimited(\.firstAvailable, of: request, max: 8, key: { $0[\.name] }) {
         checker, alternative in
-        checker.checkDeviceLabel(alternative.string("name"), at: "name")
-        checker.checkRequestedDevices(alternative)
+        checker.checkDeviceLabel(alternative.name, at: \DeviceSubRequest.name)
+        checker.checkRequestedDevices(alternative.as(ExactDeviceRequest.self))
       }
     }
   }
 
-  private mutating func checkRequestedDevices(_ request: Value) {
-    requireName("deviceClassName", of: request, .subdomain)
-    checkDeviceSelectors(of: request)
-    allowChoice("allocationMode", of: request, ["All", "ExactCount"])
-    if request["allocationMode"] == "ExactCount" { check(request["count"], .positive, at: "count") }
-    if request["allocationMode"] == "All", let count = request["count"] {
-      invalid("count", count, "must not be specified when allocationMode is 'All'")
+  private mutating func checkRequestedDevices(_ request: ExactDeviceRequest) {
+    requireName(\.deviceClassName, of: request, .subdomain)
+    checkDeviceSelectors(of: request.as(DeviceClassSpec.self))
+    allowChoice(\.allocationMode, of: request, ["All", "ExactCount"])
+    if request.allocationMode == .exactCount { check(\.count, of: request, .positive) }
+    if request.allocationMode == .all, request.count != 0 {
+      invalid(\.count, of: request, "must not be specified when allocationMode is 'All'")
     }
-    each("tolerations", of: request) { checker, _, toleration in
-      if let key = toleration["key"] { checker.check(key, .qualifiedName, at: "key") }
+    each(\.tolerations, of: request) { checker, _, toleration in
+      checker.check(ifSet: \.key, of: toleration, .qualifiedName)
       checker.checkMembers(
         of: toleration,
-        ["operator": .oneOf(["Equal", "Exists"]), "effect": .oneOf(Self.deviceTaintEffects)])
-      let value = toleration.string("value")
-      if toleration["operator"] == "Equal" {
-        checker.invalid("value", value, NameRules.errorMessages(labelValue: value))
-      } else if toleration["operator"] == "Exists", !value.isEmpty {
-        checker.invalid("value", value, ["must be empty for operator `Exists`"])
+        [\.operator: .oneOf(["Equal", "Exists"]), \.effect: .oneOf(Self.deviceTaintEffects)])
+      let value = toleration.value
+      if toleration.operator == .equal {
+        checker.invalid(\DeviceToleration.value, value, NameRules.errorMessages(labelValue: value))
+      } else if toleration.operator == .exists, !value.isEmpty {
+        checker.invalid(\DeviceToleration.value, value, ["must be empty for operator `Exists`"])
       }
     }
   }
 
-  private mutating func checkConstrainedAttribute(of constraint: Value) {
-    guard
-      let field = ["matchAttribute", "distinctAttribute"].first(where: { constraint[$0] != nil })
-    else {
+  private mutating func checkConstrainedAttribute(of constraint: DeviceConstraint) {
+    let fields = [\DeviceConstraint.matchAttribute, \.distinctAttribute]
+    guard let field = fields.first(where: { constraint[$0] != nil }) else {
       return required(
         "",
         #"exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set"#
@@ -86,20 +85,21 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkRequestReferences(of owner: Value, _ names: Set<ByteString>) {
-    eachLimited("requests", of: owner, max: 32, key: { $0 }) {
-      $0.checkRequestReference($1.string ?? "", at: "", names)
+  private mutating func checkRequestReferences(of owner: DeviceConstraint, _ names: Set<ByteString>)
+  {
+    eachLimited(\.requests, of: owner, max: 32, key: \.raw) {
+      $0.checkRequestReference($1, at: "", names)
     }
   }
 
   private mutating func checkRequestReference(
-    _ name: ByteString, at field: ByteString, _ names: Set<ByteString>
+    _ name: ByteString, at field: any FieldName, _ names: Set<ByteString>
   ) {
     let parts = name.parts(separatedBy: "/")
     for part in parts where parts.count <= 2 { checkDeviceLabel(part, at: field) }
     if parts.count <= 2, names.contains(name) { return }
     invalid(
-      field, .string(name),
+      field, name.raw,
       "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'"
     )
   }
@@ -107,96 +107,96 @@ extension RuleChecker {
   // MARK: Status
 
   /// Returns what identifies a device, or a share of it, in an allocation result or a device status.
-  static func deviceID(of device: Value) -> Value {
-    .array(["driver", "pool", "device", "shareID"].map { .string(device.string($0)) })
+  static func deviceID(of device: AllocatedDeviceStatus) -> Value {
+    .array([device.driver, device.pool, device.device, device.shareID ?? ""].map(\.raw))
   }
 
-  static func allocatedDevices(in status: Value?) -> Set<Value> {
-    Set((status?.list("allocation", "devices", "results") ?? []).map(deviceID))
+  static func allocatedDevices(in status: ResourceClaimStatus) -> Set<Value> {
+    Set(status.allocation?.devices.results.map { deviceID(of: .init($0.raw)) } ?? [])
   }
 
-  mutating func checkResourceClaimStatus(_ status: Value) {
-    eachLimited("reservedFor", of: status, max: 256, key: { $0["uid"] }) {
-      $0.checkMembers(of: $1, ["resource": .present, "name": .present, "uid": .present])
+  mutating func checkResourceClaimStatus(_ status: ResourceClaimStatus) {
+    eachLimited(\.reservedFor, of: status, max: 256, key: { $0[\.uid] }) {
+      $0.checkMembers(of: $1, [\.resource: .present, \.name: .present, \.uid: .present])
     }
-    let consumers = Set(status.list("reservedFor"))
-    if !consumers.isEmpty, status["allocation"] == nil {
-      forbidden("reservedFor", "may not be specified when `allocated` is not set")
-    } else if root[path: "metadata", "deletionTimestamp"] != nil,
-      !consumers.isSubset(of: old?.list("status", "reservedFor") ?? [])
-    {
+    let (consumers, stored) = (Set(status.reservedFor), ResourceClaim(old ?? .null).status)
+    if !consumers.isEmpty, status.allocation == nil {
       forbidden(
-        "reservedFor",
+        \ResourceClaimStatus.reservedFor, "may not be specified when `allocated` is not set")
+    } else if root.metadata.deletionTimestamp != nil, !consumers.isSubset(of: stored.reservedFor) {
+      forbidden(
+        \ResourceClaimStatus.reservedFor,
         "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set")
     }
     let allocated = Self.allocatedDevices(in: status)
-    eachLimited("devices", of: status, max: .max, key: Self.deviceID) { checker, device in
+    eachLimited(\.devices, of: status, max: .max, key: Self.deviceID) { checker, device in
       checker.checkDeviceStatus(device)
       let identity = Self.deviceID(of: device)
       if !allocated.contains(identity) {
         checker.invalid("", identity, "must be an allocated device in the claim")
       }
     }
-    ifSet("allocation", of: status) { checker, allocation in
-      if let before = checker.old?[path: "status", "allocation"] {
-        checker.immutable("", from: before, to: allocation)
+    ifSet(\.allocation, of: status) { checker, allocation in
+      if let before = stored.allocation {
+        checker.immutable("", from: before.raw, to: allocation.raw)
       } else {
         checker.checkAllocation(allocation)
       }
     }
   }
 
-  private mutating func checkAllocation(_ allocation: Value) {
-    let names = Self.requestNames(in: root["spec"])
-    ifSet("devices", of: allocation) { checker, devices in
-      checker.eachLimited("results", of: devices, max: 32) { checker, result in
-        checker.checkRequestReference(result.string("request"), at: "request", names)
-        checker.checkDeviceID(of: result)
-        checker.checkBindingConditions(of: result)
+  private mutating func checkAllocation(_ allocation: AllocationResult) {
+    let names = Self.requestNames(in: ResourceClaim(root).spec)
+    ifSet(\.devices, of: allocation) { checker, devices in
+      checker.eachLimited(\.results, of: devices, max: 32) { checker, result in
+        checker.checkRequestReference(
+          result.request, at: \DeviceRequestAllocationResult.request, names)
+        checker.checkDeviceID(of: result.as(AllocatedDeviceStatus.self))
+        checker.checkBindingConditions(of: result.as(Device.self))
       }
-      checker.eachLimited("config", of: devices, max: 64) { checker, configuration in
-        checker.requireChoice("source", of: configuration, ["FromClaim", "FromClass"])
-        checker.checkRequestReferences(of: configuration, names)
-        checker.checkDeviceConfiguration(configuration)
+      checker.eachLimited(\.config, of: devices, max: 64) { checker, configuration in
+        checker.requireChoice(\.source, of: configuration, ["FromClaim", "FromClass"])
+        checker.checkRequestReferences(of: configuration.as(DeviceConstraint.self), names)
+        checker.checkDeviceConfiguration(configuration.as(DeviceClassConfiguration.self))
       }
     }
-    ifSet("nodeSelector", of: allocation) { $0.check($1, as: "core.v1.NodeSelector") }
+    ifSet(\.nodeSelector, of: allocation) { $0.check($1.raw, as: "core.v1.NodeSelector") }
   }
 
-  private mutating func checkDeviceID(of device: Value) {
-    checkDeviceDriver(device.string("driver"))
-    checkPoolName("pool", of: device)
-    checkDeviceLabel(device.string("device"), at: "device")
-    guard let share = device["shareID"]?.string else { return }
+  private mutating func checkDeviceID(of device: AllocatedDeviceStatus) {
+    checkDeviceDriver(device.driver)
+    checkPoolName(\.pool, of: device)
+    checkDeviceLabel(device.device, at: \AllocatedDeviceStatus.device)
+    guard let share = device.shareID else { return }
     if share.parts(separatedBy: "-").map(\.utf8.count) != [8, 4, 4, 4, 12]
       || !share.utf8.allSatisfy("-0123456789abcdef".utf8.contains)
     {
       invalid(
-        "shareID", .string(share),
+        \AllocatedDeviceStatus.shareID, share.raw,
         "uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase "
           + "hexadecimal characters")
     }
   }
 
-  private mutating func checkDeviceStatus(_ device: Value) {
+  private mutating func checkDeviceStatus(_ device: AllocatedDeviceStatus) {
     checkDeviceID(of: device)
-    if device.list("conditions").count > 8 {
-      tooMany("conditions", device.list("conditions").count, max: 8)
+    if device.conditions.count > 8 {
+      tooMany(\AllocatedDeviceStatus.conditions, device.conditions.count, max: 8)
     }
-    checkConditions(of: device)
-    if let data = device["data"] { checkDriverData(data, at: "data") }
-    ifSet("networkData", of: device) { checker, network in
-      checker.limitLength("interfaceName", of: network, bytesMax: 256)
-      checker.limitLength("hardwareAddress", of: network, bytesMax: 128)
-      checker.eachLimited("ips", of: network, max: 16, key: { $0 }) { checker, address in
-        guard let range = IPRange(address.string ?? "") else {
+    checkConditions(\.conditions, of: device)
+    if let data = device.data { checkDriverData(data, at: \AllocatedDeviceStatus.data) }
+    ifSet(\.networkData, of: device) { checker, network in
+      checker.limitLength(\.interfaceName, of: network, bytesMax: 256)
+      checker.limitLength(\.hardwareAddress, of: network, bytesMax: 128)
+      checker.eachLimited(\.ips, of: network, max: 16, key: \.raw) { checker, address in
+        guard let range = IPRange(address) else {
           return checker.invalid(
-            "", address,
+            "", address.raw,
             "must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)")
         }
         let canonical = "\(range.address.text)/\(range.length)"
-        if canonical != address.string {
-          checker.invalid("", address, "must be in canonical form (\"\(canonical)\")")
+        if canonical != address {
+          checker.invalid("", address.raw, "must be in canonical form (\"\(canonical)\")")
         }
       }
     }

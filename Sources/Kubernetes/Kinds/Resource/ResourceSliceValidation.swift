@@ -1,45 +1,45 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
 extension RuleChecker {
-  mutating func checkResourceSlice(_ spec: Value) {
-    checkDeviceDriver(spec.string("driver"))
-    ifSet("pool", of: spec) { checker, pool in
-      checker.checkPoolName("name", of: pool)
-      checker.check(pool["resourceSliceCount"], .positive, at: "resourceSliceCount")
-      if pool.number("generation") < 0 {
-        checker.invalid("generation", pool["generation"], "must be greater than or equal to zero")
+  mutating func checkResourceSlice(_ spec: ResourceSliceSpec) {
+    checkDeviceDriver(spec.driver)
+    ifSet(\.pool, of: spec) { checker, pool in
+      checker.checkPoolName(\.name, of: pool)
+      checker.check(\.resourceSliceCount, of: pool, .positive)
+      if pool.generation < 0 {
+        checker.invalid(\.generation, of: pool, "must be greater than or equal to zero")
       }
     }
     checkNodeAccess(
       of: spec,
       "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required",
       ifSeveral: ", but multiple fields are set")
-    if let selector = spec["nodeSelector"], selector.list("nodeSelectorTerms").count != 1 {
+    if let selector = spec.nodeSelector, selector.nodeSelectorTerms.count != 1 {
       invalid(
-        "nodeSelector.nodeSelectorTerms", selector["nodeSelectorTerms"],
-        "must have exactly one node selector term")
+        \.nodeSelector?.nodeSelectorTerms, of: spec, "must have exactly one node selector term")
     }
-    if spec["sharedCounters"] != nil, spec["devices"] != nil {
+    if !spec.sharedCounters.isEmpty, !spec.devices.isEmpty {
       invalid("", "", ["only one of `sharedCounters` or `devices` is allowed"])
     }
-    let hasLargeDevices = spec.list("devices").contains {
-      $0["taints"] != nil || $0["consumesCounters"] != nil
+    let hasLargeDevices = spec.devices.contains {
+      !$0.taints.isEmpty || !$0.consumesCounters.isEmpty
     }
-    eachLimited("devices", of: spec, max: hasLargeDevices ? 64 : 128, key: { $0["name"] }) {
-      $0.checkDevice($1, selectsNodes: spec["perDeviceNodeSelection"] == true)
+    eachLimited(\.devices, of: spec, max: hasLargeDevices ? 64 : 128, key: { $0[\.name] }) {
+      $0.checkDevice($1, selectsNodes: spec.perDeviceNodeSelection == true)
     }
-    checkCounterSets("sharedCounters", of: spec, max: 8, key: "name")
+    checkCounterSets(\.sharedCounters, of: spec, max: 8, key: \.name)
   }
 
-  private static let nodeAccessFields = [
-    "nodeName", "nodeSelector", "allNodes", "perDeviceNodeSelection",
+  private static let nodeAccessFields: [ResourceSliceSpec.Field] = [
+    \.nodeName, \.nodeSelector, \.allNodes, \.perDeviceNodeSelection,
   ]
 
   /// Requires exactly one of the fields that say which nodes can use a slice or a device.
   private mutating func checkNodeAccess(
-    of owner: Value, _ rule: ByteString, ifSeveral suffix: ByteString = ""
+    of owner: ResourceSliceSpec, _ rule: ByteString, ifSeveral suffix: ByteString = ""
   ) {
     var found: [ByteString] = []
     for field in Self.nodeAccessFields {
@@ -50,77 +50,80 @@ extension RuleChecker {
       default: found.append("`\(field)`")
       }
     }
-    check(owner["nodeName"], .subdomain, at: "nodeName")
+    check(\.nodeName, of: owner, .subdomain)
     if found.isEmpty { required("", rule) }
     if found.count > 1 { invalid("", "{\(found.joined(separator: ", "))}", [rule + suffix]) }
   }
 
-  private mutating func checkCounterSets(
-    _ field: ByteString, of owner: Value, max: Int, key: ByteString
+  private mutating func checkCounterSets<View: ObjectView, Element: ObjectView>(
+    _ field: KeyPath<View, ListView<Element>>, of owner: View, max: Int,
+    key: PartialKeyPath<Element>
   ) {
     eachLimited(field, of: owner, max: max, key: { $0[key] }) { checker, set in
       checker.requireName(key, of: set, .label)
-      let counters = set["counters"]?.object?.members ?? []
-      if counters.isEmpty { checker.required("counters") }
-      if counters.count > 32 { return checker.tooMany("counters", counters.count, max: 32) }
-      for counter in counters { checker.checkDeviceLabel(counter.name, at: "counters") }
+      let (map, counters) = (\CounterSet.counters, set.as(CounterSet.self).counters)
+      if counters.isEmpty { checker.required(map) }
+      if counters.count > 32 { return checker.tooMany(map, counters.count, max: 32) }
+      for counter in counters { checker.checkDeviceLabel(counter.key, at: map) }
     }
   }
 
-  private mutating func checkDevice(_ device: Value, selectsNodes: Bool) {
-    checkDeviceLabel(device.string("name"), at: "name")
-    let count =
-      (device["attributes"]?.object?.count ?? 0) + (device["capacity"]?.object?.count ?? 0)
+  private mutating func checkDevice(_ device: Device, selectsNodes: Bool) {
+    checkDeviceLabel(device.name, at: \Device.name)
+    let count = device.attributes.count + device.capacity.count
     if count > 32 {
       invalid(
         "", .integer(Int64(count)),
         "the total number of attributes and capacities must not exceed 32")
     }
-    eachNamed("attributes", of: device) { $0.checkDeviceAttribute($1) }
-    eachNamed("capacity", of: device) { checker, capacity in
-      checker.ifSet("requestPolicy", of: capacity) { checker, policy in
-        guard device["allowMultipleAllocations"] == true else {
+    eachNamed(\.attributes, of: device) { $0.checkDeviceAttribute($1) }
+    eachNamed(\.capacity, of: device) { checker, capacity in
+      checker.ifSet(\.requestPolicy, of: capacity) { checker, policy in
+        guard device.allowMultipleAllocations == true else {
           return checker.forbidden("", "allowMultipleAllocations must be true")
         }
-        checker.checkRequestPolicy(policy, capacity: Amount(capacity["value"]))
+        checker.checkRequestPolicy(policy, capacity: Amount(capacity.value))
       }
     }
-    eachLimited("taints", of: device, max: 16) { checker, taint in
-      checker.check(taint["key"], .qualifiedName, at: "key")
+    eachLimited(\.taints, of: device, max: 16) { checker, taint in
+      checker.check(\.key, of: taint, .qualifiedName)
       checker.invalid(
-        "value", taint.string("value"), NameRules.errorMessages(labelValue: taint.string("value")))
-      checker.requireChoice("effect", of: taint, Self.deviceTaintEffects)
+        \DeviceTaint.value, taint.value, NameRules.errorMessages(labelValue: taint.value))
+      checker.requireChoice(\.effect, of: taint, Self.deviceTaintEffects)
     }
-    checkCounterSets("consumesCounters", of: device, max: 2, key: "counterSet")
+    checkCounterSets(\.consumesCounters, of: device, max: 2, key: \.counterSet)
     let condition = "`perDeviceNodeSelection` is set to true in the ResourceSlice spec"
+    let access = device.as(ResourceSliceSpec.self)
     if selectsNodes {
       checkNodeAccess(
-        of: device,
+        of: access,
         "exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when \(condition)")
-    } else if Self.nodeAccessFields.contains(where: { device[$0] != nil }) {
+    } else if Self.nodeAccessFields.contains(where: { access[$0] != nil }) {
       invalid("", nil, "`nodeName`, `nodeSelector` and `allNodes` can only be set if \(condition)")
     }
     checkBindingConditions(of: device)
   }
 
   /// Validates the keys of a map of attributes or capacities, and runs `body` for each value.
-  private mutating func eachNamed(
-    _ field: ByteString, of device: Value, _ body: (inout RuleChecker, Value) -> Void
+  private mutating func eachNamed<Content>(
+    _ field: KeyPath<Device, MapView<Content>>, of device: Device,
+    _ body: (inout RuleChecker, Content) -> Void
   ) {
-    for member in device[field]?.object?.members ?? [] {
-      checkAttributeName(member.name, at: field)
-      inside(.field(field), .key(member.name)) { body(&$0, member.value) }
+    for (name, content) in device[keyPath: field] {
+      checkAttributeName(name, at: field)
+      inside(.field(field), .key(name)) { body(&$0, content) }
     }
   }
 
-  private mutating func checkDeviceAttribute(_ attribute: Value) {
-    if attribute.object?.count != 1 {
-      invalid("", attribute == .emptyObject ? "" : attribute, "exactly one value must be specified")
+  private mutating func checkDeviceAttribute(_ attribute: DeviceAttribute) {
+    if attribute.raw.object?.count != 1 {
+      invalid("", attribute.isEmpty ? "" : attribute.raw, "exactly one value must be specified")
     }
-    if let version = attribute["version"]?.string, !Self.isSemanticVersion(version) {
-      invalid("version", version, ["must be a string compatible with semver.org spec 2.0.0"])
+    if let version = attribute.version, !Self.isSemanticVersion(version) {
+      invalid(\.version, of: attribute, "must be a string compatible with semver.org spec 2.0.0")
     }
-    for field in ["string", "version"] { limitLength(field, of: attribute, bytesMax: 64) }
+    limitLength(\.string, of: attribute, bytesMax: 64)
+    limitLength(\.version, of: attribute, bytesMax: 64)
   }
 
   /// Source: https://semver.org/spec/v2.0.0.html.
@@ -156,8 +159,10 @@ extension RuleChecker {
     var units: Int128 { (billionths + billionths.signum() * 999_999_999) / 1_000_000_000 }
   }
 
-  private mutating func checkRequestPolicy(_ policy: Value, capacity: Amount) {
-    let fields = ["validValues", "validRange"].filter { policy[$0] != nil }
+  private mutating func checkRequestPolicy(_ policy: CapacityRequestPolicy, capacity: Amount) {
+    let fields = CapacityRequestPolicy.paths(\.validValues, \.validRange).filter {
+      policy.raw[$0] != nil
+    }
     guard let field = fields.first else { return }
     if fields.count > 1 {
       return forbidden(
@@ -165,20 +170,22 @@ extension RuleChecker {
         #"exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time"#
       )
     }
-    if policy["default"] == nil { return required("default", "required when \(field) is defined") }
-    let standard = Amount(policy["default"])
-    guard field == "validValues" else {
-      return ifSet(field, of: policy) {
+    if policy.default == nil {
+      return required(\CapacityRequestPolicy.default, "required when \(field) is defined")
+    }
+    let standard = Amount(policy.default)
+    guard policy.validRange == nil else {
+      return ifSet(\.validRange, of: policy) {
         $0.checkRequestRange($1, default: standard, capacity: capacity)
       }
     }
-    let values = policy.list(field).map(Amount.init)
+    let values = policy.validValues.map(Amount.init)
     for index in values.indices.dropFirst()
     where values[index - 1].billionths > values[index].billionths {
       invalid(
         "\(field)[\(index)]", values[index].text, ["values must be sorted in ascending order"])
     }
-    eachLimited(field, of: policy, max: 10, key: { .string("\(Amount($0).units)") }) {
+    eachLimited(\.validValues, of: policy, max: 10, key: { .string("\(Amount($0).units)") }) {
       checker, value in
       if Amount(value).billionths > capacity.billionths {
         checker.invalid("", value, "option is larger than capacity value: \(capacity.text)")
@@ -190,35 +197,37 @@ extension RuleChecker {
   }
 
   private mutating func checkRequestRange(
-    _ range: Value, default standard: Amount, capacity: Amount
+    _ range: CapacityRequestPolicyRange, default standard: Amount, capacity: Amount
   ) {
-    func limit(_ field: ByteString, _ value: Amount, to bound: Amount, _ rule: ByteString) {
+    typealias Bounds = CapacityRequestPolicyRange
+    func limit(_ field: Bounds.Field, _ value: Amount, to bound: Amount, _ rule: ByteString) {
       if value.billionths > bound.billionths {
         invalid(field, value.text, ["\(rule): \(bound.text)"])
       }
     }
-    if range["min"] == nil { return required("min", "required when validRange is defined") }
-    let (low, high) = (Amount(range["min"]), range["max"].map(Amount.init))
-    limit("min", low, to: capacity, "min is larger than capacity value")
+    if range.min == nil { return required(\Bounds.min, "required when validRange is defined") }
+    let (low, high) = (Amount(range.min), range.max.map(Amount.init))
+    limit(\.min, low, to: capacity, "min is larger than capacity value")
     if standard.billionths < low.billionths {
-      invalid("min", standard.text, ["default is less than min: \(low.text)"])
+      invalid(\Bounds.min, standard.text, ["default is less than min: \(low.text)"])
     }
     if let high {
-      limit("max", low, to: high, "min is larger than max")
-      limit("max", high, to: capacity, "max is larger than capacity value")
-      limit("max", standard, to: high, "default is more than max")
+      limit(\.max, low, to: high, "min is larger than max")
+      limit(\.max, high, to: capacity, "max is larger than capacity value")
+      limit(\.max, standard, to: high, "default is more than max")
     }
-    guard let step = range["step"].map(Amount.init) else { return }
-    if step.units == 0 { return invalid("step", step.text, ["must be greater than zero"]) }
+    guard let step = range.step.map(Amount.init) else { return }
+    if step.units == 0 { return invalid(\Bounds.step, step.text, ["must be greater than zero"]) }
     let second = low.billionths + step.billionths
     if second > capacity.billionths {
       let text = Quantity(billionths: second).canonical
       invalid(
-        "step", step.text, ["one step \(text) is larger than capacity value: \(capacity.text)"])
+        \Bounds.step, step.text,
+        ["one step \(text) is larger than capacity value: \(capacity.text)"])
     }
     for case let value? in [standard, high] where (value.units - low.units) % step.units != 0 {
       invalid(
-        "step", value.text,
+        \Bounds.step, value.text,
         ["value is not a multiple of a given step (\(step.text)) from (\(low.text))"])
     }
   }

@@ -121,11 +121,9 @@ package final class AnyStrategy: Sendable {
     return subresources.flatMap { call($0) }
   }
 
-  /// Returns the names of members of `spec`.
-  package func specFields(writtenBy subresource: ByteString) -> [ByteString] {
-    if let old = base as? any UntypedStrategy { return old.specFields(writtenBy: subresource) }  // UNTYPED
-    func call(_ kind: some SubresourceStrategy) -> [ByteString] {
-      kind.specFields(writtenBy: subresource).compactMap { $0.fieldNames.last }
+  package func specFields(writtenBy subresource: ByteString) -> [[ByteString]] {
+    func call(_ kind: some SubresourceStrategy) -> [[ByteString]] {
+      kind.specFields(writtenBy: subresource).map { $0.fieldNames }
     }
     return subresources.map { call($0) } ?? []
   }

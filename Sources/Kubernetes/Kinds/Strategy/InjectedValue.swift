@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import APITypes
 public import Documents
 internal import Primitives
 
@@ -13,48 +14,43 @@ public struct InjectedValue: Sendable {
 
   public let index: Int
 
-  private init(_ index: Int, _ type: ByteString, _ object: Value.Object) {
+  private init<View: ObjectView>(_ index: Int, _ view: View) {
     self.index = index
-    self.type = KubernetesSchema.typeIndex(of: type)
-    self.object = object
+    type = KubernetesSchema.typeIndex(
+      of: ByteString(ByteString(View.schemaName.description).dropFirst("io.k8s.api.".count)))
+    object = view.raw.object ?? Value.Object()
   }
 
   /// The tolerations that keep a pod on a not-ready or unreachable node for five minutes.
   public static let tolerations = ["not-ready", "unreachable"].enumerated().map { index, taint in
-    InjectedValue(
-      index, "core.v1.Toleration",
-      [
-        "effect": "NoExecute", "key": .string("node.kubernetes.io/\(taint)"), "operator": "Exists",
-        "tolerationSeconds": 300,
-      ])
+    let toleration = Toleration {
+      ($0.key, $0.operator) = ("node.kubernetes.io/\(taint)", .exists)
+      ($0.effect, $0.tolerationSeconds) = (.noExecute, 300)
+    }
+    return InjectedValue(index, toleration)
   }
 
   /// The projected volume with a service account token valid for an hour, the cluster's CA certificate and the
   /// namespace.
-  public static let token = InjectedValue(
-    tolerations.count, "core.v1.ProjectedVolumeSource",
-    [
-      "defaultMode": 420,
-      "sources": .array([
-        .object(["serviceAccountToken": .object(["expirationSeconds": 3607, "path": "token"])]),
-        .object([
-          "configMap": .object([
-            "name": "kube-root-ca.crt",
-            "items": .array([.object(["key": "ca.crt", "path": "ca.crt"])]),
-          ])
-        ]),
-        .object([
-          "downwardAPI": .object([
-            "items": .array([
-              .object([
-                "path": "namespace",
-                "fieldRef": .object(["apiVersion": "v1", "fieldPath": "metadata.namespace"]),
-              ])
-            ])
-          ])
-        ]),
-      ]),
-    ])
+  public static let token: InjectedValue = {
+    let token = ServiceAccountTokenProjection { ($0.expirationSeconds, $0.path) = (3607, "token") }
+    let authority = ConfigMapProjection {
+      $0.name = "kube-root-ca.crt"
+      $0.items = [KeyToPath { ($0.key, $0.path) = ("ca.crt", "ca.crt") }]
+    }
+    let namespace = DownwardAPIVolumeFile {
+      $0.path = "namespace"
+      $0.fieldRef = .init { ($0.apiVersion, $0.fieldPath) = ("v1", "\(\Pod.metadata.namespace)") }
+    }
+    let volume = ProjectedVolumeSource {
+      $0.defaultMode = 420
+      $0.sources = [
+        .init { $0.serviceAccountToken = token }, .init { $0.configMap = authority },
+        .init { $0.downwardAPI = .init { $0.items = [namespace] } },
+      ]
+    }
+    return InjectedValue(tolerations.count, volume)
+  }()
 
   public static let all = tolerations + [token]
 

@@ -99,6 +99,19 @@ extension RuleChecker {
     if bytes > Self.annotationBytesMax { tooLong(field, bytesMax: Self.annotationBytesMax) }
   }
 
+  /// Validates the metadata of a template for claims, which can have only labels and annotations.
+  mutating func checkClaimTemplateMetadata(_ metadata: ObjectMeta) {
+    for member in metadata.raw.object?.members ?? [] where !member.value.isNull {
+      switch member.name {
+      case "\(\ObjectMeta.labels)": checkLabels(metadata.labels, at: member.name)
+      case "\(\ObjectMeta.annotations)": checkAnnotations(metadata.annotations, at: member.name)
+      // kube-apiserver derives the path from the name of the Go field.
+      case "\(\ObjectMeta.uid)": forbidden("uID", "cannot be set")
+      default: forbidden(member.name, "cannot be set")
+      }
+    }
+  }
+
   mutating func checkSecurityLevels(_ labels: MapView<ByteString>) {
     for mode in ["enforce", "audit", "warn"] {
       let label = "pod-security.kubernetes.io/\(mode)"
