@@ -1,132 +1,122 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct DaemonSetStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["apps/DaemonSet"] }
-  var generation: GenerationPolicy { .countsChanges }
-  var podTemplatePath: [ByteString]? { ["spec", "template"] }
-  var cells: [ByteString: Cell] { Cells.daemonSetCells }
-  var immutableFields: [ImmutableField<Value>] { [.init("spec.selector")] }
+struct DaemonSetStrategy: SubresourceStrategy, RequestStrategy {
+  typealias Object = DaemonSet
 
-  func conversionError(in request: Value) -> ByteString? {
-    guard let text = request.annotation(named: Self.templateCount)?.string, Int64(text) == nil
+  var kinds: [ByteString] { ["apps/DaemonSet"] }
+
+  var traits: KindTraits {
+    KindTraits {
+      $0.generation = .countsChanges
+      $0.podTemplatePath = (\DaemonSet.spec.template).fieldNames
+    }
+  }
+
+  var immutableFields: [ImmutableField<DaemonSet>] { [.init(\.spec.selector)] }
+
+  func conversionError(in request: DaemonSet) -> ByteString? {
+    guard let text = request.raw.annotation(named: Self.templateCount)?.string, Int64(text) == nil
     else { return nil }
     return GoText.errorMessage(number: text, "ParseInt")
   }
 
   /// kube-apiserver's conversion always writes the annotation, so the manager of a request without it owns it.
-  func defaultMetadata(of object: Value) -> Value {
-    guard object[path: "metadata", "annotations", Self.templateCount] == nil,
-      var members = object.object
-    else { return object }
-    setTemplateGeneration(&members, 0)
-    return .object(members)
+  func defaultMetadata(of object: DaemonSet) -> DaemonSet {
+    if object.metadata.annotations[Self.templateCount] != nil { return object }
+    return object.changed { setTemplateGeneration(&$0, 0) }
   }
 
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    setTemplateGeneration(&object, templateGeneration(of: .object(object)))
+  func prepareForCreate(_ object: inout DaemonSet, now: ByteString) {
+    setTemplateGeneration(&object, templateGeneration(of: object))
   }
 
-  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+  func prepareForUpdate(_ object: inout DaemonSet, from old: DaemonSet, now: ByteString) {
     let count = templateGeneration(of: old)
-    let isSame = object["spec"]?["template"] == old[path: "spec", "template"]
+    let isSame = object.spec.template == old.spec.template
     setTemplateGeneration(&object, isSame ? count : count &+ 1)
   }
 
-  func validateStatus(of object: Value) -> [FieldError] {
+  func validateStatus(of object: DaemonSet) -> [FieldError] {
     validateCounters(
       of: object,
       [
-        "currentNumberScheduled", "numberMisscheduled", "desiredNumberScheduled", "numberReady",
-        "observedGeneration", "updatedNumberScheduled", "numberAvailable", "numberUnavailable",
+        \.status.currentNumberScheduled, \.status.numberMisscheduled,
+        \.status.desiredNumberScheduled, \.status.numberReady, \.status.observedGeneration,
+        \.status.updatedNumberScheduled, \.status.numberAvailable, \.status.numberUnavailable,
       ])
   }
 
-  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: DaemonSet, to new: DaemonSet) -> [FieldError] {
     subresource == "status" ? validateCollisionCount(from: old, to: new) : []
   }
 
-  var defaults: DefaultValues {
+  var typeRules: [TypeRule] {
     [
-      "apps.v1.DaemonSetSpec": ["revisionHistoryLimit": 10],
-      "apps.v1.DaemonSetUpdateStrategy": ["type": "RollingUpdate"],
-    ]
-  }
-
-  var computedDefaults: DefaultFunctions {
-    [
-      "apps.v1.DaemonSetUpdateStrategy": { strategy, _ in
-        defaultRollingUpdate(&strategy, ["maxSurge": 0, "maxUnavailable": 1])
+      .defaults(DaemonSetSpec.self, values: [\.revisionHistoryLimit: 10]),
+      .defaults(DaemonSetUpdateStrategy.self, values: [\.type: "RollingUpdate"]),
+      .computedDefaults(DaemonSetUpdateStrategy.self) { strategy, _ in
+        if strategy.type == .rollingUpdate {
+          strategy.setDefaults([\.rollingUpdate?.maxUnavailable: 1])
+        }
         // Even an unused `rollingUpdate` is stored with both fields.
-        guard var update = strategy["rollingUpdate"]?.object else { return }
-        for field in ["maxSurge", "maxUnavailable"] where update[field] == nil { update[field] = 0 }
-        strategy["rollingUpdate"] = .object(update)
-      }
+        strategy.rollingUpdate?.setDefaults([\.maxSurge: 0, \.maxUnavailable: 0])
+      },
+      .fields(
+        DaemonSetSpec.self,
+        rules: [\.minReadySeconds: .nonNegative, \.revisionHistoryLimit: .nonNegative]),
+      .check(DaemonSetSpec.self) { $0.checkDaemonSet($1) },
     ]
   }
-
-  var fieldRules: FieldRules {
-    [
-      "apps.v1.DaemonSetSpec": [
-        "minReadySeconds": .nonNegative, "revisionHistoryLimit": .nonNegative,
-      ]
-    ]
-  }
-
-  var typeChecks: TypeChecks { ["apps.v1.DaemonSetSpec": { $0.checkDaemonSet($1) }] }
 
   private static let templateCount = "deprecated.daemonset.template.generation"
 
-  private func templateGeneration(of object: Value) -> Int64 {
-    max(1, Int64(object.string("metadata", "annotations", Self.templateCount)) ?? 1)
+  private func templateGeneration(of object: DaemonSet) -> Int64 {
+    max(1, Int64(object.metadata.annotations[Self.templateCount] ?? "") ?? 1)
   }
 
-  private func setTemplateGeneration(_ object: inout Value.Object, _ count: Int64) {
-    var metadata = object["metadata"]?.object ?? Value.Object()
-    var annotations = metadata["annotations"]?.object ?? Value.Object()
-    annotations[Self.templateCount] = .string(ByteString(count))
-    metadata["annotations"] = .object(annotations)
-    object["metadata"] = .object(metadata)
+  private func setTemplateGeneration(_ object: inout DaemonSet, _ count: Int64) {
+    object.metadata.annotations[Self.templateCount] = ByteString(count)
   }
 }
 
 extension RuleChecker {
-  mutating func checkDaemonSet(_ spec: Value) {
-    _ = checkWorkloadSelector(spec, of: "daemonset")
-    checkPodsKeepRunning(spec, of: "DaemonSet")
-    ifSet("updateStrategy", of: spec) { checker, strategy in
-      if strategy["type"] == "RollingUpdate" {
-        checker.ifSet("rollingUpdate", of: strategy) { $0.checkDaemonSetRollout($1) }
-      } else if strategy["type"] != "OnDelete" {
-        checker.unsupported("", strategy["type"], ["RollingUpdate", "OnDelete"])
+  mutating func checkDaemonSet(_ spec: DaemonSetSpec) {
+    _ = checkWorkloadSelector(spec.as(ReplicaSetSpec.self), of: "daemonset")
+    checkPodsKeepRunning(spec.as(ReplicaSetSpec.self), of: "DaemonSet")
+    ifSet(\.updateStrategy, of: spec) { checker, strategy in
+      if strategy.type == .rollingUpdate {
+        checker.ifSet(\.rollingUpdate, of: strategy) { $0.checkDaemonSetRollout($1) }
+      } else if strategy.type != .onDelete {
+        checker.unsupported("", strategy[\.type], ["RollingUpdate", "OnDelete"])
       }
     }
   }
 
-  private mutating func checkDaemonSetRollout(_ update: Value) {
+  private mutating func checkDaemonSetRollout(_ update: RollingUpdateDaemonSet) {
     checkMembers(
-      of: update, ["maxUnavailable": .intOrCappedPercent, "maxSurge": .intOrCappedPercent])
-    switch (Self.countsAsZero(update["maxSurge"]), Self.countsAsZero(update["maxUnavailable"])) {
+      of: update, [\.maxUnavailable: .intOrCappedPercent, \.maxSurge: .intOrCappedPercent])
+    switch (Self.countsAsZero(update.maxSurge), Self.countsAsZero(update.maxUnavailable)) {
     case (false, false):
-      invalid("maxSurge", update["maxSurge"], "may not be set when maxUnavailable is non-zero")
-    case (true, true): required("maxUnavailable", "cannot be 0 when maxSurge is 0")
+      invalid(\.maxSurge, of: update, "may not be set when maxUnavailable is non-zero")
+    case (true, true):
+      required(\RollingUpdateDaemonSet.maxUnavailable, "cannot be 0 when maxSurge is 0")
     default: break
     }
   }
 }
 
-extension Cells {
-  fileprivate static let daemonSetCells: [ByteString: Cell] = joined(
-    template,
-    [
-      "Desired": { object, _ in ByteString(object.number("status", "desiredNumberScheduled")) },
-      "Current": { object, _ in ByteString(object.number("status", "currentNumberScheduled")) },
-      "Ready": { object, _ in ByteString(object.number("status", "numberReady")) },
-      "Up-to-date": { object, _ in ByteString(object.number("status", "updatedNumberScheduled")) },
-      "Available": { object, _ in ByteString(object.number("status", "numberAvailable")) },
-      "Node Selector": { object, _ in
-        labels(object[path: "spec", "template", "spec", "nodeSelector"])
-      },
+extension DaemonSetStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<DaemonSet>] {
+    workloadCells([
+      "Desired": { object, _ in ByteString(object.status.desiredNumberScheduled) },
+      "Current": { object, _ in ByteString(object.status.currentNumberScheduled) },
+      "Ready": { object, _ in ByteString(object.status.numberReady) },
+      "Up-to-date": { object, _ in ByteString(object.status.updatedNumberScheduled) },
+      "Available": { object, _ in ByteString(object.status.numberAvailable) },
+      "Node Selector": { object, _ in Cells.labels(object[\.spec.template.spec.nodeSelector]) },
     ])
+  }
 }

@@ -1,101 +1,101 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct DeploymentStrategy: UntypedStrategy {
+struct DeploymentStrategy: SubresourceStrategy {
+  typealias Object = Deployment
+
   var kinds: [ByteString] { ["apps/Deployment"] }
-  var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
-  var podTemplatePath: [ByteString]? { ["spec", "template"] }
-  var cells: [ByteString: Cell] { Cells.deploymentCells }
 
-  /// Annotation changes increment the generation, because a Deployment's annotations are copied to its ReplicaSets.
-  var generation: GenerationPolicy { .countsChangesAndAnnotations }
-  var immutableFields: [ImmutableField<Value>] { [.init("spec.selector")] }
-
-  func resetFields(for subresource: ByteString) -> [[ByteString]]? {
-    subresource == "status" ? [["spec"], ["metadata", "labels"]] : nil
+  var traits: KindTraits {
+    KindTraits {
+      $0.useOfNameInDNS = "Pod names and hostnames"
+      $0.podTemplatePath = (\Deployment.spec.template).fieldNames
+      // Annotation changes increment the generation, because a Deployment's annotations are copied to its ReplicaSets.
+      $0.generation = .countsChangesAndAnnotations
+    }
   }
 
-  func validateStatus(of object: Value) -> [FieldError] {
+  var immutableFields: [ImmutableField<Deployment>] { [.init(\.spec.selector)] }
+
+  func resetFields(for subresource: ByteString) -> [PartialKeyPath<Deployment>]? {
+    subresource == "status" ? [\.spec, \.metadata.labels] : nil
+  }
+
+  func validateStatus(of object: Deployment) -> [FieldError] {
     validateReplicaCounts(
-      of: object, ["replicas", "updatedReplicas", "readyReplicas", "availableReplicas"])
-      + validateCounters(of: object, ["terminatingReplicas"])
+      of: object, [\.status.updatedReplicas, \.status.readyReplicas, \.status.availableReplicas])
+      + validateCounters(of: object, [\.status.terminatingReplicas])
   }
 
-  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: Deployment, to new: Deployment) -> [FieldError]
+  {
     subresource == "status" ? validateCollisionCount(from: old, to: new) : []
   }
 
-  var defaults: DefaultValues {
+  var typeRules: [TypeRule] {
     [
-      "apps.v1.DeploymentSpec": [
-        "replicas": 1, "revisionHistoryLimit": 10, "progressDeadlineSeconds": 600,
-      ],
-      "apps.v1.DeploymentStrategy": ["type": "RollingUpdate"],
+      .defaults(
+        DeploymentSpec.self,
+        values: [\.replicas: 1, \.revisionHistoryLimit: 10, \.progressDeadlineSeconds: 600]),
+      .defaults(AppsV1DeploymentStrategy.self, values: [\.type: "RollingUpdate"]),
+      .computedDefaults(AppsV1DeploymentStrategy.self) { strategy, _ in
+        guard strategy.type == .rollingUpdate else { return }
+        strategy.setDefaults([
+          \.rollingUpdate?.maxSurge: "25%", \.rollingUpdate?.maxUnavailable: "25%",
+        ])
+      },
+      .fields(
+        DeploymentSpec.self,
+        rules: [
+          \.replicas: .nonNegative, \.minReadySeconds: .nonNegative,
+          \.revisionHistoryLimit: .nonNegative, \.progressDeadlineSeconds: .nonNegative,
+        ]),
+      .fields(
+        AppsV1DeploymentStrategy.self, also: StatefulSetUpdateStrategy.self,
+        DaemonSetUpdateStrategy.self, rules: [\.type: .custom]),
+      .check(DeploymentSpec.self) { $0.checkDeployment($1) },
     ]
   }
-
-  var computedDefaults: DefaultFunctions {
-    [
-      "apps.v1.DeploymentStrategy": { strategy, _ in
-        defaultRollingUpdate(&strategy, ["maxSurge": "25%", "maxUnavailable": "25%"])
-      }
-    ]
-  }
-
-  var fieldRules: FieldRules {
-    [
-      "apps.v1.DeploymentSpec": [
-        "replicas": .nonNegative, "minReadySeconds": .nonNegative,
-        "revisionHistoryLimit": .nonNegative, "progressDeadlineSeconds": .nonNegative,
-      ],
-      "apps.v1.DeploymentStrategy apps.v1.StatefulSetUpdateStrategy apps.v1.DaemonSetUpdateStrategy":
-        ["type": .custom],
-    ]
-  }
-
-  var typeChecks: TypeChecks { ["apps.v1.DeploymentSpec": { $0.checkDeployment($1) }] }
 }
 
 extension RuleChecker {
-  mutating func checkDeployment(_ spec: Value) {
-    checkReplicaSet(spec)
-    if let deadline = spec["progressDeadlineSeconds"]?.integerValue,
-      deadline <= spec["minReadySeconds"]?.integerValue ?? 0
-    {
-      invalid("progressDeadlineSeconds", .integer(deadline), "must be greater than minReadySeconds")
+  mutating func checkDeployment(_ spec: DeploymentSpec) {
+    checkReplicaSet(spec.as(ReplicaSetSpec.self))
+    if let deadline = spec.progressDeadlineSeconds, deadline <= spec.minReadySeconds {
+      invalid(\.progressDeadlineSeconds, of: spec, "must be greater than minReadySeconds")
     }
-    let strategy = spec["strategy"] ?? .emptyObject
-    let update = strategy["rollingUpdate"]
-    switch strategy["type"]?.string {
-    case "Recreate":
+    let strategy = spec.strategy
+    let update = strategy.rollingUpdate
+    switch strategy.type {
+    case .recreate:
       if update != nil {
         forbidden(
-          "strategy.rollingUpdate", "may not be specified when strategy `type` is 'Recreate'")
+          \DeploymentSpec.strategy.rollingUpdate,
+          "may not be specified when strategy `type` is 'Recreate'")
       }
-    case "RollingUpdate":
-      check(update?["maxSurge"], .intOrPercent, at: "strategy.rollingUpdate.maxSurge")
-      check(
-        update?["maxUnavailable"], .intOrCappedPercent, at: "strategy.rollingUpdate.maxUnavailable")
-      if Self.countsAsZero(update?["maxSurge"]), Self.countsAsZero(update?["maxUnavailable"]) {
+    case .rollingUpdate:
+      check(\.strategy.rollingUpdate?.maxSurge, of: spec, .intOrPercent)
+      check(\.strategy.rollingUpdate?.maxUnavailable, of: spec, .intOrCappedPercent)
+      if Self.countsAsZero(update?.maxSurge), Self.countsAsZero(update?.maxUnavailable) {
         invalid(
-          "strategy.rollingUpdate.maxUnavailable", update?["maxUnavailable"],
-          "may not be 0 when `maxSurge` is 0")
+          \.strategy.rollingUpdate?.maxUnavailable, of: spec, "may not be 0 when `maxSurge` is 0")
       }
     default:
       unsupported(
-        "strategy", shown: GoStruct.text(strategy, as: .deploymentStrategy),
-        ["Recreate", "RollingUpdate"], badValue: strategy["type"])
+        \DeploymentSpec.strategy, shown: GoStruct.text(strategy.raw, as: .deploymentStrategy),
+        ["Recreate", "RollingUpdate"], badValue: strategy[\.type])
     }
   }
 }
 
-extension Cells {
-  fileprivate static let deploymentCells: [ByteString: Cell] = joined(
-    template,
-    [
-      "Ready": { object, _ in readyOfDesired(object) },
-      "Up-to-date": { object, _ in ByteString(object.number("status", "updatedReplicas")) },
-      "Available": { object, _ in ByteString(object.number("status", "availableReplicas")) },
+extension DeploymentStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<Deployment>] {
+    workloadCells([
+      "Ready": { object, _ in "\(object.status.readyReplicas)/\(object.spec.replicas ?? 1)" },
+      "Up-to-date": { object, _ in ByteString(object.status.updatedReplicas) },
+      "Available": { object, _ in ByteString(object.status.availableReplicas) },
     ])
+  }
 }

@@ -1,34 +1,41 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct ReplicaSetStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["apps/ReplicaSet"] }
-  var generation: GenerationPolicy { .countsChanges }
-  var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
-  var podTemplatePath: [ByteString]? { ["spec", "template"] }
-  var cells: [ByteString: Cell] { Cells.replicaSetCells }
-  var immutableFields: [ImmutableField<Value>] { [.init("spec.selector")] }
+struct ReplicaSetStrategy: SubresourceStrategy {
+  typealias Object = ReplicaSet
 
-  func validateStatus(of object: Value) -> [FieldError] {
-    validateReplicaCounts(
-      of: object, ["replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas"])
-      + validateCounters(of: object, ["terminatingReplicas"])
+  var kinds: [ByteString] { ["apps/ReplicaSet"] }
+
+  var traits: KindTraits {
+    KindTraits {
+      $0.generation = .countsChanges
+      $0.useOfNameInDNS = "Pod names and hostnames"
+      $0.podTemplatePath = (\ReplicaSet.spec.template).fieldNames
+    }
   }
 
-  var defaults: DefaultValues { ["apps.v1.ReplicaSetSpec": ["replicas": 1]] }
+  var immutableFields: [ImmutableField<ReplicaSet>] { [.init(\.spec.selector)] }
 
-  var fieldRules: FieldRules {
+  func validateStatus(of object: ReplicaSet) -> [FieldError] {
+    validateReplicaCounts(
+      of: object,
+      [\.status.fullyLabeledReplicas, \.status.readyReplicas, \.status.availableReplicas])
+      + validateCounters(of: object, [\.status.terminatingReplicas])
+  }
+
+  var typeRules: [TypeRule] {
     [
-      "apps.v1.ReplicaSetSpec core.v1.ReplicationControllerSpec": [
-        "replicas": .nonNegative, "minReadySeconds": .nonNegative,
-      ]
+      .defaults(ReplicaSetSpec.self, values: [\.replicas: 1]),
+      .fields(
+        ReplicaSetSpec.self, also: ReplicationControllerSpec.self,
+        rules: [\.replicas: .nonNegative, \.minReadySeconds: .nonNegative]),
+      .check(ReplicaSetSpec.self) { $0.checkReplicaSet($1) },
     ]
   }
-
-  var typeChecks: TypeChecks { ["apps.v1.ReplicaSetSpec": { $0.checkReplicaSet($1) }] }
 }
 
-extension Cells {
-  fileprivate static let replicaSetCells: [ByteString: Cell] = joined(replicas, template)
+extension ReplicaSetStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<ReplicaSet>] { replicaCells }
 }

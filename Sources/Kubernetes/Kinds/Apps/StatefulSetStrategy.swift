@@ -1,151 +1,145 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct StatefulSetStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["apps/StatefulSet"] }
-  var generation: GenerationPolicy { .countsChanges }
-  var nameRule: NameRules.Rule { .label }
-  var podTemplatePath: [ByteString]? { ["spec", "template"] }
-  var cells: [ByteString: Cell] { Cells.statefulSetCells }
+struct StatefulSetStrategy: SubresourceStrategy {
+  typealias Object = StatefulSet
 
-  /// Drops `maxUnavailable`, whose feature gate is off. This happens after defaulting, so its manager still owns it.
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    let path = ["updateStrategy", "rollingUpdate", "maxUnavailable"]
-    guard let spec = object["spec"], spec.value(at: path) != nil else { return }
-    object["spec"] = spec.with(path: path[...], nil)
+  var kinds: [ByteString] { ["apps/StatefulSet"] }
+
+  var traits: KindTraits {
+    KindTraits {
+      $0.generation = .countsChanges
+      $0.nameRule = .label
+      $0.podTemplatePath = (\StatefulSet.spec.template).fieldNames
+    }
   }
 
-  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
+  /// Drops `maxUnavailable`, whose feature gate is off. This happens after defaulting, so its manager still owns it.
+  func prepareForCreate(_ object: inout StatefulSet, now: ByteString) {
+    drop(disabled: \.spec.updateStrategy.rollingUpdate?.maxUnavailable, of: &object, nil)
+  }
+
+  func prepareForUpdate(_ object: inout StatefulSet, from old: StatefulSet, now: ByteString) {
     prepareForCreate(&object, now: now)
   }
 
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    let changeable: Set = [
-      "replicas", "ordinals", "template", "updateStrategy", "revisionHistoryLimit",
-      "persistentVolumeClaimRetentionPolicy", "minReadySeconds",
+  func validateUpdate(from old: StatefulSet, to new: StatefulSet) -> [FieldError] {
+    let changeable: [StatefulSetSpec.Field] = [
+      \.replicas, \.ordinals, \.template, \.updateStrategy, \.revisionHistoryLimit,
+      \.persistentVolumeClaimRetentionPolicy, \.minReadySeconds,
     ]
-    let changed = changedFields(old["spec"], new["spec"], except: changeable)
+    let changed = changedFields(
+      old.spec.raw, new.spec.raw, except: Set(changeable.map { $0.fieldPath }))
     if changed.isEmpty { return [] }
     return forbiddenUpdate(
-      "spec",
+      \StatefulSet.spec,
       "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', "
         + "'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and "
         + "'minReadySeconds' are forbidden", changed: changed)
   }
 
-  func validateStatus(of object: Value) -> [FieldError] {
+  func validateStatus(of object: StatefulSet) -> [FieldError] {
     let errors =
       validateReplicaCounts(
-        of: object, ["replicas", "readyReplicas", "currentReplicas", "updatedReplicas"])
-      + validateCounters(of: object, ["availableReplicas"])
-    let available = object.number("status", "availableReplicas")
+        of: object, [\.status.readyReplicas, \.status.currentReplicas, \.status.updatedReplicas])
+      + validateCounters(of: object, [\.status.availableReplicas])
+    let available = object.status.availableReplicas
+    let bounds = [\Object.status.replicas, \.status.readyReplicas]
     return errors
-      + ["replicas", "readyReplicas"].filter { available > object.number("status", $0) }.map {
-        .invalid(
-          "status.availableReplicas", .integer(available), "cannot be greater than status.\($0)")
+      + bounds.filter { available > object.number($0) }.map {
+        .invalid(\Object.status.availableReplicas, available.raw, "cannot be greater than \($0)")
       }
   }
 
-  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: StatefulSet, to new: StatefulSet)
+    -> [FieldError]
+  {
     subresource == "status" ? validateCollisionCount(from: old, to: new) : []
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
-    if object.number("spec", "revisionHistoryLimit") >= 0 { return [] }
+  func warnings(for object: StatefulSet, replacing old: StatefulSet?) -> [ByteString] {
+    if object.spec.revisionHistoryLimit ?? 0 >= 0 { return [] }
     return [
-      "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended"
+      "\(\Object.spec.revisionHistoryLimit): a negative value retains all historical revisions; a value >= 0 is recommended"
     ]
   }
 
-  var defaults: DefaultValues {
+  var typeRules: [TypeRule] {
     [
-      "apps.v1.StatefulSetSpec": [
-        "replicas": 1, "revisionHistoryLimit": 10, "podManagementPolicy": "OrderedReady",
-        "persistentVolumeClaimRetentionPolicy": .emptyObject,
-      ],
-      "apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy": [
-        "whenDeleted": "Retain", "whenScaled": "Retain",
-      ],
-    ]
-  }
-
-  var computedDefaults: DefaultFunctions {
-    [
-      "apps.v1.StatefulSetUpdateStrategy": { strategy, _ in
+      .defaults(
+        StatefulSetSpec.self,
+        values: [
+          \.replicas: 1, \.revisionHistoryLimit: 10, \.podManagementPolicy: "OrderedReady",
+          \.persistentVolumeClaimRetentionPolicy: .emptyObject,
+        ]),
+      .defaults(
+        StatefulSetPersistentVolumeClaimRetentionPolicy.self,
+        values: [\.whenDeleted: "Retain", \.whenScaled: "Retain"]),
+      .computedDefaults(StatefulSetUpdateStrategy.self) { strategy, _ in
         // An explicit type without `rollingUpdate` stays as it is.
-        if strategy["type"] != nil, strategy["rollingUpdate"] == nil { return }
-        if strategy["type"] == nil { strategy["type"] = "RollingUpdate" }
-        defaultRollingUpdate(&strategy, ["partition": 0])
+        if strategy[\.type] != nil, strategy.rollingUpdate == nil { return }
+        strategy.setDefaults([\.type: "RollingUpdate"])
+        if strategy.type == .rollingUpdate { strategy.setDefaults([\.rollingUpdate?.partition: 0]) }
       },
-      "apps.v1.StatefulSetSpec": { set, _ in setClaimTemplateKinds(&set) },
+      .computedDefaults(StatefulSetSpec.self) { set, _ in
+        // kube-apiserver's responses have these fields in the claim templates.
+        set.volumeClaimTemplates.updateEach {
+          ($0.apiVersion, $0.kind) = ("v1", "PersistentVolumeClaim")
+        }
+      },
+      .fields(StatefulSetOrdinals.self, rules: [\.start: .nonNegative]),
+      .fields(
+        StatefulSetSpec.self,
+        rules: [
+          \.replicas: .nonNegative, \.minReadySeconds: .nonNegative, \.podManagementPolicy: .custom,
+          \.serviceName: .custom,
+        ]),
+      .fields(
+        StatefulSetPersistentVolumeClaimRetentionPolicy.self,
+        rules: [
+          \.whenDeleted: .oneOf(["Retain", "Delete"]), \.whenScaled: .oneOf(["Retain", "Delete"]),
+        ]),
+      .check(StatefulSetSpec.self) { $0.checkStatefulSet($1) },
     ]
-  }
-
-  var fieldRules: FieldRules {
-    [
-      "apps.v1.StatefulSetOrdinals": ["start": .nonNegative],
-      "apps.v1.StatefulSetSpec": [
-        "replicas": .nonNegative, "minReadySeconds": .nonNegative,
-        "podManagementPolicy": .custom, "serviceName": .custom,
-      ],
-      "apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy": [
-        "whenDeleted": .oneOf(["Retain", "Delete"]), "whenScaled": .oneOf(["Retain", "Delete"]),
-      ],
-    ]
-  }
-
-  var typeChecks: TypeChecks { ["apps.v1.StatefulSetSpec": { $0.checkStatefulSet($1) }] }
-
-  /// Sets `apiVersion` and `kind` in the claim templates, as kube-apiserver's responses have them.
-  private func setClaimTemplateKinds(_ set: inout Value.Object) {
-    guard let claims = set["volumeClaimTemplates"]?.elements else { return }
-    set["volumeClaimTemplates"] = .array(
-      claims.map { claim in
-        guard case .object(var object) = claim else { return claim }
-        object["apiVersion"] = "v1"
-        object["kind"] = "PersistentVolumeClaim"
-        return .object(object)
-      })
   }
 }
 
 extension RuleChecker {
-  mutating func checkStatefulSet(_ spec: Value) {
-    if !checkWorkloadSelector(spec, of: "statefulset") {
-      invalid("selector", spec["selector"], "invalid label selector")
-      skippedFields.append("template")
+  mutating func checkStatefulSet(_ spec: StatefulSetSpec) {
+    if !checkWorkloadSelector(spec.as(ReplicaSetSpec.self), of: "statefulset") {
+      invalid(\.selector, of: spec, "invalid label selector")
+      skip(\StatefulSetSpec.template)
     }
-    if spec["selector"] == nil { required("selector") }
-    checkPodsKeepRunning(spec, of: "StatefulSet")
+    if spec.selector == nil { required(\StatefulSetSpec.selector) }
+    checkPodsKeepRunning(spec.as(ReplicaSetSpec.self), of: "StatefulSet")
     if isNew {
-      check(spec["serviceName"], .label, at: "serviceName")
+      check(\.serviceName, of: spec, .label)
     } else {
-      skippedFields.append("volumeClaimTemplates")
+      skip(\StatefulSetSpec.volumeClaimTemplates)
     }
-    let management = spec["podManagementPolicy"]
-    if management != "OrderedReady", management != "Parallel" {
-      invalid("podManagementPolicy", management, "must be 'OrderedReady' or 'Parallel'")
+    if spec.podManagementPolicy != .orderedReady, spec.podManagementPolicy != .parallel {
+      invalid(\.podManagementPolicy, of: spec, "must be 'OrderedReady' or 'Parallel'")
     }
-    let strategy = spec["updateStrategy"] ?? .emptyObject
-    switch strategy["type"]?.string {
-    case "RollingUpdate":
-      check(
-        strategy[path: "rollingUpdate", "partition"], .nonNegative,
-        at: "updateStrategy.rollingUpdate.partition")
-    case "OnDelete":
-      if let update = strategy["rollingUpdate"] {
+    let strategy = spec.updateStrategy
+    switch strategy.type {
+    case .rollingUpdate: check(\.updateStrategy.rollingUpdate?.partition, of: spec, .nonNegative)
+    case .onDelete:
+      if strategy.rollingUpdate != nil {
         invalid(
-          "updateStrategy.rollingUpdate", update,
+          \.updateStrategy.rollingUpdate, of: spec,
           "only allowed for updateStrategy 'RollingUpdate'")
       }
     default:
-      invalid("updateStrategy", strategy["type"], "must be 'RollingUpdate' or 'OnDelete'")
+      invalid(
+        \StatefulSetSpec.updateStrategy, strategy[\.type], "must be 'RollingUpdate' or 'OnDelete'")
     }
   }
 }
 
-extension Cells {
-  fileprivate static let statefulSetCells: [ByteString: Cell] = joined(
-    template, ["Ready": { object, _ in readyOfDesired(object) }])
+extension StatefulSetStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<StatefulSet>] {
+    workloadCells(["Ready": { set, _ in "\(set.status.readyReplicas)/\(set.spec.replicas ?? 1)" }])
+  }
 }

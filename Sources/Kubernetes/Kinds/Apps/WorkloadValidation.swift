@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
@@ -6,51 +7,56 @@ extension RuleChecker {
   /// Validates a workload's selector against the labels of its pod template.
   /// - Parameter title: how the error for an empty selector names the kind.
   /// - Returns: whether the selector is absent or well-formed.
-  mutating func checkWorkloadSelector(_ spec: Value, of title: ByteString) -> Bool {
-    let labels = spec[path: "template", "metadata", "labels"]
-    let selector = spec["selector"]
+  mutating func checkWorkloadSelector(_ spec: ReplicaSetSpec, of title: ByteString) -> Bool {
+    let (selector, labels) = (spec.selector, spec.template.metadata.labels)
     if let selector, !Self.isValidSelector(selector) { return false }
-    if let selector, selector["matchLabels"] == nil, selector["matchExpressions"] == nil {
-      invalid("selector", selector, "empty selector is invalid for \(title)")
+    if let selector, selector.matchLabels.isEmpty, selector.matchExpressions.isEmpty {
+      invalid(\.selector, of: spec, "empty selector is invalid for \(title)")
     } else if !Self.matches(selector, labels) {
       invalid(
-        "template.metadata.labels", labels, "`selector` does not match template `labels`",
-        hint: Self.difference(selector, labels))
+        \ReplicaSetSpec.template.metadata.labels, spec[\.template.metadata.labels],
+        "`selector` does not match template `labels`", hint: Self.difference(selector, labels))
     }
     return true
   }
 
   /// Validates what the specs of a ReplicaSet and a Deployment have in common.
-  mutating func checkReplicaSet(_ spec: Value) {
+  mutating func checkReplicaSet(_ spec: ReplicaSetSpec) {
     if checkWorkloadSelector(spec, of: "deployment") {
       checkPodsKeepRunning(spec, of: "ReplicaSet")
     } else {
-      invalid("selector", spec["selector"], "invalid label selector")
-      skippedFields.append("template")
+      invalid(\.selector, of: spec, "invalid label selector")
+      skip(\ReplicaSetSpec.template)
     }
-    if spec["selector"] == nil { required("selector") }
+    if spec.selector == nil { required(\ReplicaSetSpec.selector) }
   }
 
   /// Rejects a pod template whose pods would terminate by themselves.
-  mutating func checkPodsKeepRunning(_ spec: Value, of title: ByteString) {
-    let pod = spec[path: "template", "spec"]
-    if let policy = pod?["restartPolicy"], policy != "Always" {
-      unsupported("template.spec.restartPolicy", policy, ["Always"])
+  mutating func checkPodsKeepRunning(_ spec: ReplicaSetSpec, of title: ByteString) {
+    let pod = spec.template.spec
+    if let policy = pod[\.restartPolicy], policy != "Always" {
+      unsupported(\ReplicaSetSpec.template.spec.restartPolicy, policy, ["Always"])
     }
-    if pod?["activeDeadlineSeconds"] != nil {
+    if pod.activeDeadlineSeconds != nil {
       forbidden(
-        "template.spec.activeDeadlineSeconds", "activeDeadlineSeconds in \(title) is not Supported")
+        \ReplicaSetSpec.template.spec.activeDeadlineSeconds,
+        "activeDeadlineSeconds in \(title) is not Supported")
     }
   }
 
   /// Returns a hint that lists the selector's labels that the pod template lacks.
-  private static func difference(_ selector: Value?, _ labels: Value?) -> ByteString {
-    let missing = (selector?["matchLabels"]?.object?.members ?? [])
-      .filter { labels?[$0.name] != $0.value }.map { "\($0.name)=\($0.value.string ?? "")" }
+  private static func difference(_ selector: MetaV1LabelSelector?, _ labels: MapView<ByteString>)
+    -> ByteString
+  {
+    let missing = (selector?.matchLabels ?? [:])
+      .filter { labels[$0.key] != $0.value }.map { "\($0.key)=\($0.value)" }
     return missing.isEmpty ? "" : ": they lack \(missing.joined(separator: ", "))"
   }
 
-  static func isValidSelector(_ selector: Value) -> Bool {
+  // UNTYPED
+  static func isValidSelector(_ raw: Value) -> Bool { isValidSelector(MetaV1LabelSelector(raw)) }
+
+  static func isValidSelector(_ selector: MetaV1LabelSelector) -> Bool {
     collect(selector) { $0.checkLabelSelector(selector) }.isEmpty
   }
 
@@ -63,20 +69,57 @@ extension RuleChecker {
 
 extension ResourceStrategy {
   /// Rejects negative values of the given status fields.
-  func validateCounters(of object: Value, _ fields: [ByteString]) -> [FieldError] {
-    fields.filter { object.number("status", $0) < 0 }.map {
-      .invalid("status.\($0)", object[path: "status", $0], "must be greater than or equal to 0")
+  func validateCounters<View: ObjectView>(of object: View, _ fields: [PartialKeyPath<View>])
+    -> [FieldError]
+  {
+    fields.filter { object.number($0) < 0 }.map {
+      .invalid($0, object.number($0).raw, "must be greater than or equal to 0")
     }
   }
 
+  /// Validates the status of a workload.
+  /// - Parameter fields: its replica counts, none of which may exceed `status.replicas`.
+  func validateReplicaCounts(of object: Object, _ fields: [PartialKeyPath<Object>]) -> [FieldError]
+  {
+    let common = object.as(Deployment.self)
+    let (status, available) = (common.status, \Deployment.status.availableReplicas)
+    var errors =
+      validateCounters(of: common, [\.status.replicas]) + validateCounters(of: object, fields)
+    errors += validateCounters(
+      of: common, [\.status.unavailableReplicas, \.status.observedGeneration])
+    for field in fields where object.number(field) > status.replicas {
+      errors.append(
+        .invalid(field, object.number(field).raw, "cannot be greater than status.replicas"))
+    }
+    if status.availableReplicas > status.readyReplicas,
+      fields.contains(where: { $0.fieldPath == available.fieldPath })
+    {
+      errors.append(
+        .invalid(available, status.availableReplicas.raw, "cannot be greater than readyReplicas"))
+    }
+    return errors
+  }
+
   /// Validates a change of `status.collisionCount`, which is part of the names of revisions and can only grow.
-  func validateCollisionCount(from old: Value, to new: Value) -> [FieldError] {
-    let errors = validateCounters(of: new, ["collisionCount"])
-    let count = new[path: "status", "collisionCount"]?.integerValue
-    guard let before = old[path: "status", "collisionCount"]?.integerValue, count ?? .min < before
-    else { return errors }
-    return errors + [
-      .invalid("status.collisionCount", .integer(count ?? 0), "cannot be decremented")
-    ]
+  func validateCollisionCount(from old: Object, to new: Object) -> [FieldError] {
+    let (old, new) = (old.as(Deployment.self), new.as(Deployment.self))
+    let (field, count) = (\Deployment.status.collisionCount, new.status.collisionCount)
+    let errors = validateCounters(of: new, [field])
+    guard let before = old.status.collisionCount, count ?? .min < before else { return errors }
+    return errors + [.invalid(field, .integer(count ?? 0), "cannot be decremented")]
+  }
+
+  /// Adds the columns that describe the pod template.
+  func workloadCells(_ own: [ByteString: CellOf<Object>]) -> [ByteString: CellOf<Object>] {
+    Cells.joined(own) { (ReplicaSet($0.raw).spec.template, ReplicaSet($0.raw).spec.selector) }
+  }
+
+  /// The columns of a ReplicaSet and a ReplicationController.
+  var replicaCells: [ByteString: CellOf<Object>] {
+    workloadCells([
+      "Desired": { object, _ in ByteString(object.as(ReplicaSet.self).spec.replicas ?? 1) },
+      "Current": { object, _ in ByteString(object.as(ReplicaSet.self).status.replicas) },
+      "Ready": { object, _ in ByteString(object.as(ReplicaSet.self).status.readyReplicas) },
+    ])
   }
 }

@@ -1,64 +1,67 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
 extension RuleChecker {
   /// Validates a spec in the form of `autoscaling/v2`.
-  mutating func checkHPA(_ spec: Value) {
-    let low = spec["minReplicas"]?.integerValue ?? 1
-    let high = spec.number("maxReplicas")
-    if low < 1 { invalid("minReplicas", .integer(low), "must be greater than or equal to 1") }
+  mutating func checkHPA(_ spec: HorizontalPodAutoscalerSpec) {
+    typealias Spec = HorizontalPodAutoscalerSpec
+    let (low, high) = (spec.minReplicas ?? 1, spec.maxReplicas)
+    if low < 1 { invalid(\.minReplicas, of: spec, "must be greater than or equal to 1") }
     if low == 0,
-      !spec.list("metrics").contains(where: { $0["type"] == "Object" || $0["type"] == "External" })
+      !spec.metrics.contains(where: { $0.type == "Object" || $0.type == "External" })
     {
       forbidden(
-        "metrics",
+        \Spec.metrics,
         "must specify at least one Object or External metric to support scaling to zero replicas")
     }
-    if high == 0 { required("maxReplicas", "must be set and greater than 0") }
-    if high < 0 { invalid("maxReplicas", .integer(high), "must be greater than or equal to 1") }
+    if high == 0 { required(\Spec.maxReplicas, "must be set and greater than 0") }
+    if high < 0 { invalid(\Spec.maxReplicas, .integer(high), "must be greater than or equal to 1") }
     if high < low {
-      invalid("maxReplicas", .integer(high), "must be greater than or equal to `minReplicas`")
+      invalid(\Spec.maxReplicas, .integer(high), "must be greater than or equal to `minReplicas`")
     }
     // The selectors of metrics are not validated.
-    skippedFields.append("metrics")
-    ifSet("scaleTargetRef", of: spec) {
-      $0.checkScaledObject($1, needsGroup: $1["kind"] != "ReplicationController")
+    skip(\Spec.metrics)
+    ifSet(\.scaleTargetRef, of: spec) {
+      $0.checkScaledObject($1, needsGroup: $1.kind != "ReplicationController")
     }
-    each("metrics", of: spec) { $0.checkMetric($2) }
-    ifSet("behavior", of: spec) { checker, behavior in
-      for direction in ["scaleUp", "scaleDown"] {
-        checker.ifSet(direction, of: behavior) { $0.checkScalingRules($1) }
-      }
-    }
+    each(\.metrics, of: spec) { $0.checkMetric($2) }
+    ifSet(\.behavior?.scaleUp, of: spec) { $0.checkScalingRules($1) }
+    ifSet(\.behavior?.scaleDown, of: spec) { $0.checkScalingRules($1) }
   }
 
-  private mutating func checkScaledObject(_ reference: Value, needsGroup: Bool) {
-    for field in ["kind", "name"] { requireName(field, of: reference, .pathSegment) }
-    let version = reference.string("apiVersion")
+  private mutating func checkScaledObject(
+    _ reference: CrossVersionObjectReference, needsGroup: Bool
+  ) {
+    requireName(\.kind, of: reference, .pathSegment)
+    requireName(\.name, of: reference, .pathSegment)
+    let (field, version) = (
+      \CrossVersionObjectReference.apiVersion, reference.printed(\.apiVersion)
+    )
     let parts = version.parts(separatedBy: "/")
     if parts.count > 2 {
-      invalid("apiVersion", version, ["unexpected GroupVersion string: \(version)"])
+      invalid(field, version, ["unexpected GroupVersion string: \(version)"])
     } else if needsGroup, parts.count == 1 || parts[0].isEmpty {
-      invalid("apiVersion", version, ["apiVersion must specify API group"])
+      invalid(field, version, ["apiVersion must specify API group"])
     }
   }
 
   // MARK: Metrics
 
   /// The field that holds the source of each metric type. Only the first source that is set is validated.
-  private static let metricSources: [(type: ByteString, field: ByteString)] = [
-    ("Object", "object"), ("External", "external"), ("Pods", "pods"), ("Resource", "resource"),
-    ("ContainerResource", "containerResource"),
+  static let metricSources: [(type: ByteString, field: MetricSpec.Field)] = [
+    ("Object", \.object), ("External", \.external), ("Pods", \.pods), ("Resource", \.resource),
+    ("ContainerResource", \.containerResource),
   ]
 
-  private mutating func checkMetric(_ metric: Value) {
-    let type = metric.string("type")
-    if type.isEmpty { required("type", "must specify a metric source type") }
-    check(.string(type), .alwaysOneOf(Self.metricSources.map(\.type).sorted()), at: "type")
+  private mutating func checkMetric(_ metric: MetricSpec) {
+    let type = metric.type
+    if type.isEmpty { required(\MetricSpec.type, "must specify a metric source type") }
+    check(type.raw, .alwaysOneOf(Self.metricSources.map(\.type).sorted()), at: \MetricSpec.type)
     let present = Self.metricSources.filter { metric[$0.field] != nil }
-    if let first = present.first?.field {
-      ifSet(first, of: metric) { $0.checkMetricSource($1, named: first) }
+    if let first = present.first, let source = metric[first.field] {
+      inside(first.field) { $0.checkMetricSource(ObjectMetricSource(source), of: first.type) }
     }
     for source in Self.metricSources where source.type == type && metric[source.field] == nil {
       required(source.field, "must populate information for the given metric source")
@@ -68,79 +71,82 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkMetricSource(_ source: Value, named field: ByteString) {
-    switch field {
-    case "resource", "containerResource":
-      if Value.isMissing(source["name"]) { required("name", "must specify a resource name") }
-    default:
-      inside(.field("metric")) {
-        $0.requireName(
-          "name", of: source["metric"] ?? .emptyObject, .pathSegment, "must specify a metric name")
-      }
+  private mutating func checkMetricSource(_ source: ObjectMetricSource, of type: ByteString) {
+    let resource = source.as(ContainerResourceMetricSource.self)
+    let (field, name) = (\ResourceMetricSource.name, resource.printed(\.name))
+    if !type.hasSuffix("Resource") {
+      requireName(\.metric.name, of: source, .pathSegment, "must specify a metric name")
+    } else if name.isEmpty {
+      required(field, "must specify a resource name")
     }
-    if field == "containerResource" {
-      let name = source.string("name")
-      if !name.isEmpty { checkResourceName(name, .container, at: "name") }
-      requireName("container", of: source, .label, "must specify a container")
+    if type == "ContainerResource" {
+      if !name.isEmpty { checkResourceName(name, .container, at: field.fieldPath) }
+      requireName(\.container, of: resource, .label, "must specify a container")
     }
-    ifSet("describedObject", of: source) { $0.checkScaledObject($1, needsGroup: false) }
-    inside(.field("target")) { $0.checkMetricTarget(source["target"] ?? .emptyObject, of: field) }
+    ifSet(\.describedObject, of: source) { $0.checkScaledObject($1, needsGroup: false) }
+    inside(\ObjectMetricSource.target) { $0.checkMetricTarget(source.target, of: type) }
   }
 
-  private mutating func checkMetricTarget(_ target: Value, of source: ByteString) {
-    let type = target.string("type")
-    if type.isEmpty { required("type", "must specify a metric target type") }
+  private mutating func checkMetricTarget(_ target: MetricTarget, of source: ByteString) {
+    let type = target.type
+    if type.isEmpty { required(\MetricTarget.type, "must specify a metric target type") }
     if !["Utilization", "Value", "AverageValue"].contains(type) {
-      invalid("type", type, ["must be either Utilization, Value, or AverageValue"])
+      invalid(\MetricTarget.type, type, ["must be either Utilization, Value, or AverageValue"])
     }
-    for field in ["value", "averageValue"] {
-      if let quantity = Quantity(target.string(field)), quantity.billionths <= 0 {
+    for field in [\MetricTarget.value, \.averageValue] {
+      if let quantity = Quantity(target.printed(field)), quantity.billionths <= 0 {
         invalid(field, target[field], "must be positive")
       }
     }
-    if let share = target["averageUtilization"]?.integerValue, share < 1 {
-      invalid("averageUtilization", .integer(share), "must be greater than 0")
+    if let share = target[\.averageUtilization]?.integerValue, share < 1 {
+      invalid(\MetricTarget.averageUtilization, .integer(share), "must be greater than 0")
     }
-    let hasAverage = target["averageValue"] != nil
-    switch (source, hasAverage, target["value"] != nil, target["averageUtilization"] != nil) {
-    case ("pods", false, _, _):
-      required("averageValue", "must specify a positive target averageValue")
-    case ("object", false, false, _):
-      required("averageValue", "must set either a target value or averageValue")
-    case ("external", false, false, _):
-      required("averageValue", "must set either a target value for metric or a per-pod target")
-    case ("external", true, true, _):
-      forbidden("value", "may not set both a target value for metric and a per-pod target")
-    case ("resource", false, _, false), ("containerResource", false, _, false):
-      required("averageUtilization", "must set either a target raw value or a target utilization")
-    case ("resource", true, _, true), ("containerResource", true, _, true):
-      forbidden("averageValue", "may not set both a target raw value and a target utilization")
+    let hasAverage = target[\.averageValue] != nil
+    switch (source, hasAverage, target[\.value] != nil, target[\.averageUtilization] != nil) {
+    case ("Pods", false, _, _):
+      required(\MetricTarget.averageValue, "must specify a positive target averageValue")
+    case ("Object", false, false, _):
+      required(\MetricTarget.averageValue, "must set either a target value or averageValue")
+    case ("External", false, false, _):
+      required(
+        \MetricTarget.averageValue, "must set either a target value for metric or a per-pod target")
+    case ("External", true, true, _):
+      forbidden(
+        \MetricTarget.value, "may not set both a target value for metric and a per-pod target")
+    case ("Resource", false, _, false), ("ContainerResource", false, _, false):
+      required(
+        \MetricTarget.averageUtilization,
+        "must set either a target raw value or a target utilization")
+    case ("Resource", true, _, true), ("ContainerResource", true, _, true):
+      forbidden(
+        \MetricTarget.averageValue, "may not set both a target raw value and a target utilization")
     default: break
     }
   }
 
   // MARK: Behavior
 
-  private mutating func checkScalingRules(_ rules: Value) {
-    let window = "stabilizationWindowSeconds"
+  private mutating func checkScalingRules(_ rules: HPAScalingRules) {
+    let window = \HPAScalingRules.stabilizationWindowSeconds
     let seconds = rules.number(window)
     if seconds < 0 { invalid(window, .integer(seconds), "must be greater than or equal to zero") }
     if seconds > 3600 { invalid(window, .integer(seconds), "must be less than or equal to 3600") }
-    allowChoice("selectPolicy", of: rules, ["Disabled", "Max", "Min"])
-    if rules.list("policies").isEmpty { required("policies", "must specify at least one Policy") }
-    each("policies", of: rules) { checker, _, policy in
+    allowChoice(\.selectPolicy, of: rules, ["Disabled", "Max", "Min"])
+    if rules.policies.isEmpty {
+      required(\HPAScalingRules.policies, "must specify at least one Policy")
+    }
+    each(\.policies, of: rules) { checker, _, policy in
       checker.checkMembers(
         of: policy,
         [
-          "type": .alwaysOneOf(["Percent", "Pods"]), "value": .positive, "periodSeconds": .positive,
+          \.type: .alwaysOneOf(["Percent", "Pods"]), \.value: .positive, \.periodSeconds: .positive,
         ])
-      if policy.number("periodSeconds") > 1800 {
-        checker.invalid(
-          "periodSeconds", policy["periodSeconds"], "must be less than or equal to 1800")
+      if policy.periodSeconds > 1800 {
+        checker.invalid(\.periodSeconds, of: policy, "must be less than or equal to 1800")
       }
     }
-    if let tolerance = Quantity(rules.string("tolerance")), tolerance.billionths < 0 {
-      invalid("tolerance", rules["tolerance"], "must be greater than or equal to 0")
+    if let tolerance = Quantity(rules.printed(\.tolerance)), tolerance.billionths < 0 {
+      invalid(\.tolerance, of: rules, "must be greater than or equal to 0")
     }
   }
 }

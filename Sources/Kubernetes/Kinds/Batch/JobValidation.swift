@@ -197,7 +197,7 @@ extension RuleChecker {
   private mutating func checkJobSelector(_ spec: JobSpec) {
     let labels = spec.template.metadata.labels
     let selector = spec.selector
-    let isValid = selector.map(\.raw).map(Self.isValidSelector) ?? true
+    let isValid = selector.map(Self.isValidSelector) ?? true
     if selector == nil {
       required(\JobSpec.selector)
     } else if spec.manualSelector != true,

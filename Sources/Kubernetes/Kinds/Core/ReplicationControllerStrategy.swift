@@ -1,62 +1,60 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct ReplicationControllerStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["/ReplicationController"] }
-  var generation: GenerationPolicy { .countsChanges }
-  var useOfNameInDNS: ByteString? { "Pod names and hostnames" }
-  var podTemplatePath: [ByteString]? { ["spec", "template"] }
-  var orphansDependentsByDefault: Bool { true }
-  var cells: [ByteString: Cell] { Cells.replicationControllerCells }
+struct ReplicationControllerStrategy: SubresourceStrategy, SelectorStrategy {
+  typealias Object = ReplicationController
 
-  func validateStatus(of object: Value) -> [FieldError] {
+  var kinds: [ByteString] { ["/ReplicationController"] }
+
+  var traits: KindTraits {
+    KindTraits {
+      $0.generation = .countsChanges
+      $0.useOfNameInDNS = "Pod names and hostnames"
+      $0.podTemplatePath = (\ReplicationController.spec.template).fieldNames
+      $0.orphansDependentsByDefault = true
+    }
+  }
+
+  func validateStatus(of object: ReplicationController) -> [FieldError] {
     validateReplicaCounts(
-      of: object, ["replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas"])
+      of: object,
+      [\.status.fullyLabeledReplicas, \.status.readyReplicas, \.status.availableReplicas])
   }
 
   func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
-    ["status.replicas": SelectableField(paths: [["status", "replicas"]], missing: "0")]
+    ["\(\Object.status.replicas)": SelectableField(\Object.status.replicas, missing: "0")]
   }
 
-  var defaults: DefaultValues { ["core.v1.ReplicationControllerSpec": ["replicas": 1]] }
-
-  var computedDefaults: DefaultFunctions {
-    ["core.v1.ReplicationController": { controller, _ in defaultController(&controller) }]
-  }
-
-  var typeChecks: TypeChecks { ["core.v1.ReplicationControllerSpec": { $0.checkController($1) }] }
-
-  private func defaultController(_ controller: inout Value.Object) {
-    guard case .object(var spec)? = controller["spec"],
-      let labels = spec["template"]?[path: "metadata", "labels"]
-    else { return }
-    if spec["selector"] == nil { spec["selector"] = labels }
-    controller["spec"] = .object(spec)
-    guard case .object(var metadata)? = controller["metadata"], metadata["labels"] == nil else {
-      return
-    }
-    metadata["labels"] = labels
-    controller["metadata"] = .object(metadata)
+  var typeRules: [TypeRule] {
+    [
+      .defaults(ReplicationControllerSpec.self, values: [\.replicas: 1]),
+      .computedDefaults(ReplicationController.self) { controller, _ in
+        guard let labels = controller[\.spec.template?.metadata.labels] else { return }
+        controller.spec.setDefaults([\.selector: labels])
+        if controller.metadata.isPresent { controller.metadata.setDefaults([\.labels: labels]) }
+      },
+      .check(ReplicationControllerSpec.self) { $0.checkController($1) },
+    ]
   }
 }
 
 extension RuleChecker {
-  mutating func checkController(_ spec: Value) {
-    let labels = spec[path: "template", "metadata", "labels"]
-    let selector = spec["selector"]?.object?.members ?? []
-    if selector.isEmpty { required("selector") }
-    if spec["template"] == nil { return required("template") }
-    if !selector.allSatisfy({ labels?[$0.name] == $0.value }) {
-      invalid(
-        "template.metadata.labels", labels, "`selector` does not match template `labels`")
+  mutating func checkController(_ spec: ReplicationControllerSpec) {
+    if spec.selector.isEmpty { required(\ReplicationControllerSpec.selector) }
+    guard let template = spec.template else { return required(\ReplicationControllerSpec.template) }
+    if !spec.selector.allSatisfy({ template.metadata.labels[$0.key] == $0.value }) {
+      invalid(\.template?.metadata.labels, of: spec, "`selector` does not match template `labels`")
     }
-    checkPodsKeepRunning(spec, of: "ReplicationController")
+    checkPodsKeepRunning(spec.as(ReplicaSetSpec.self), of: "ReplicationController")
   }
 }
 
-extension Cells {
-  fileprivate static let replicationControllerCells: [ByteString: Cell] = joined(
-    joined(replicas, template),
-    ["Selector": { object, _ in labels(object[path: "spec", "selector"]) }])
+extension ReplicationControllerStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<ReplicationController>] {
+    var cells = replicaCells
+    cells["Selector"] = { object, _ in Cells.labels(object[\.spec.selector]) }
+    return cells
+  }
 }

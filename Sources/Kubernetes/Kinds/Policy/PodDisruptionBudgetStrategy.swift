@@ -1,58 +1,66 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct PodDisruptionBudgetStrategy: UntypedStrategy {
+struct PodDisruptionBudgetStrategy: SubresourceStrategy, RequestStrategy {
+  typealias Object = PodDisruptionBudget
+
   var kinds: [ByteString] { ["policy/PodDisruptionBudget"] }
-  var allowsUnconditionalUpdate: Bool { false }
-  var generation: GenerationPolicy { .countsChanges }
-  var cells: [ByteString: Cell] { Cells.podDisruptionBudgetCells }
-  var nameRule: NameRules.Rule { .pathSegment }
-  var finalizerDomains: FinalizerDomains { .optional }
+
+  var traits: KindTraits {
+    KindTraits {
+      $0.allowsUnconditionalUpdate = false
+      $0.generation = .countsChanges
+      $0.nameRule = .pathSegment
+      $0.finalizerDomains = .optional
+    }
+  }
+
   func validatesMetadataLast(in apiVersion: ByteString) -> Bool { true }
 
-  func validateStatus(of object: Value) -> [FieldError] {
-    let status = object["status"] ?? .emptyObject
-    return RuleChecker.collect(object) { checker in
-      checker.inside(.field("status")) { checker in
-        checker.checkConditions(of: status)
-        for field in ["disruptionsAllowed", "currentHealthy", "desiredHealthy", "expectedPods"] {
-          checker.check(status[field], .nonNegative, at: field)
-        }
+  func validateStatus(of object: PodDisruptionBudget) -> [FieldError] {
+    RuleChecker.collect(object) { checker in
+      checker.checkConditions(\.status.conditions, of: object)
+      for field in [
+        \Object.status.disruptionsAllowed, \.status.currentHealthy, \.status.desiredHealthy,
+        \.status.expectedPods,
+      ] {
+        checker.check(field, of: object, .nonNegative)
       }
     }
   }
 
-  var fieldRules: FieldRules {
+  var typeRules: [TypeRule] {
     [
-      "policy.v1.PodDisruptionBudgetSpec": [
-        "minAvailable": .intOrCappedPercent, "maxUnavailable": .intOrCappedPercent,
-        "unhealthyPodEvictionPolicy": .custom,
-      ]
+      .fields(
+        PodDisruptionBudgetSpec.self,
+        rules: [
+          \.minAvailable: .intOrCappedPercent, \.maxUnavailable: .intOrCappedPercent,
+          \.unhealthyPodEvictionPolicy: .custom,
+        ]),
+      .check(PodDisruptionBudgetSpec.self) { $0.checkBudget($1) },
     ]
   }
-
-  var typeChecks: TypeChecks { ["policy.v1.PodDisruptionBudgetSpec": { $0.checkBudget($1) }] }
 }
 
 extension RuleChecker {
-  mutating func checkBudget(_ spec: Value) {
-    if spec["minAvailable"] != nil, spec["maxUnavailable"] != nil {
+  mutating func checkBudget(_ spec: PodDisruptionBudgetSpec) {
+    if spec.minAvailable != nil, spec.maxUnavailable != nil {
       invalid(
-        "", shown: GoStruct.text(spec, as: .disruptionBudget),
+        "", shown: GoStruct.text(spec.raw, as: .disruptionBudget),
         "minAvailable and maxUnavailable cannot be both set")
     }
-    check(
-      ifSet: "unhealthyPodEvictionPolicy", of: spec,
-      .alwaysOneOf(["AlwaysAllow", "IfHealthyBudget"]))
+    allowChoice(\.unhealthyPodEvictionPolicy, of: spec, ["AlwaysAllow", "IfHealthyBudget"])
   }
 }
 
-extension Cells {
-  fileprivate static let podDisruptionBudgetCells: [ByteString: Cell] = [
-    "Min Available": { object, _ in object.string("spec", "minAvailable", or: "N/A") },
-    "Max Unavailable": { object, _ in object.string("spec", "maxUnavailable", or: "N/A") },
-    "Allowed Disruptions": { object, _ in ByteString(object.number("status", "disruptionsAllowed"))
-    },
-  ]
+extension PodDisruptionBudgetStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<PodDisruptionBudget>] {
+    [
+      "Min Available": { object, _ in object.spec.printed(\.minAvailable, or: "N/A") },
+      "Max Unavailable": { object, _ in object.spec.printed(\.maxUnavailable, or: "N/A") },
+      "Allowed Disruptions": { object, _ in ByteString(object.status.disruptionsAllowed) },
+    ]
+  }
 }

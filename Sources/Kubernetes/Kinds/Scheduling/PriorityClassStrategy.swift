@@ -1,36 +1,36 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct PriorityClassStrategy: UntypedStrategy {
+struct PriorityClassStrategy: ResourceStrategy {
+  typealias Object = PriorityClass
+
   var kinds: [ByteString] { ["scheduling.k8s.io/PriorityClass"] }
-  var cells: [ByteString: Cell] { Cells.priorityClassCells }
-  var generation: GenerationPolicy { .constant }
-  var immutableFields: [ImmutableField<Value>] {
-    [.init("value", .forbidden), .init("preemptionPolicy")]
+  var traits: KindTraits { KindTraits { $0.generation = .constant } }
+  var immutableFields: [ImmutableField<PriorityClass>] {
+    [.init(\.value, .forbidden), .init(\.preemptionPolicy)]
   }
 
-  var defaults: DefaultValues {
-    ["scheduling.v1.PriorityClass": ["preemptionPolicy": "PreemptLowerPriority"]]
+  var typeRules: [TypeRule] {
+    [
+      .defaults(PriorityClass.self, values: [\.preemptionPolicy: "PreemptLowerPriority"]),
+      .fields(PriorityClass.self, rules: [\.preemptionPolicy: .custom]),
+      .check(PriorityClass.self) { $0.checkPriority($1) },
+    ]
   }
-
-  var fieldRules: FieldRules { ["scheduling.v1.PriorityClass": ["preemptionPolicy": .custom]] }
-  var typeChecks: TypeChecks { ["scheduling.v1.PriorityClass": { $0.checkPriority($1) }] }
 }
 
 extension RuleChecker {
-  mutating func checkPriority(_ priority: Value) {
+  mutating func checkPriority(_ priority: PriorityClass) {
     // Updates are checked only for changes of the value and the policy.
     guard isNew else { return }
-    check(ifSet: "preemptionPolicy", of: priority, .present)
-    check(
-      priority["preemptionPolicy"], .oneOf(["PreemptLowerPriority", "Never"]),
-      at: "preemptionPolicy")
-    let name = priority[path: "metadata", "name"]?.string ?? ""
-    let value = priority["value"]?.integerValue ?? 0
+    check(ifSet: \.preemptionPolicy, of: priority, .present)
+    check(\.preemptionPolicy, of: priority, .oneOf(["PreemptLowerPriority", "Never"]))
+    let (name, value) = (priority.metadata.name, priority.value)
     let known = ["system-cluster-critical": 2_000_000_000, "system-node-critical": 2_000_001_000]
     if name.hasPrefix("system-") {
-      if known[name] != Int(value) || priority["globalDefault"] == true {
+      if known[name] != Int(value) || priority.globalDefault {
         let reason =
           switch known[name] {
           case nil: "\(name) is not a known system priority class"
@@ -38,21 +38,25 @@ extension RuleChecker {
           case let wanted?: "value of \(name) PriorityClass must be \(wanted)"
           }
         forbidden(
-          "metadata.name",
+          \PriorityClass.metadata.name,
           "priority class names with 'system-' prefix are reserved for system use only. error: "
             + reason)
       }
     } else if value > 1_000_000_000 {
-      forbidden("value", "maximum allowed value of a user defined priority is 1000000000")
+      forbidden(
+        \PriorityClass.value, "maximum allowed value of a user defined priority is 1000000000")
     }
   }
 }
 
-extension Cells {
-  fileprivate static let priorityClassCells: [ByteString: Cell] = [
-    "Value": { object, _ in ByteString(object.number("value")) },
-    "Global-Default": { object, _ in boolValue(object["globalDefault"], or: false) },
-    "PreemptionPolicy": { object, _ in object.string("preemptionPolicy", or: "PreemptLowerPriority")
-    },
-  ]
+extension PriorityClassStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<PriorityClass>] {
+    [
+      "Value": { object, _ in ByteString(object.value) },
+      "Global-Default": { object, _ in ByteString(object.globalDefault) },
+      "PreemptionPolicy": { object, _ in
+        object.printed(\.preemptionPolicy, or: "PreemptLowerPriority")
+      },
+    ]
+  }
 }
