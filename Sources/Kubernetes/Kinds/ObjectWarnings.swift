@@ -27,8 +27,7 @@ public enum ObjectWarnings {
       }
     }
     warnings += strategy.warnings(for: object, replacing: old)
-    guard let (pod, path) = PodTemplates.pod(in: object) else { return warnings }
-    return warnings + PodTemplates.warnings(forSpec: pod["spec"] ?? .emptyObject, path, object)
+    return warnings + PodTemplates.warnings(forTemplateIn: object)
       + PodTemplates.duplicateWarnings(in: object)
   }
 
