@@ -18,20 +18,9 @@ extension RuleChecker {
     return checker.errors
   }
 
-  /// Applies the rules of a view's type to an object that the traversal skips.
-  mutating func checkContents<View: ObjectView>(of view: View?) {
-    guard let type = Schema.type(named: ByteString(View.schemaName.description)) else {
-      fatalError("the schema has no type \(View.schemaName)")
-    }
-    if let view { check(view.raw, .structure(type)) }
-  }
-
-  /// UNTYPED such as `core.v1.Container`, to a value that the traversal skips.
-  mutating func check(_ value: Value?, as name: ByteSubstring) {
-    guard let type = Schema.type(named: KubernetesSchema.fullName(name)) else {
-      fatalError("the schema has no type \(name)")
-    }
-    if let value { check(value, .structure(type)) }
+  /// Applies the rules of a type to an object that the traversal skips.
+  mutating func check(_ value: Value?, as type: any ObjectView.Type) {
+    if let value { check(value, .structure(type.schemaType)) }
   }
 
   mutating func check(_ value: Value, _ type: FieldType) {

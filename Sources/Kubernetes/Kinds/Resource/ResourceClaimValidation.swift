@@ -160,7 +160,7 @@ extension RuleChecker {
         checker.checkDeviceConfiguration(configuration.as(DeviceClassConfiguration.self))
       }
     }
-    ifSet(\.nodeSelector, of: allocation) { $0.check($1.raw, as: "core.v1.NodeSelector") }
+    ifSet(\.nodeSelector, of: allocation) { $0.check($1.raw, as: NodeSelector.self) }
   }
 
   private mutating func checkDeviceID(of device: AllocatedDeviceStatus) {

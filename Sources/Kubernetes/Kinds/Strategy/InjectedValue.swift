@@ -16,8 +16,7 @@ public struct InjectedValue: Sendable {
 
   private init<View: ObjectView>(_ index: Int, _ view: View) {
     self.index = index
-    type = KubernetesSchema.typeIndex(
-      of: ByteString(ByteString(View.schemaName.description).dropFirst("io.k8s.api.".count)))
+    type = View.schemaType.builtInIndex ?? -1
     object = view.raw.object ?? Value.Object()
   }
 

@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Documents
 internal import Primitives
 
@@ -15,5 +16,14 @@ extension ObjectView {
   /// Returns a copy with these fields as they are in `other`.
   func taking(_ fields: PartialKeyPath<Self>..., from other: Self) -> Self {
     fields.reduce(into: self) { $0[$1] = other[$1] }
+  }
+}
+
+extension ObjectView {
+  static var schemaType: SchemaType {
+    guard let type = Schema.type(named: ByteString(schemaName.description)) else {
+      fatalError("the schema has no type \(schemaName)")
+    }
+    return type
   }
 }
