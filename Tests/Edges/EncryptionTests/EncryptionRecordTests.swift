@@ -14,7 +14,7 @@ struct EncryptionRecordTests {
   @Test("a member fits if it reads all that the cluster writes")
   func reading() throws {
     let record = try EncryptionRecord(
-      EncryptionRecord(.of(["events": [ByteString(File.identity)], "'*.*'": [ByteString(key1)]]))
+      EncryptionRecord(.of(["events": [File.identity], "'*.*'": [key1]]))
         .encoded)
     func problem(_ keys: EncryptionKeys) -> ByteString {
       failure { try record.checkReading(with: keys) }?.description ?? ""
@@ -22,27 +22,27 @@ struct EncryptionRecordTests {
     #expect(
       problem(
         try .of([
-          "'*.*'": [ByteString(File.identity), ByteString(File.provider("secretbox", "k2", "k1"))]
+          "'*.*'": [File.identity, String(File.provider("secretbox", "k2", "k1"))]
         ])) == "")
     #expect(
       problem(.none).hasSuffix(
         "with the key secretbox:v1:k1, and --encryption-provider-config is not set"))
-    #expect(problem(try .of(["'*.*'": [ByteString(key1)]])).contains("writes events in clear text"))
+    #expect(problem(try .of(["'*.*'": [key1]])).contains("writes events in clear text"))
     #expect(
       problem(
         try .of([
           "'*.*'": [
-            ByteString(File.provider("secretbox", "k1", salt: 1)), ByteString(File.identity),
+            String(File.provider("secretbox", "k1", salt: 1)), File.identity,
           ]
         ])
       )
       .contains("another secret"))
-    #expect(problem(try .of(["secrets": [ByteString(key1)]])).contains("writes *.* with"))
+    #expect(problem(try .of(["secrets": [key1]])).contains("writes *.* with"))
     #expect(
       problem(
         try .of([
-          "pods": [ByteString(File.identity)],
-          "'*.*'": [ByteString(key1), ByteString(File.identity)],
+          "pods": [File.identity],
+          "'*.*'": [key1, File.identity],
         ])
       ).contains(
         "writes pods with"))
@@ -56,7 +56,7 @@ struct EncryptionRecordTests {
       try await KMSPluginMock(path: folder.path + "/b", key: Bytes(repeating: 9, count: 32)),
     ]
     func keys(_ index: Int) throws -> EncryptionKeys {
-      let keys = try EncryptionKeys.of(["secrets": [ByteString(plugins[index].provider)]])
+      let keys = try EncryptionKeys.of(["secrets": [String(plugins[index].provider)]])
       keys.refresh()
       return keys
     }
@@ -76,8 +76,8 @@ struct EncryptionRecordTests {
   func writing() throws {
     let secrets = try #require(ResourcePattern(key: secretKey))
     let (stale, right) = (
-      try EncryptionKeys.of(["secrets": [ByteString(File.identity), ByteString(key1)]]),
-      try EncryptionKeys.of(["secrets": [ByteString(key1)]])
+      try EncryptionKeys.of(["secrets": [File.identity, key1]]),
+      try EncryptionKeys.of(["secrets": [key1]])
     )
     var record = EncryptionRecord(stale)
     record.members = ["a": stale.writers]
@@ -101,7 +101,7 @@ struct EncryptionRecordTests {
       #"{"format":1,"members":{"a":[{"id":"","key":"clear text","resource":"secrets"}]},"probes":[{"id":"17419078","key":"secretbox:v1:k1","resource":"secrets","value":"azhzOmVuYzpzZWNyZXRib3g6djE6azE6AAECAwQFBgcICQoLDA0ODxAREhMUFRYXbDEPoaomZBYyGtO9YvhJxgsAfsDU+uyOodD/"}]}"#
     let record = try EncryptionRecord(Bytes(stored.utf8))
     try record.checkWriting(
-      try #require(ResourcePattern(key: secretKey)), with: .of(["secrets": [ByteString(key1)]]))
+      try #require(ResourcePattern(key: secretKey)), with: .of(["secrets": [key1]]))
     #expect(record.encoded == Bytes(stored.utf8))
     #expect(
       failure { try EncryptionRecord(Bytes(#"{"format":2}"#.utf8)) }?.description.contains(
