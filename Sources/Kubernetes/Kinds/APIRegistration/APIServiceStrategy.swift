@@ -1,74 +1,75 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct APIServiceStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["apiregistration.k8s.io/APIService"] }
-  var nameRule: NameRules.Rule { .pathSegment }
-  var finalizerDomains: FinalizerDomains { .optional }
-  var statusWritesMetadata: Bool { false }
-  var allowsUnconditionalUpdate: Bool { false }
-  var cells: [ByteString: Cell] { Cells.apiServiceCells }
+struct APIServiceStrategy: SubresourceStrategy {
+  typealias Object = APIService
 
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    guard object["spec"]?["service"] == nil else { return }
-    let condition: Value.Object = [
-      "type": "Available", "status": "True", "lastTransitionTime": now, "reason": "Local",
-      "message": "Local APIServices are always available",
-    ]
-    setStatus(&object, "conditions", .array([.object(condition)]))
+  var kinds: [ByteString] { ["apiregistration.k8s.io/APIService"] }
+  var traits: KindTraits {
+    KindTraits {
+      $0.nameRule = .pathSegment
+      $0.finalizerDomains = .optional
+      $0.statusWritesMetadata = false
+      $0.allowsUnconditionalUpdate = false
+    }
   }
 
-  func validateStatus(of object: Value) -> [FieldError] {
-    RuleChecker.collect(object) { checker in
-      checker.ifSet("status", of: object) { checker, status in
-        checker.each("conditions", of: status) {
-          $0.check($2["status"], .alwaysOneOf(["True", "False", "Unknown"]), at: "status")
-        }
+  func prepareForCreate(_ api: inout APIService, now: ByteString) {
+    guard api.spec.service == nil else { return }
+    let condition = APIServiceCondition {
+      ($0.type, $0.status, $0.lastTransitionTime) = ("Available", "True", now)
+      ($0.reason, $0.message) = ("Local", "Local APIServices are always available")
+    }
+    api.status.conditions = [condition]
+  }
+
+  func validateStatus(of api: APIService) -> [FieldError] {
+    RuleChecker.collect(api) { checker in
+      checker.each(\.status.conditions, of: api) {
+        $0.check(\.status, of: $2, .alwaysOneOf(["True", "False", "Unknown"]))
       }
     }
   }
 
-  var typeChecks: TypeChecks { ["apiregistration.v1.APIServiceSpec": { $0.checkAPIService($1) }] }
+  var typeRules: [TypeRule] { [.check(APIServiceSpec.self) { $0.checkAPIService($1) }] }
 }
 
 extension RuleChecker {
-  mutating func checkAPIService(_ spec: Value) {
-    let group = spec["group"]?.string ?? ""
-    let version = spec["version"]?.string ?? ""
-    if root[path: "metadata", "name"]?.string != "\(version).\(group)" {
+  mutating func checkAPIService(_ spec: APIServiceSpec) {
+    let (group, version) = (spec.group, spec.version)
+    if root.metadata.name != "\(version).\(group)" {
       outside { checker in
         checker.invalid(
-          "metadata.name", checker.root[path: "metadata", "name"],
+          \.metadata.name, of: APIService(checker.root),
           "must be `spec.version+\".\"+spec.group`: \"\(version).\(group)\"")
       }
     }
     if group.isEmpty, version != "v1" {
-      required("group", "only v1 may have an empty group and it better be legacy kube")
+      required(
+        \APIServiceSpec.group, "only v1 may have an empty group and it better be legacy kube")
     }
-    check(spec["group"], .subdomain, at: "group")
-    invalid("version", version, NameRules.errorMessages(label1035: version))
-    let bounds: [(field: ByteString, most: Int64)] = [
-      ("groupPriorityMinimum", 20_000), ("versionPriority", 1_000),
+    check(\.group, of: spec, .subdomain)
+    invalid(\APIServiceSpec.version, version, NameRules.errorMessages(label1035: version))
+    let bounds: [(APIServiceSpec.Field, Int64)] = [
+      (\.groupPriorityMinimum, 20_000), (\.versionPriority, 1_000),
     ]
-    for bound in bounds {
-      let priority = spec[bound.field]?.integerValue ?? 0
-      if priority <= 0 || priority > bound.most {
-        invalid(bound.field, .integer(priority), "must be positive and less than \(bound.most)")
-      }
+    for (field, most) in bounds where !(1...most).contains(spec.number(field)) {
+      invalid(field, spec.number(field).raw, "must be positive and less than \(most)")
     }
-    ifSet("service", of: spec) { checker, service in
-      checker.checkMembers(of: service, ["namespace": .present, "name": .present])
-      checker.checkBackendPort(of: service)
+    ifSet(\.service, of: spec) { checker, service in
+      checker.require(strings: \.namespace, \.name, of: service)
+      checker.checkBackendPort(of: service.as(ServiceReference.self))
     }
-    let isLocal = spec["service"] == nil
-    if isLocal, let bundle = spec["caBundle"]?.string {
+    let isLocal = spec.service == nil
+    if isLocal, let bundle = spec[\.caBundle]?.string {
       let size = "\(Base64.decoded(bundle)?.count ?? 0) bytes"
-      invalid("caBundle", size, ["local APIServices may not have a caBundle"])
+      invalid(\APIServiceSpec.caBundle, size, ["local APIServices may not have a caBundle"])
     }
-    if spec["insecureSkipTLSVerify"] == true, isLocal || spec["caBundle"] != nil {
+    if spec.insecureSkipTLSVerify, isLocal || spec[\.caBundle] != nil {
       invalid(
-        "insecureSkipTLSVerify", true,
+        \.insecureSkipTLSVerify, of: spec,
         isLocal
           ? "local APIServices may not have insecureSkipTLSVerify"
           : "may not be true if caBundle is present")
@@ -76,19 +77,15 @@ extension RuleChecker {
   }
 }
 
-extension Cells {
-  fileprivate static let apiServiceCells: [ByteString: Cell] = [
-    "Service": { object, _ in
-      guard let service = object[path: "spec", "service"] else { return "Local" }
-      return service.string("namespace") + "/" + service.string("name")
-    },
-    "Available": { object, _ in
-      let conditions = object.list("status", "conditions")
-      guard let condition = conditions.first(where: { $0.string("type") == "Available" }) else {
-        return "Unknown"
-      }
-      let status = condition.string("status")
-      return status == "True" ? status : "\(status) (\(condition.string("reason")))"
-    },
-  ]
+extension APIServiceStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<APIService>] {
+    [
+      "Service": { api, _ in api.spec.service.map { "\($0.namespace)/\($0.name)" } ?? "Local" },
+      "Available": { api, _ in
+        let condition = api.status.conditions.first { $0.type == "Available" }
+        guard let condition else { return "Unknown" }
+        return condition.status == "True" ? "True" : "\(condition.status) (\(condition.reason))"
+      },
+    ]
+  }
 }

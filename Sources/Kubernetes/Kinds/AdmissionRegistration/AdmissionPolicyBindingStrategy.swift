@@ -1,77 +1,77 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct AdmissionPolicyBindingStrategy: UntypedStrategy {
+struct AdmissionPolicyBindingStrategy: ResourceStrategy {
+  typealias Object = ValidatingAdmissionPolicyBinding
+
   var kinds: [ByteString] {
     [
       "admissionregistration.k8s.io/MutatingAdmissionPolicyBinding",
       "admissionregistration.k8s.io/ValidatingAdmissionPolicyBinding",
     ]
   }
-  var allowsUnconditionalUpdate: Bool { false }
-  var finalizerDomains: FinalizerDomains { .optional }
-  var generation: GenerationPolicy { .countsChanges }
-  var cells: [ByteString: Cell] { Cells.admissionPolicyBindingCells }
-
-  var fieldRules: FieldRules {
-    [
-      """
-      admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec \
-      admissionregistration.v1.MutatingAdmissionPolicyBindingSpec admissionregistration.v1.ParamRef
-      """: ["*": .custom]
-    ]
+  var traits: KindTraits {
+    KindTraits {
+      $0.allowsUnconditionalUpdate = false
+      $0.finalizerDomains = .optional
+      $0.generation = .countsChanges
+    }
   }
 
-  var typeChecks: TypeChecks {
+  var typeRules: [TypeRule] {
     [
-      "admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec": { checker, spec in
-        checker.requireName("policyName", of: spec, .subdomain)
-        checker.checkValidationActions(spec)
+      .fields(
+        ValidatingAdmissionPolicyBindingSpec.self, also: MutatingAdmissionPolicyBindingSpec.self,
+        ParamRef.self, replacesSchema: true),
+      .check(ValidatingAdmissionPolicyBindingSpec.self) { checker, spec in
+        checker.requireName(\.policyName, of: spec, .subdomain)
+        checker.checkValidationActions(spec.validationActions)
       },
-      "admissionregistration.v1.MutatingAdmissionPolicyBindingSpec": { checker, spec in
-        checker.requireName("policyName", of: spec, .subdomain)
-        checker.ifSet("matchResources", of: spec) { $0.checkMutatedOperations($1) }
+      .check(MutatingAdmissionPolicyBindingSpec.self) { checker, spec in
+        checker.requireName(\.policyName, of: spec, .subdomain)
+        checker.ifSet(\.matchResources, of: spec) { $0.checkMutatedOperations($1) }
       },
-      "admissionregistration.v1.ParamRef": { $0.checkParameterReference($1) },
+      .check(ParamRef.self) { $0.checkParameterReference($1) },
     ]
   }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkParameterReference(_ reference: Value) {
-    if reference["name"] != nil { requireName("name", of: reference, .pathSegment) }
-    let present = ["name", "selector"].filter { reference[$0] != nil }
+  fileprivate mutating func checkParameterReference(_ reference: ParamRef) {
+    if !reference.name.isEmpty { requireName(\.name, of: reference, .pathSegment) }
+    let present = [\ParamRef.name, \ParamRef.selector].filter { reference[$0] != nil }
     if present.isEmpty { required("", "one of name or selector must be specified") }
     for field in present where present.count > 1 {
       forbidden(field, "name and selector are mutually exclusive")
     }
-    requireChoice("parameterNotFoundAction", of: reference, ["Deny", "Allow"])
+    requireChoice(\.parameterNotFoundAction, of: reference, ["Deny", "Allow"])
   }
 
-  fileprivate mutating func checkValidationActions(_ spec: Value) {
-    let actions = spec["validationActions"]?.elements ?? []
-    if actions.isEmpty {
-      required("validationActions", "at least one validation action is required")
-    }
-    check(spec["validationActions"], .eachOf(["Audit", "Deny", "Warn"]), at: "validationActions")
-    rejectRepeats(actions, in: "validationActions")
+  fileprivate mutating func checkValidationActions(_ actions: ListView<ByteString>) {
+    let field = \ValidatingAdmissionPolicyBindingSpec.validationActions
+    if actions.isEmpty { required(field, "at least one validation action is required") }
+    check(actions.raw, .eachOf(["Audit", "Deny", "Warn"]), at: field)
+    rejectRepeats(actions.values, in: field)
     if actions.contains("Deny"), actions.contains("Warn") {
       invalid(
-        "validationActions", .array(actions),
+        field, actions.raw,
         "must not contain both Deny and Warn (repeating the same validation failure information in the "
           + "API response and headers serves no purpose)")
     }
   }
 }
 
-extension Cells {
-  fileprivate static let admissionPolicyBindingCells: [ByteString: Cell] = [
-    "PolicyName": { object, _ in object.string("spec", "policyName") },
-    "ParamRef": { object, _ in
-      guard let reference = object[path: "spec", "paramRef"] else { return unset }
-      let namespace = reference.string("namespace")
-      return (namespace.isEmpty ? "" : "\(namespace)/") + reference.string("name", or: "*")
-    },
-  ]
+extension AdmissionPolicyBindingStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<ValidatingAdmissionPolicyBinding>] {
+    [
+      "PolicyName": { binding, _ in binding.spec.policyName },
+      "ParamRef": { binding, _ in
+        guard let reference = binding.spec.paramRef else { return Cells.unset }
+        let name = Cells.text(reference.name, or: "*")
+        return reference.namespace.isEmpty ? name : "\(reference.namespace)/\(name)"
+      },
+    ]
+  }
 }

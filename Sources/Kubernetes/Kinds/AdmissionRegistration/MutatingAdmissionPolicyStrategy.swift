@@ -1,71 +1,78 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct MutatingAdmissionPolicyStrategy: UntypedStrategy {
+struct MutatingAdmissionPolicyStrategy: ResourceStrategy {
+  typealias Object = MutatingAdmissionPolicy
+
   var kinds: [ByteString] { ["admissionregistration.k8s.io/MutatingAdmissionPolicy"] }
-  var allowsUnconditionalUpdate: Bool { false }
-  var finalizerDomains: FinalizerDomains { .optional }
-  var generation: GenerationPolicy { .countsChanges }
-  var cells: [ByteString: Cell] { Cells.mutatingAdmissionPolicyCells }
-
-  var defaults: DefaultValues {
-    [
-      "admissionregistration.v1.MatchResources": [
-        "matchPolicy": "Equivalent", "namespaceSelector": .emptyObject,
-        "objectSelector": .emptyObject,
-      ]
-    ]
+  var traits: KindTraits {
+    KindTraits {
+      $0.allowsUnconditionalUpdate = false
+      $0.finalizerDomains = .optional
+      $0.generation = .countsChanges
+    }
   }
 
-  var fieldRules: FieldRules {
+  var typeRules: [TypeRule] {
     [
-      "admissionregistration.v1.Mutation admissionregistration.v1.ApplyConfiguration admissionregistration.v1.JSONPatch":
-        ["*": .custom]
+      .defaults(
+        MatchResources.self,
+        values: [
+          \.matchPolicy: "Equivalent", \.namespaceSelector: .emptyObject,
+          \.objectSelector: .emptyObject,
+        ]),
+      .fields(
+        Mutation.self, also: ApplyConfiguration.self, AdmissionregistrationV1JSONPatch.self,
+        replacesSchema: true),
+      .check(MutatingAdmissionPolicySpec.self) { $0.checkMutatingPolicy($1) },
     ]
-  }
-
-  var typeChecks: TypeChecks {
-    ["admissionregistration.v1.MutatingAdmissionPolicySpec": { $0.checkMutatingPolicy($1) }]
   }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkMutatingPolicy(_ spec: Value) {
-    checkAdmissionPolicy(spec)
-    ifSet("matchConstraints", of: spec) { $0.checkMutatedOperations($1) }
-    if spec["mutations"] == nil {
-      required("mutations", "mutations must contain at least one item")
+  fileprivate mutating func checkMutatingPolicy(_ spec: MutatingAdmissionPolicySpec) {
+    checkAdmissionPolicy(spec.as(ValidatingAdmissionPolicySpec.self))
+    ifSet(\.matchConstraints, of: spec) { $0.checkMutatedOperations($1) }
+    if spec.mutations.isEmpty {
+      required(\MutatingAdmissionPolicySpec.mutations, "mutations must contain at least one item")
     }
-    each("mutations", of: spec) { $0.checkMutation($2) }
-    requireChoice("reinvocationPolicy", of: spec, ["IfNeeded", "Never"])
+    each(\.mutations, of: spec) { $0.checkMutation($2) }
+    requireChoice(\.reinvocationPolicy, of: spec, ["IfNeeded", "Never"])
   }
 
   /// Rejects rules for operations that have no object to mutate. Errors name no index.
-  mutating func checkMutatedOperations(_ match: Value) {
-    for rule in match.list("resourceRules") {
-      check(
-        rule["operations"], .listOf(["*", "CONNECT", "CREATE", "UPDATE"]),
-        at: "resourceRules.operations")
+  mutating func checkMutatedOperations(_ match: MatchResources) {
+    for rule in match.resourceRules {
+      inside(\MatchResources.resourceRules) {
+        $0.check(\.operations, of: rule, .listOf(["*", "CONNECT", "CREATE", "UPDATE"]))
+      }
     }
   }
 
-  private mutating func checkMutation(_ mutation: Value) {
-    let fields = ["ApplyConfiguration": "applyConfiguration", "JSONPatch": "jsonPatch"]
-    let type = mutation.string("patchType")
-    requireChoice("patchType", of: mutation, fields.keys.sorted())
+  private mutating func checkMutation(_ mutation: Mutation) {
+    let fields: [ByteString: PartialKeyPath<Mutation>] = [
+      "ApplyConfiguration": \.applyConfiguration, "JSONPatch": \.jsonPatch,
+    ]
+    let type = mutation.patchType.rawValue
+    requireChoice(\.patchType, of: mutation, fields.keys.sorted())
     guard let own = fields[type] else { return }
     if mutation[own] == nil { required(own, "must be specified when patchType is \(type)") }
-    ifSet(own, of: mutation) { $0.requireText("expression", of: $1) }
+    if let patch = mutation[own] {
+      inside(own) { $0.requireText(\.expression, of: ApplyConfiguration(patch)) }
+    }
     for other in fields.values where other != own && mutation[other] != nil {
       invalid(other, "{\(other)}", ["must not be specified when patchType is \(type)"])
     }
   }
 }
 
-extension Cells {
-  fileprivate static let mutatingAdmissionPolicyCells: [ByteString: Cell] = [
-    "Mutations": { object, _ in ByteString(object.list("spec", "mutations").count) },
-    "ParamKind": { object, _ in parameterKind(object) },
-  ]
+extension MutatingAdmissionPolicyStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<MutatingAdmissionPolicy>] {
+    [
+      "Mutations": { policy, _ in ByteString(policy.spec.mutations.count) },
+      "ParamKind": { policy, _ in Cells.parameterKind(policy.spec.paramKind) },
+    ]
+  }
 }

@@ -53,9 +53,6 @@ extension RuleChecker {
     return missing.isEmpty ? "" : ": they lack \(missing.joined(separator: ", "))"
   }
 
-  // UNTYPED
-  static func isValidSelector(_ raw: Value) -> Bool { isValidSelector(MetaV1LabelSelector(raw)) }
-
   static func isValidSelector(_ selector: MetaV1LabelSelector) -> Bool {
     collect(selector) { $0.checkLabelSelector(selector) }.isEmpty
   }

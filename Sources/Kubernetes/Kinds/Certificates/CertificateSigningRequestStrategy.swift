@@ -1,36 +1,43 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct CertificateSigningRequestStrategy: UntypedStrategy {
+struct CertificateSigningRequestStrategy: SubresourceStrategy, SelectorStrategy {
+  typealias Object = CertificateSigningRequest
+
   var kinds: [ByteString] { ["certificates.k8s.io/CertificateSigningRequest"] }
-  var nameRule: NameRules.Rule { .pathSegment }
-  var cells: [ByteString: Cell] { Cells.certificateSigningRequestCells }
+  var traits: KindTraits { KindTraits { $0.nameRule = .pathSegment } }
 
-  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    object["spec"] = old["spec"]
+  func prepareForUpdate(_ request: inout Object, from old: Object, now: ByteString) {
+    request.spec = old.spec
   }
 
-  func resetFields(for subresource: ByteString) -> [[ByteString]]? {
+  func resetFields(for subresource: ByteString) -> [PartialKeyPath<CertificateSigningRequest>]? {
     switch subresource {
-    case "": [["spec"], ["status"]]
-    case "approval": [["spec"], ["status", "certificate"]]
-    case "status": [["spec"], ["status", "conditions"]]
+    case "": [\.spec, \.status]
+    case "approval": [\.spec, \.status.certificate]
+    case "status": [\.spec, \.status.conditions]
     default: nil
     }
   }
 
-  func merge(_ subresource: ByteString, of proposed: Value, into old: Value, now: Value) -> Value? {
+  func merge(_ subresource: ByteString, of proposed: Object, into old: Object, now: ByteString)
+    -> Object?
+  {
+    var request = proposed
     switch subresource {
-    case "status": SigningRequestRules.changed(proposed, from: old, now)
-    case "approval":
-      SigningRequestRules.withTimestamps(
-        proposed.resetting(resetFields(for: subresource) ?? [], to: old), from: old, now)
-    default: nil
+    case "status": SigningRequestRules.keepDecisions(in: &request.status.conditions, of: old)
+    case "approval": request[\.status.certificate] = old[\.status.certificate]
+    default: return nil
     }
+    request.spec = old.spec
+    request.setDefaults([\.status: .emptyObject])
+    SigningRequestRules.addTimestamps(to: &request.status.conditions, from: old, now)
+    return request
   }
 
-  func validateContent(of new: Value, replacing old: Value?, subresource: ByteString?)
+  func validateContent(of new: Object, replacing old: Object?, subresource: ByteString?)
     -> [FieldError]
   {
     guard let old else { return SigningRequestRules.errors(in: new) }
@@ -38,11 +45,11 @@ struct CertificateSigningRequestStrategy: UntypedStrategy {
   }
 
   func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
-    selectable("spec.signerName")
+    selectable(\.spec.signerName)
   }
 
-  var typeChecks: TypeChecks {
-    ["certificates.v1.CertificateSigningRequestSpec": { $0.checkSigningRequest($1) }]
+  var typeRules: [TypeRule] {
+    [.check(CertificateSigningRequestSpec.self) { $0.checkSigningRequest($1) }]
   }
 }
 
@@ -55,27 +62,26 @@ extension RuleChecker {
     "timestamping",
   ]
 
-  mutating func checkSigningRequest(_ spec: Value) {
+  mutating func checkSigningRequest(_ spec: CertificateSigningRequestSpec) {
     // An update keeps the stored spec.
     guard isNew else { return }
-    checkRequestedSigner(spec.string("signerName"))
-    rejectRepeats(spec.list("usages"), in: "usages")
-    if spec["usages"] == nil { required("usages") }
-    check(spec["usages"], .eachOf(Self.usages), at: "usages")
-    if let seconds = spec["expirationSeconds"]?.integerValue, seconds < 600 {
+    checkRequestedSigner(spec.signerName)
+    rejectRepeats(spec.usages.values, in: \CertificateSigningRequestSpec.usages)
+    checkMembers(of: spec, [\.usages: .nonEmptyList, \.usages: .eachOf(Self.usages)])
+    if let seconds = spec.expirationSeconds, seconds < 600 {
       invalid(
-        "expirationSeconds", .integer(seconds),
+        \.expirationSeconds, of: spec,
         "may not specify a duration less than 600 seconds (10 minutes)")
     }
-    let request = ByteString(
-      decoding: Base64.decoded(spec["request"]?.string ?? "") ?? [])
+    let request = ByteString(decoding: Base64.decoded(spec.request) ?? [])
     if !request.contains("-----BEGIN CERTIFICATE REQUEST-----") {
-      invalid("request", "", ["PEM block type must be CERTIFICATE REQUEST"])
+      invalid(
+        \CertificateSigningRequestSpec.request, "", ["PEM block type must be CERTIFICATE REQUEST"])
     }
   }
 
   private mutating func checkRequestedSigner(_ name: ByteString) {
-    let (field, parts) = ("signerName", name.parts(separatedBy: "/"))
+    let (field, parts) = (\CertificateSigningRequestSpec.signerName, name.parts(separatedBy: "/"))
     if name.isEmpty { return }
     if name == "kubernetes.io/legacy-unknown" {
       return invalid(field, name, ["the legacy signerName is not allowed via this API version"])
@@ -102,20 +108,20 @@ extension RuleChecker {
   }
 }
 
-extension Cells {
-  fileprivate static let certificateSigningRequestCells: [ByteString: Cell] = [
-    "SignerName": { object, _ in object.string("spec", "signerName", or: none) },
-    "Requestor": { object, _ in object.string("spec", "username") },
-    "RequestedDuration": { object, _ in
-      object[path: "spec", "expirationSeconds"]?.integerValue.map(Age.text) ?? none
-    },
-    "Condition": { object, _ in
-      func has(_ type: ByteString) -> Bool {
-        object.list("status", "conditions").contains { $0.string("type") == type }
-      }
-      let state = has("Denied") ? "Denied" : has("Approved") ? "Approved" : "Pending"
-      return state + (has("Failed") ? ",Failed" : "")
-        + (object.string("status", "certificate").isEmpty ? "" : ",Issued")
-    },
-  ]
+extension CertificateSigningRequestStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<CertificateSigningRequest>] {
+    [
+      "SignerName": { request, _ in Cells.text(request.spec.signerName) },
+      "Requestor": { request, _ in request.spec.username },
+      "RequestedDuration": { request, _ in
+        request.spec.expirationSeconds.map(Age.text) ?? Cells.none
+      },
+      "Condition": { request, _ in
+        let has = SigningRequest(request.raw).has
+        let state = has("Denied") ? "Denied" : has("Approved") ? "Approved" : "Pending"
+        return state + (has("Failed") ? ",Failed" : "")
+          + (request.status.certificate.isEmpty ? "" : ",Issued")
+      },
+    ]
+  }
 }

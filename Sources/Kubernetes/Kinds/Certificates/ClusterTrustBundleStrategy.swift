@@ -1,7 +1,10 @@
 internal import APIMachinery
+internal import APITypes
 internal import Primitives
 
-struct ClusterTrustBundleStrategy: UntypedStrategy {
+struct ClusterTrustBundleStrategy: ResourceStrategy {
+  typealias Object = GenericObject
+
   var kinds: [ByteString] { ["certificates.k8s.io/ClusterTrustBundle"] }
-  var nameRule: NameRules.Rule { .pathSegment }
+  var traits: KindTraits { KindTraits { $0.nameRule = .pathSegment } }
 }

@@ -1,30 +1,32 @@
 public import APIMachinery
+internal import APITypes
 public import Certificates
 public import Documents
 public import Primitives
 
-/// A typed view of a `CertificateSigningRequest`.
+/// The signer, the state and the decoded contents of a `CertificateSigningRequest`.
 ///
 /// Source: https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests.
 public struct SigningRequest {
   public let object: Value
+  private var view: CertificateSigningRequest { CertificateSigningRequest(object) }
 
   public static let type = ResourceType.builtIn("certificatesigningrequests")
 
   public init(_ object: Value) { self.object = object }
 
   /// The requested signer; nil if it is not built in.
-  public var signer: BuiltInSigner? { BuiltInSigner(rawValue: object.string("spec", "signerName")) }
+  public var signer: BuiltInSigner? { BuiltInSigner(rawValue: view.spec.signerName) }
 
   /// The issued certificate in PEM; empty if none has been issued.
   public var certificate: Bytes {
-    Base64.decoded(ByteString(object.string("status", "certificate"))) ?? []
+    Base64.decoded(view.status.certificate) ?? []
   }
 
-  public var conditions: [Value] { object.list("status", "conditions") }
+  public var conditions: [Value] { view.status.conditions.values }
 
   public func has(_ condition: ByteString) -> Bool {
-    conditions.contains { $0.string("type") == condition }
+    view.status.conditions.contains { $0.type == condition }
   }
 
   /// Whether the request is approved, and neither denied, failed nor issued.
@@ -34,7 +36,7 @@ public struct SigningRequest {
 
   /// Parses `spec.request`.
   public func request() throws(CertificateError) -> CertificateRequest {
-    try CertificateRequest(pem: Base64.decoded(ByteString(object.string("spec", "request"))) ?? [])
+    try CertificateRequest(pem: Base64.decoded(view.spec.request) ?? [])
   }
 
   /// Returns whether a request names the group `system:masters`, whose access cannot be revoked.

@@ -1,129 +1,129 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct FlowSchemaStrategy: UntypedStrategy {
+struct FlowSchemaStrategy: SubresourceStrategy {
+  typealias Object = FlowSchema
+
   var kinds: [ByteString] { ["flowcontrol.apiserver.k8s.io/FlowSchema"] }
-  var statusWritesMetadata: Bool { false }
-  var generation: GenerationPolicy { .countsChanges }
-  var cells: [ByteString: Cell] { Cells.flowSchemaCells }
-
-  func validateStatus(of object: Value) -> [FieldError] { validateFlowConditions(of: object) }
-
-  var defaults: DefaultValues { ["flowcontrol.v1.FlowSchemaSpec": ["matchingPrecedence": 1000]] }
-
-  var fieldRules: FieldRules {
-    [
-      "flowcontrol.v1.FlowDistinguisherMethod": ["type": .alwaysOneOf(["ByNamespace", "ByUser"])],
-      "flowcontrol.v1.Subject": ["kind": .alwaysOneOf(["Group", "ServiceAccount", "User"])],
-      """
-      flowcontrol.v1.GroupSubject flowcontrol.v1.PriorityLevelConfigurationReference \
-      flowcontrol.v1.ServiceAccountSubject flowcontrol.v1.UserSubject
-      """: ["*": .custom],
-    ]
-  }
-
-  var typeChecks: TypeChecks {
-    [
-      "flowcontrol.v1.FlowSchemaSpec": { $0.checkFlowSchema($1) },
-      "flowcontrol.v1.PriorityLevelConfigurationReference": {
-        $0.requireName("name", of: $1, .subdomain, "must reference a priority level")
-      },
-      "flowcontrol.v1.PolicyRulesWithSubjects": { $0.checkFlowRules($1) },
-      "flowcontrol.v1.Subject": { $0.checkFlowSubject($1) },
-      "flowcontrol.v1.ResourcePolicyRule": { $0.checkFlowResources($1) },
-      "flowcontrol.v1.NonResourcePolicyRule": { $0.checkFlowURLs($1) },
-    ]
-  }
-}
-
-extension ResourceStrategy {
-  /// Validates the conditions of a FlowSchema or a PriorityLevelConfiguration.
-  func validateFlowConditions(of object: Value) -> [FieldError] {
-    RuleChecker.collect(object) { checker in
-      checker.ifSet("status", of: object) { checker, status in
-        checker.rejectRepeats(
-          status.list("conditions").map { $0["type"] ?? "" }, in: "conditions", member: ".type")
-        checker.each("conditions", of: status) { $0.check($2["type"], .present, at: "type") }
-      }
+  var traits: KindTraits {
+    KindTraits {
+      $0.statusWritesMetadata = false
+      $0.generation = .countsChanges
     }
+  }
+
+  func validateStatus(of schema: FlowSchema) -> [FieldError] {
+    RuleChecker.collect(schema) { checker in
+      let field = \FlowSchema.status.conditions
+      checker.rejectRepeats(
+        schema.status.conditions.map(\.type.raw), in: field, member: \FlowSchemaCondition.type)
+      checker.each(field, of: schema) { $0.require(strings: \.type, of: $2) }
+    }
+  }
+
+  var typeRules: [TypeRule] {
+    [
+      .defaults(FlowSchemaSpec.self, values: [\.matchingPrecedence: 1000]),
+      .fields(
+        FlowDistinguisherMethod.self, rules: [\.type: .alwaysOneOf(["ByNamespace", "ByUser"])]),
+      .fields(
+        FlowcontrolV1Subject.self,
+        rules: [\.kind: .alwaysOneOf(["Group", "ServiceAccount", "User"])]),
+      .fields(
+        GroupSubject.self, also: PriorityLevelConfigurationReference.self,
+        ServiceAccountSubject.self, UserSubject.self, replacesSchema: true),
+      .check(FlowSchemaSpec.self) { $0.checkFlowSchema($1) },
+      .check(PriorityLevelConfigurationReference.self) {
+        $0.requireName(\.name, of: $1, .subdomain, "must reference a priority level")
+      },
+      .check(PolicyRulesWithSubjects.self) { $0.checkFlowRules($1) },
+      .check(FlowcontrolV1Subject.self) { $0.checkFlowSubject($1) },
+      .check(ResourcePolicyRule.self) { $0.checkFlowResources($1) },
+      .check(NonResourcePolicyRule.self) { $0.checkFlowURLs($1) },
+    ]
   }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkFlowSchema(_ spec: Value) {
-    let field = "matchingPrecedence"
-    switch spec.number(field) {
-    case ..<1: invalid(field, spec[field], "must be a positive value")
-    case 1 where root[path: "metadata", "name"] != "exempt":
+  fileprivate mutating func checkFlowSchema(_ spec: FlowSchemaSpec) {
+    let field = \FlowSchemaSpec.matchingPrecedence
+    switch spec.matchingPrecedence {
+    case ..<1: invalid(field, of: spec, "must be a positive value")
+    case 1 where root.metadata.name != "exempt":
       invalid(field, 1, "only the schema named 'exempt' may have matchingPrecedence 1")
-    case 10_001...: invalid(field, spec[field], "must not be greater than 10000")
+    case 10_001...: invalid(field, of: spec, "must not be greater than 10000")
     default: break
     }
   }
 
-  fileprivate mutating func checkFlowRules(_ rules: Value) {
-    if rules["subjects"] == nil { required("subjects", "subjects must contain at least one value") }
-    if rules["resourceRules"] == nil, rules["nonResourceRules"] == nil {
+  fileprivate mutating func checkFlowRules(_ rules: PolicyRulesWithSubjects) {
+    if rules.subjects.isEmpty {
+      required(\PolicyRulesWithSubjects.subjects, "subjects must contain at least one value")
+    }
+    if rules.resourceRules.isEmpty, rules.nonResourceRules.isEmpty {
       required("", "at least one of resourceRules and nonResourceRules has to be non-empty")
     }
   }
 
-  fileprivate mutating func checkFlowSubject(_ subject: Value) {
-    let fields = [("ServiceAccount", "serviceAccount"), ("User", "user"), ("Group", "group")]
-    guard let (kind, own) = fields.first(where: { $0.0 == subject.string("kind") }) else { return }
+  fileprivate mutating func checkFlowSubject(_ subject: FlowcontrolV1Subject) {
+    let fields: [(ByteString, PartialKeyPath<FlowcontrolV1Subject>)] = [
+      ("ServiceAccount", \.serviceAccount), ("User", \.user), ("Group", \.group),
+    ]
+    guard let (kind, own) = fields.first(where: { $0.0 == subject.kind }) else { return }
     for (other, field) in fields where field != own && subject[field] != nil {
       forbidden(field, "\(field) is forbidden when subject kind is not '\(other)'")
     }
-    if subject[own] == nil { required(own, "\(own) is required when subject kind is '\(kind)'") }
-    ifSet(own, of: subject) { checker, member in
-      guard kind == "ServiceAccount" else {
-        return checker.check(member["name"], .present, at: "name")
-      }
-      if member["name"] != "*" { checker.requireName("name", of: member, .subdomain) }
+    guard let member = subject[own].map(ServiceAccountSubject.init(raw:)) else {
+      return required(own, "\(own) is required when subject kind is '\(kind)'")
+    }
+    inside(own) { checker in
+      guard kind == "ServiceAccount" else { return checker.require(strings: \.name, of: member) }
+      if member.name != "*" { checker.requireName(\.name, of: member, .subdomain) }
       checker.requireName(
-        "namespace", of: member, .label, "must specify namespace for service account")
+        \.namespace, of: member, .label, "must specify namespace for service account")
     }
   }
 
-  private mutating func checkFlowVerbs(of rule: Value) {
+  private mutating func checkFlowVerbs(of rule: ResourcePolicyRule) {
     let supported = [
       "create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch",
     ]
-    requireWildcardList("verbs", of: rule, "verbs", "verbs must contain at least one value")
-    let verbs = rule.list("verbs")
-    if !verbs.contains("*"), !verbs.allSatisfy({ supported.contains($0.string ?? "") }) {
-      unsupported("verbs", rule["verbs"], supported)
+    requireWildcardList(\.verbs, of: rule, "verbs", "verbs must contain at least one value")
+    let verbs = rule.verbs
+    if !verbs.contains("*"), !verbs.allSatisfy({ supported.contains($0) }) {
+      unsupported(\ResourcePolicyRule.verbs, verbs.raw, supported)
     }
   }
 
-  fileprivate mutating func checkFlowResources(_ rule: Value) {
+  fileprivate mutating func checkFlowResources(_ rule: ResourcePolicyRule) {
     checkFlowVerbs(of: rule)
-    for (field, title) in [("apiGroups", "api group"), ("resources", "resource")] {
+    for (field, title) in [(\ResourcePolicyRule.apiGroups, "api group"), (\.resources, "resource")]
+    {
       requireWildcardList(
         field, of: rule, title + "s", "resource rules must supply at least one \(title)")
     }
-    if rule["clusterScope"] == true, rule["namespaces"] == nil { return }
+    if rule.clusterScope, rule.namespaces.isEmpty { return }
     requireWildcardList(
-      "namespaces", of: rule, "namespaces",
+      \.namespaces, of: rule, "namespaces",
       "resource rules that are not cluster scoped must supply at least one namespace")
-    if rule.list("namespaces").contains("*") { return }
-    each("namespaces", of: rule) { checker, _, namespace in
-      for message in NameRules.errorMessages(label: namespace.string ?? "") {
+    if rule.namespaces.contains("*") { return }
+    each(\.namespaces, of: rule) { checker, _, namespace in
+      for message in NameRules.errorMessages(label: namespace) {
         checker.invalid(
-          "", namespace, "each member of this list must be '*' or a DNS-1123 label; \(message)")
+          "", namespace.raw, "each member of this list must be '*' or a DNS-1123 label; \(message)")
       }
     }
   }
 
-  fileprivate mutating func checkFlowURLs(_ rule: Value) {
-    let field = "nonResourceURLs"
-    checkFlowVerbs(of: rule)
+  fileprivate mutating func checkFlowURLs(_ rule: NonResourcePolicyRule) {
+    let field = \NonResourcePolicyRule.nonResourceURLs
+    checkFlowVerbs(of: rule.as(ResourcePolicyRule.self))
     requireWildcardList(
       field, of: rule, "non-resource URLs", "\(field) must contain at least one value")
-    if rule.list(field).contains("*") { return }
-    each(field, of: rule) { checker, _, url in
-      let path = url.string ?? ""
+    if rule.nonResourceURLs.contains("*") { return }
+    each(field, of: rule) { checker, _, path in
       let faults = [
         (path.isEmpty, "must not be empty"), (!path.hasPrefix("/"), "must start with slash"),
         (path.contains(" "), "must not contain white-space"),
@@ -133,23 +133,20 @@ extension RuleChecker {
           "wildcard can only do suffix matching"
         ),
       ]
-      if let fault = faults.first(where: \.0) { checker.invalid("", url, fault.1) }
+      if let fault = faults.first(where: \.0) { checker.invalid("", path.raw, fault.1) }
     }
   }
 }
 
-extension Cells {
-  fileprivate static let flowSchemaCells: [ByteString: Cell] = [
-    "PriorityLevel": { object, _ in
-      object.string("spec", "priorityLevelConfiguration", "name", or: none)
-    },
-    "MatchingPrecedence": { object, _ in ByteString(object.number("spec", "matchingPrecedence")) },
-    "DistinguisherMethod": { object, _ in
-      object.string("spec", "distinguisherMethod", "type", or: none)
-    },
-    "MissingPL": { object, _ in
-      object.list("status", "conditions").first { $0.string("type") == "Dangling" }?
-        .string("status") ?? "?"
-    },
-  ]
+extension FlowSchemaStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<FlowSchema>] {
+    [
+      "PriorityLevel": { schema, _ in Cells.text(schema.spec.priorityLevelConfiguration.name) },
+      "MatchingPrecedence": { schema, _ in ByteString(schema.spec.matchingPrecedence) },
+      "DistinguisherMethod": { schema, _ in Cells.text(schema.spec.distinguisherMethod?.type) },
+      "MissingPL": { schema, _ in
+        schema.status.conditions.first { $0.type == "Dangling" }?.status ?? "?"
+      },
+    ]
+  }
 }

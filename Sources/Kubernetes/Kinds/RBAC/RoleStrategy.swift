@@ -1,41 +1,53 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct RoleStrategy: UntypedStrategy {
+struct RoleStrategy: ResourceStrategy {
+  typealias Object = ClusterRole
+
   var kinds: [ByteString] {
     ["rbac.authorization.k8s.io/Role", "rbac.authorization.k8s.io/ClusterRole"]
   }
-  var nameRule: NameRules.Rule { .pathSegment }
-  var allowsCreateOnUpdate: Bool { true }
+  var traits: KindTraits {
+    KindTraits {
+      $0.nameRule = .pathSegment
+      $0.allowsCreateOnUpdate = true
+    }
+  }
 
-  var typeChecks: TypeChecks { ["rbac.v1.Role rbac.v1.ClusterRole": { $0.checkRole($1) }] }
+  var typeRules: [TypeRule] {
+    [.check(ClusterRole.self, also: APITypes.Role.self) { $0.checkRole($1) }]
+  }
 }
 
 extension RuleChecker {
-  mutating func checkRole(_ role: Value) {
+  mutating func checkRole(_ role: ClusterRole) {
+    typealias Rule = RbacV1PolicyRule
     let isNamespaced = kind.hasSuffix("/Role")
-    each("rules", of: role) { checker, _, rule in
-      if rule["verbs"] == nil { checker.required("verbs", "verbs must contain at least one value") }
-      if let paths = rule["nonResourceURLs"] {
+    each(\.rules, of: role) { checker, _, rule in
+      if rule.verbs.isEmpty {
+        checker.required(\Rule.verbs, "verbs must contain at least one value")
+      }
+      if !rule.nonResourceURLs.isEmpty {
         if isNamespaced {
           checker.invalid(
-            "nonResourceURLs", paths, "namespaced rules cannot apply to non-resource URLs")
+            \.nonResourceURLs, of: rule, "namespaced rules cannot apply to non-resource URLs")
         }
-        if ["apiGroups", "resources", "resourceNames"].contains(where: { rule[$0] != nil }) {
+        if ![rule.apiGroups, rule.resources, rule.resourceNames].allSatisfy(\.isEmpty) {
           checker.invalid(
-            "nonResourceURLs", paths,
+            \.nonResourceURLs, of: rule,
             "rules cannot apply to both regular resources and non-resource URLs")
         }
         return
       }
-      for (field, title) in [("apiGroups", "api group"), ("resources", "resource")]
+      for (field, title) in [(\Rule.apiGroups, "api group"), (\Rule.resources, "resource")]
       where rule[field] == nil {
         checker.required(field, "resource rules must supply at least one \(title)")
       }
     }
-    ifSet("aggregationRule", of: role) { checker, rule in
-      let field = "clusterRoleSelectors"
+    ifSet(\.aggregationRule, of: role) { checker, rule in
+      let field = \AggregationRule.clusterRoleSelectors
       if rule[field] == nil {
         checker.required(
           field, "at least one clusterRoleSelector required if aggregationRule is non-nil")
