@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Kinds
 public import Primitives
@@ -251,9 +252,10 @@ public struct ServiceAllocator: Sendable {
       if old == nil, shared[port.port] == nil { shared[port.port] = number }
     }
     if !completed.isEmpty { spec["ports"] = .array(completed) }
-    if !Value.object(spec).hasHealthCheckPort { return [] }
+    if !ServiceSpec(.object(spec)).hasHealthCheckPort { return [] }
     if let port = named(spec["healthCheckNodePort"]) {
-      if old?.hasHealthCheckPort != true, let errorMessage = errorMessage(about: port) {
+      if !ServiceSpec(old ?? .null).hasHealthCheckPort, let errorMessage = errorMessage(about: port)
+      {
         throw .internalError(
           "failed to allocate requested HealthCheck NodePort \(port): \(errorMessage)")
       }

@@ -1,159 +1,162 @@
 internal import APIMachinery
+internal import APITypes
 public import Documents
 public import Primitives
 
 /// The strategy for events, which the core group and `events.k8s.io` serve from the same storage.
-struct EventStrategy: UntypedStrategy {
+struct EventStrategy: SelectorStrategy, RequestStrategy {
+  typealias Object = Event
+
   var kinds: [ByteString] { ["/Event", "events.k8s.io/Event"] }
-  var allowsCreateOnUpdate: Bool { true }
-  var cells: [ByteString: Cell] { Cells.eventCells }
-  var isGarbageCollected: Bool { false }
-  var errorGroup: ByteString? { "" }
-  /// Only `events.k8s.io` has the usual rules for names and finalizers.
-  var nameRule: NameRules.Rule { .pathSegment }
-  var finalizerDomains: FinalizerDomains { .optional }
+  var traits: KindTraits {
+    KindTraits {
+      $0.allowsCreateOnUpdate = true
+      $0.isGarbageCollected = false
+      $0.errorGroup = ""
+      // Only `events.k8s.io` has the usual rules for names and finalizers.
+      $0.nameRule = .pathSegment
+      $0.finalizerDomains = .optional
+    }
+  }
+
   func validatesMetadataLast(in apiVersion: ByteString) -> Bool { apiVersion == "v1" }
 
   /// Through `events.k8s.io`, an update can change only the series. Errors use the field names of the core group.
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    guard new["apiVersion"] == "events.k8s.io/v1" else { return [] }
-    let renamed: KeyValuePairs = [
-      "involvedObject": "regarding", "message": "note", "source": "deprecatedSource",
-      "count": "deprecatedCount",
-      "firstTimestamp": "deprecatedFirstTimestamp", "lastTimestamp": "deprecatedLastTimestamp",
-    ]
-    let unchanged = [
-      "reason", "type", "eventTime", "action", "related", "reportingController",
-      "reportingInstance",
+  func validateUpdate(from old: Event, to new: Event) -> [FieldError] {
+    guard new.apiVersion == "events.k8s.io/v1" else { return [] }
+    let (old, new) = (old.as(EventsV1Event.self), new.as(EventsV1Event.self))
+    let fields: KeyValuePairs<PartialKeyPath<EventsV1Event>, AnyKeyPath?> = [
+      \.regarding: \Event.involvedObject, \.note: \Event.message, \.deprecatedSource: \Event.source,
+      \.deprecatedCount: \Event.count, \.deprecatedFirstTimestamp: \Event.firstTimestamp,
+      \.deprecatedLastTimestamp: \Event.lastTimestamp, \.reason: nil, \.type: nil, \.eventTime: nil,
+      \.action: nil, \.related: nil, \.reportingController: nil, \.reportingInstance: nil,
     ]
     return RuleChecker.collect(new) { checker in
-      for (name, field) in Array(renamed) + unchanged.map({ (key: $0, value: $0) })
-      where !Value.isMissing(old[field]) || !Value.isMissing(new[field]) {
-        checker.immutable(name, from: old[field], to: new[field])
+      for (field, name) in fields where !Value.isMissing(old[field]) || !Value.isMissing(new[field])
+      {
+        checker.immutable(name ?? field, from: old[field], to: new[field])
       }
     }
   }
 
+  /// The paths are those of the core group, in which all events are stored.
   func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
-    apiVersion == "v1"
-      ? eventFields(object: "involvedObject", controller: "reportingComponent")
-      : eventFields(object: "regarding", controller: "reportingController")
-  }
-
-  var typeChecks: TypeChecks {
-    [
-      "core.v1.Event": {
-        $0.checkEventOrigin($1, "involvedObject", "reportingComponent", "message")
-      },
-      "events.v1.Event": { $0.checkEvent($1) },
+    let isCore = apiVersion == "v1"
+    let subject: AnyKeyPath = isCore ? \Event.involvedObject : \EventsV1Event.regarding
+    let controller: AnyKeyPath =
+      isCore ? \Event.reportingComponent : \EventsV1Event.reportingController
+    let members: [PartialKeyPath<ObjectReference>] = [
+      \.apiVersion, \.fieldPath, \.kind, \.name, \.namespace, \.resourceVersion, \.uid,
     ]
+    var fields = selectable(\.reason, \.type)
+    for member in members {
+      fields["\(subject).\(member)"] = SelectableField(paths: [
+        (\Event.involvedObject).fieldNames + member.fieldNames
+      ])
+    }
+    fields[controller.fieldPath] = SelectableField(\Event.reportingComponent)
+    fields["\(\Event.source)"] = SelectableField(\Event.source.component, \Event.reportingComponent)
+    return fields
   }
 
-  /// Returns the selectable fields. The paths are those of the core group, in which all events are stored.
-  private func eventFields(object: ByteString, controller: ByteString) -> [ByteString:
-    SelectableField]
-  {
-    var fields = selectable("reason", "type")
-    for name in [
-      "apiVersion", "fieldPath", "kind", "name", "namespace", "resourceVersion", "uid",
-    ] {
-      fields["\(object).\(name)"] = SelectableField(paths: [["involvedObject", name]])
-    }
-    fields[controller] = SelectableField(paths: [["reportingComponent"]])
-    fields["source"] = SelectableField(paths: [["source", "component"], ["reportingComponent"]])
-    return fields
+  var typeRules: [TypeRule] {
+    [
+      .check(Event.self) {
+        $0.checkEventOrigin($1, $1.involvedObject, \.reportingComponent, $1.message)
+      },
+      .check(EventsV1Event.self) { $0.checkEvent($1) },
+    ]
   }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkEvent(_ event: Value) {
-    checkEventOrigin(event, "regarding", "reportingController", "note")
-    if isNew { check(event[path: "metadata", "name"], .subdomain, at: "metadata.name") }
-    each("metadata.finalizers", in: event.list("metadata", "finalizers")) {
-      $0.checkQualifiedFinalizer($1.string ?? "", at: "")
-    }
-    if let series = event["series"] {
-      if series.number("count") < 2 { invalid("series.count", "", ["should be at least 2"]) }
-      check(series["lastObservedTime"], .present, at: "series.lastObservedTime")
+  fileprivate mutating func checkEvent(_ event: EventsV1Event) {
+    checkEventOrigin(event, event.regarding, \.reportingController, event.note)
+    if isNew { check(\.metadata.name, of: event, .subdomain) }
+    each(\.metadata.finalizers, of: event) { $0.checkQualifiedFinalizer($2, at: "") }
+    ifSet(\.series, of: event) { checker, series in
+      if series.count < 2 { checker.invalid(\EventSeries.count, "", ["should be at least 2"]) }
+      checker.require(strings: \.lastObservedTime, of: series)
     }
     guard isNew else { return }
-    require(strings: "eventTime", of: event)
-    if event["type"] != "Normal", event["type"] != "Warning" {
-      invalid("type", "", ["has invalid value: \(event.string("type"))"])
+    require(strings: \.eventTime, of: event)
+    if event.type != "Normal", event.type != "Warning" {
+      invalid(\Event.type, "", ["has invalid value: \(event.type)"])
     }
-    let deprecated: KeyValuePairs = [
-      "firstTimestamp": event["deprecatedFirstTimestamp"] != nil,
-      "lastTimestamp": event["deprecatedLastTimestamp"] != nil,
-      "count": event.number("deprecatedCount") != 0,
-      "source": event["deprecatedSource"]?.object?.isEmpty == false,
+    let deprecated: KeyValuePairs<PartialKeyPath<Event>, Bool> = [
+      \.firstTimestamp: event.deprecatedFirstTimestamp != nil,
+      \.lastTimestamp: event.deprecatedLastTimestamp != nil,
+      \.count: event.deprecatedCount != 0, \.source: !event.deprecatedSource.isEmpty,
     ]
     for (field, isSet) in deprecated where isSet { invalid(field, "", ["needs to be unset"]) }
   }
 
-  /// Validates who reports an event and about what. The arguments are the field names of the event's API group.
-  fileprivate mutating func checkEventOrigin(
-    _ event: Value, _ subject: ByteString, _ controller: ByteString, _ message: ByteString
+  /// Validates who reports an event and about what. The arguments are the fields that the API groups name differently.
+  fileprivate mutating func checkEventOrigin<View: ObjectView>(
+    _ view: View, _ subject: ObjectReference, _ controller: PartialKeyPath<View>,
+    _ message: ByteString
   ) {
-    let own = event.string("metadata", "namespace")
-    let namespace = event.string(subject, "namespace")
+    let event = view.as(Event.self)
+    let (own, namespace) = (event.metadata.namespace, subject.namespace)
     // Clients that set `eventTime` follow newer conventions.
-    let isModern = event["eventTime"] != nil
+    let isModern = event.eventTime != nil
     let isMatching =
       namespace.isEmpty
       ? own == "default" || isModern && own == "kube-system" : isModern || namespace == own
     if !isMatching {
-      invalid("involvedObject.namespace", .string(namespace), "does not match event.namespace")
+      invalid(\Event.involvedObject.namespace, .string(namespace), "does not match event.namespace")
     }
     guard isModern else { return }
-    check(event[controller], .present, at: controller)
-    check(event[controller], .qualifiedName, at: controller)
-    for field in ["reportingInstance", "action", "reason"] {
-      check(event[field], .present, at: field)
+    checkMembers(of: view, [controller: .present, controller: .qualifiedName])
+    for field in [\Event.reportingInstance, \.action, \.reason] {
+      require(strings: field, of: event)
       if event.string(field).utf8.count > 128 {
         invalid(field, "", ["can have at most 128 characters"])
       }
     }
-    if event.string(message).utf8.count > 1_024 {
-      invalid("message", "", ["can have at most 1024 characters"])
+    if message.utf8.count > 1_024 {
+      invalid(\Event.message, "", ["can have at most 1024 characters"])
     }
   }
 }
 
-extension Cells {
-  /// The table cells of events. They accept the field names of both the core group and `events.k8s.io`.
-  fileprivate static let eventCells: [ByteString: Cell] = [
-    "Last Seen": { object, context in EventTimes(object).last(context) },
-    "First Seen": { object, context in EventTimes(object).first(context) },
-    "Count": { object, _ in ByteString(EventTimes(object).count) },
-    "Type": { object, _ in object.string("type") },
-    "Reason": { object, _ in object.string("reason") },
-    "Object": { object, _ in
-      let target = object["involvedObject"] ?? object["regarding"]
-      let kind = target?.string("kind").lowercased() ?? ""
-      let name = target?.string("name") ?? ""
-      return name.isEmpty ? kind : "\(kind)/\(name)"
-    },
-    "Subobject": { object, _ in
-      (object["involvedObject"] ?? object["regarding"])?.string("fieldPath") ?? ""
-    },
-    "Source": { object, _ in source(ofEvent: object) },
-    "Message": { object, _ in message(ofEvent: object) },
-  ]
+extension EventStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<Event>] {
+    [
+      "Last Seen": { event, context in EventTimes(event.raw).last(context) },
+      "First Seen": { event, context in EventTimes(event.raw).first(context) },
+      "Count": { event, _ in ByteString(EventTimes(event.raw).count) },
+      "Type": { event, _ in event.type },
+      "Reason": { event, _ in event.reason },
+      "Object": { event, _ in
+        let (kind, name) = (event.subject.kind.lowercased(), event.subject.name)
+        return name.isEmpty ? kind : "\(kind)/\(name)"
+      },
+      "Subobject": { event, _ in event.subject.fieldPath },
+      "Source": { event, _ in Cells.source(ofEvent: event.raw) },
+      "Message": { event, _ in Cells.message(ofEvent: event.raw) },
+    ]
+  }
+}
 
+// Cells accept the field names of both the core group and `events.k8s.io`.
+extension Event {
+  fileprivate var subject: ObjectReference {
+    involvedObject.isPresent ? involvedObject : EventsV1Event(raw).regarding
+  }
+}
+
+extension Cells {
   public static func message(ofEvent event: Value) -> ByteString {
-    let text = event.string("message", or: event.string("note"))
-    let isSpace: (Unicode.Scalar) -> Bool = { $0.isWhitespace }
-    return ByteString(text.drop(while: isSpace).reversed().drop(while: isSpace).reversed())
+    text(Event(event).message, or: EventsV1Event(event).note).trimmed
   }
 
   public static func source(ofEvent event: Value) -> ByteString {
-    let source = event["source"] ?? event["deprecatedSource"]
-    let component = source?.string("component") ?? ""
-    let host = source?.string("host") ?? ""
+    let (core, grouped) = (Event(event), EventsV1Event(event))
+    let source = core.source.isPresent ? core.source : grouped.deprecatedSource
     let names = [
-      component.isEmpty
-        ? event.string("reportingComponent", or: event.string("reportingController")) : component,
-      host.isEmpty ? event.string("reportingInstance") : host,
+      text(source.component, or: text(core.reportingComponent, or: grouped.reportingController)),
+      text(source.host, or: core.reportingInstance),
     ]
     return names.filter { !$0.isEmpty }.joined(separator: ", ")
   }
@@ -161,27 +164,25 @@ extension Cells {
 
 /// The timestamps and the count of an event, which the API versions keep in different fields.
 public struct EventTimes {
-  let firstTime: Value?
+  let firstTime: ByteString?
   public let lastTime: Value?
   public let count: Int64
 
   public init(_ event: Value) {
-    func time(_ names: ByteString...) -> Value? {
-      names.lazy.compactMap { event[$0] }.first { $0 != .null && $0 != "" }
+    func time(_ times: ByteString?...) -> ByteString? {
+      times.compactMap(\.self).first { !$0.isEmpty }
     }
-    firstTime = time("firstTimestamp", "deprecatedFirstTimestamp", "eventTime")
-    let series = event["series"] ?? .null
-    if series != .null {
-      lastTime = series["lastObservedTime"]
-      count = series.number("count")
+    let (core, grouped) = (Event(event), EventsV1Event(event))
+    firstTime = time(core.firstTimestamp, grouped.deprecatedFirstTimestamp, core.eventTime)
+    if let series = core.series {
+      (lastTime, count) = (series.lastObservedTime?.raw, series.count)
     } else {
-      lastTime = time("lastTimestamp", "deprecatedLastTimestamp") ?? firstTime
-      let counted = event.number("count", or: event.number("deprecatedCount"))
-      count = counted == 0 ? 1 : counted
+      lastTime = time(core.lastTimestamp, grouped.deprecatedLastTimestamp, firstTime)?.raw
+      count = [core.count, grouped.deprecatedCount].first { $0 != 0 } ?? 1
     }
   }
 
   public func first(_ context: CellContext) -> ByteString { context.age(firstTime) }
 
-  public func last(_ context: CellContext) -> ByteString { context.age(lastTime) }
+  public func last(_ context: CellContext) -> ByteString { context.age(lastTime?.string) }
 }

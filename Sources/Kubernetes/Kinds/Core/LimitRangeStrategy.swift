@@ -1,105 +1,104 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct LimitRangeStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["/LimitRange"] }
-  var allowsCreateOnUpdate: Bool { true }
+struct LimitRangeStrategy: ResourceStrategy {
+  typealias Object = LimitRange
 
-  var computedDefaults: DefaultFunctions {
-    ["core.v1.LimitRangeItem": { item, _ in defaultLimits(&item) }]
+  var kinds: [ByteString] { ["/LimitRange"] }
+  var traits: KindTraits { KindTraits { $0.allowsCreateOnUpdate = true } }
+
+  var typeRules: [TypeRule] {
+    [
+      // A container's missing default limits and requests follow from the other bounds.
+      .computedDefaults(LimitRangeItem.self) { item, _ in
+        guard item.type == "Container" else { return }
+        item.default = filled(item.default, from: item.max)
+        item.defaultRequest = filled(
+          filled(item.defaultRequest, from: item.default), from: item.min)
+      },
+      .fields(LimitRangeItem.self, rules: [\.type: .custom]),
+      .check(LimitRangeSpec.self) { $0.checkLimitRange($1) },
+    ]
   }
 
-  var fieldRules: FieldRules { ["core.v1.LimitRangeItem": ["type": .custom]] }
-  var typeChecks: TypeChecks { ["core.v1.LimitRangeSpec": { $0.checkLimitRange($1) }] }
-
-  /// Derives a container's missing default limits and requests from the other bounds.
-  private func defaultLimits(_ item: inout Value.Object) {
-    guard item["type"] == "Container" else { return }
-    func fill(_ field: ByteString, from other: ByteString) {
-      guard let source = item[other]?.object else { return }
-      var quantities = item[field]?.object ?? Value.Object()
-      for member in source.members where quantities[member.name] == nil {
-        quantities[member.name] = member.value
-      }
-      if !quantities.isEmpty { item[field] = .object(quantities) }
-    }
-    fill("default", from: "max")
-    fill("defaultRequest", from: "default")
-    fill("defaultRequest", from: "min")
+  private func filled(_ quantities: MapView<Value>, from other: MapView<Value>) -> MapView<Value> {
+    other.reduce(into: quantities) { if $0[$1.key] == nil { $0[$1.key] = $1.value } }
   }
 }
 
 extension RuleChecker {
-  mutating func checkLimitRange(_ spec: Value) {
+  private typealias Bound = KeyPath<LimitRangeItem, MapView<Value>>
+
+  mutating func checkLimitRange(_ spec: LimitRangeSpec) {
     var seen: Set<ByteString> = []
-    each("limits", of: spec) { checker, _, item in
-      let type = item["type"]?.string ?? ""
+    each(\.limits, of: spec) { checker, _, item in
+      let type = item.type
       if !NameRules.isQualifiedName(type) {
-        checker.check(item["type"], .qualifiedName, at: "type")
+        checker.check(\.type, of: item, .qualifiedName)
       } else if !["Pod", "Container", "PersistentVolumeClaim"].contains(type), !type.contains("/") {
-        checker.invalid("type", .string(type), "must be a standard limit type or fully qualified")
+        checker.invalid(
+          \LimitRangeItem.type, type.raw, "must be a standard limit type or fully qualified")
       }
-      if !seen.insert(type).inserted { checker.duplicate("type", .string(type)) }
+      if !seen.insert(type).inserted { checker.duplicate(\LimitRangeItem.type, type.raw) }
       checker.checkLimits(item, type)
     }
   }
 
-  private mutating func checkLimits(_ item: Value, _ type: ByteString) {
-    let lists = ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"]
-    var quantities: [ByteString: [ByteString: Quantity]] = [:]
-    var names: Set<ByteString> = []
-    for list in lists {
-      for member in item[list]?.object?.members ?? [] {
-        if type == "Pod", list.hasPrefix("default") {
+  private mutating func checkLimits(_ item: LimitRangeItem, _ type: ByteString) {
+    var quantities: [ByteString: [Bound: Quantity]] = [:]
+    for list: Bound in [\.max, \.min, \.default, \.defaultRequest, \.maxLimitRequestRatio] {
+      for (name, value) in item[keyPath: list] {
+        if type == "Pod", list == \.default || list == \.defaultRequest {
           forbidden(list, "may not be specified when `type` is 'Pod'")
           break
         }
-        names.insert(member.name)
-        let text = member.value.string ?? ""
-        quantities[list, default: [:]][member.name] = Quantity(text) ?? Quantity(saturating: text)
+        let text = value.string ?? ""
+        quantities[name, default: [:]][list] = Quantity(text) ?? Quantity(saturating: text)
         // Third-party limit types, such as `openshift.io/Image`, limit more than container resources.
         let use: ResourceUse = type == "Pod" || type == "Container" ? .container : .any
-        checkResourceName(member.name, use, at: "\(list)[\(member.name)]")
+        checkResourceName(name, use, at: "\(list)[\(name)]")
       }
     }
-    if type == "PersistentVolumeClaim", quantities["min"]?["storage"] == nil,
-      quantities["max"]?["storage"] == nil
-    {
+    let storage = quantities["storage"] ?? [:]
+    if type == "PersistentVolumeClaim", storage[\.min] == nil, storage[\.max] == nil {
       required(
-        "limits",
+        \LimitRangeSpec.limits,
         "either minimum or maximum storage value is required, but neither was provided")
     }
-    for name in names.sorted() { checkBounds(quantities.compactMapValues { $0[name] }, of: name) }
+    for (name, bounds) in quantities.sorted(by: { $0.key < $1.key }) {
+      checkBounds(bounds, of: name)
+    }
   }
 
-  /// Checks that the values for one resource are consistent. `bounds` has them by field name.
-  private mutating func checkBounds(_ bounds: [ByteString: Quantity], of name: ByteString) {
+  /// Checks that the values for one resource are consistent. `bounds` has them by field.
+  private mutating func checkBounds(_ bounds: [Bound: Quantity], of name: ByteString) {
     // Each tuple has the lower bound, the upper bound, the field that an error names, and the value that it shows.
-    let order = [
-      ("min", "max", "min", "min"),
-      ("min", "defaultRequest", "defaultRequest", "defaultRequest"),
-      ("defaultRequest", "max", "defaultRequest", "defaultRequest"),
-      ("defaultRequest", "default", "defaultRequest", "defaultRequest"),
-      ("min", "default", "default", "min"), ("default", "max", "default", "max"),
+    let order: [(Bound, Bound, Bound, Bound)] = [
+      (\.min, \.max, \.min, \.min),
+      (\.min, \.defaultRequest, \.defaultRequest, \.defaultRequest),
+      (\.defaultRequest, \.max, \.defaultRequest, \.defaultRequest),
+      (\.defaultRequest, \.default, \.defaultRequest, \.defaultRequest),
+      (\.min, \.default, \.default, \.min), (\.default, \.max, \.default, \.max),
     ]
-    func title(_ field: ByteString) -> ByteString {
-      field == "defaultRequest" ? "default request" : field
+    func title(_ field: Bound) -> ByteString {
+      field == \.defaultRequest ? "default request" : field.fieldPath
     }
     for (low, high, blamed, shown) in order {
       guard let less = bounds[low], let more = bounds[high], less.billionths > more.billionths
       else { continue }
-      let upper = low == "defaultRequest" && high == "default" ? "default limit" : title(high)
+      let upper = low == \.defaultRequest && high == \.default ? "default limit" : title(high)
       invalid(
         "\(blamed)[\(name)]", .string((shown == low ? less : more).canonical),
         "\(title(low)) value \(less.canonical) is greater than \(upper) value \(more.canonical)")
     }
-    if let ratio = bounds["maxLimitRequestRatio"] {
-      let (field, text) = ("maxLimitRequestRatio[\(name)]", ratio.canonical)
+    if let ratio = bounds[\.maxLimitRequestRatio] {
+      let (field, text) = ("\(\LimitRangeItem.maxLimitRequestRatio)[\(name)]", ratio.canonical)
       if ratio.billionths < 1_000_000_000 {
         invalid(field, .string(text), "ratio \(text) is less than 1")
       }
-      if let least = bounds["min"], let most = bounds["max"],
+      if let least = bounds[\.min], let most = bounds[\.max],
         case let spread = Double(most.billionths) / Double(least.billionths),
         Double(ratio.billionths) / 1e9 > spread
       {
@@ -108,11 +107,11 @@ extension RuleChecker {
       }
     }
     if Self.isHugePages(name) || name.contains("/") && !name.contains("kubernetes.io/"),
-      let limit = bounds["default"], let request = bounds["defaultRequest"],
+      let limit = bounds[\.default], let request = bounds[\.defaultRequest],
       limit.billionths != request.billionths
     {
       invalid(
-        "defaultRequest[\(name)]", .string(request.canonical),
+        \LimitRangeItem.defaultRequest[name], .string(request.canonical),
         "default value \(limit.canonical) must equal to defaultRequest value \(request.canonical) in \(name)"
       )
     }

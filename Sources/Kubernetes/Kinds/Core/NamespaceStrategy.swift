@@ -1,120 +1,110 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct NamespaceStrategy: UntypedStrategy {
+struct NamespaceStrategy: SubresourceStrategy, SelectorStrategy, DeletionStrategy {
+  typealias Object = Namespace
+
   var kinds: [ByteString] { ["/Namespace"] }
-  var nameRule: NameRules.Rule { .label }
-  var cells: [ByteString: Cell] { Cells.namespaceCells }
+  var traits: KindTraits { KindTraits { $0.nameRule = .label } }
 
   /// Sets the label `kubernetes.io/metadata.name`.
-  func defaultMetadata(of namespace: Value) -> Value {
-    guard case .object(var object) = namespace, case .object(var metadata)? = object["metadata"],
-      let name = metadata["name"], name != ""
-    else { return namespace }
-    var labels = metadata["labels"]?.object ?? Value.Object()
-    labels["kubernetes.io/metadata.name"] = name
-    metadata["labels"] = .object(labels)
-    object["metadata"] = .object(metadata)
-    return .object(object)
+  func defaultMetadata(of namespace: Namespace) -> Namespace {
+    let name = namespace.metadata.name
+    if name.isEmpty { return namespace }
+    return namespace.changed { $0.metadata.labels["kubernetes.io/metadata.name"] = name }
   }
 
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    object = defaultMetadata(of: .object(object)).object ?? object
-    var spec = object["spec"]?.object ?? Value.Object()
-    let finalizers = spec["finalizers"]?.elements ?? []
+  func prepareForCreate(_ namespace: inout Namespace, now: ByteString) {
+    namespace = defaultMetadata(of: namespace)
     // The namespace controller removes this finalizer when the namespace is empty.
-    if !finalizers.contains("kubernetes") {
-      spec["finalizers"] = .array(finalizers + ["kubernetes"])
+    if !namespace.spec.finalizers.contains("kubernetes") {
+      namespace.spec.finalizers.append("kubernetes")
     }
-    object["spec"] = .object(spec)
   }
 
-  func resetFields(for subresource: ByteString) -> [[ByteString]]? {
-    subresource == "finalize" ? [["status"]] : nil
+  func resetFields(for subresource: ByteString) -> [PartialKeyPath<Namespace>]? {
+    subresource == "finalize" ? [\.status] : nil
   }
 
   /// Only the subresource `finalize` changes `spec.finalizers`.
-  func merge(_ subresource: ByteString, of proposed: Value, into old: Value, now: Value) -> Value? {
+  func merge(
+    _ subresource: ByteString, of proposed: Namespace, into old: Namespace, now: ByteString
+  ) -> Namespace? {
     switch subresource {
-    case "": proposed.resetting([["spec"], ["status"]], to: old)
-    case "finalize": old.resetting([["spec"]], to: proposed)
+    case "": proposed.changed { ($0.spec, $0.status) = (old.spec, old.status) }
+    case "finalize": old.changed { $0.spec = proposed.spec }
     default: nil
     }
   }
 
-  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
+  func validate(_ subresource: ByteString, from old: Namespace, to new: Namespace) -> [FieldError] {
     guard subresource == "finalize" else { return [] }
     return RuleChecker.collect(new) { checker in
-      checker.each("spec.finalizers", in: new.list("spec", "finalizers")) {
-        $0.checkNamespaceFinalizer($1, at: "")
-      }
+      checker.each(\.spec.finalizers, of: new) { $0.checkNamespaceFinalizer($2, at: "") }
     }
   }
 
-  func validateStatus(of object: Value) -> [FieldError] {
-    let isDeleted = object[path: "metadata", "deletionTimestamp"] != nil
+  func validateStatus(of namespace: Namespace) -> [FieldError] {
+    let isDeleted = namespace.metadata.deletionTimestamp != nil
     let (phase, state) = isDeleted ? ("Terminating", "not empty") : ("Active", "empty")
-    if object.string("status", "phase") == phase { return [] }
+    if namespace.status.phase.rawValue == phase { return [] }
     // kube-apiserver capitalizes the field in this error.
     return [
       .invalid(
-        "status.Phase", object[path: "status", "phase"],
+        "\(\Namespace.status).Phase", namespace[\.status.phase],
         "may only be '\(phase)' if `deletionTimestamp` is \(state)")
     ]
   }
 
-  func validateContent(of new: Value, replacing old: Value?, subresource: ByteString?)
+  func validateContent(of new: Namespace, replacing old: Namespace?, subresource: ByteString?)
     -> [FieldError]
   {
-    func errors(in namespace: Value) -> [FieldError] {
-      RuleChecker.collect(namespace) {
-        $0.checkSecurityLevels(namespace[path: "metadata", "labels"])
-      }
+    func errors(in namespace: Namespace) -> [FieldError] {
+      RuleChecker.collect(namespace) { $0.checkSecurityLevels(namespace.metadata.labels) }
     }
     return errors(in: new).ratcheted { old.map(errors) ?? [] }
   }
 
   func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
-    selectable("status.phase")
+    selectable(\.status.phase)
   }
 
-  func hasOwnFinalizers(_ object: Value) -> Bool { !object.list("spec", "finalizers").isEmpty }
+  func hasOwnFinalizers(_ namespace: Namespace) -> Bool { !namespace.spec.finalizers.isEmpty }
 
-  func deletion(of object: Value, _ context: DeletionContext) -> Deletion {
-    if object[path: "metadata", "deletionTimestamp"] != nil {
-      return hasOwnFinalizers(object) || !context.finalizers.isEmpty
-        ? .pending(object) : .immediate(object)
+  func deletion(of namespace: Namespace, _ context: DeletionContext) -> Deletion {
+    if namespace.metadata.deletionTimestamp != nil {
+      return hasOwnFinalizers(namespace) || !context.finalizers.isEmpty
+        ? .pending(namespace.raw) : .immediate(namespace.raw)
     }
-    let status = (object["status"] ?? .emptyObject).with("phase", "Terminating")
-    return .pending(
-      context.withFinalizers(object.with("status", status)).withMetadata {
-        $0["deletionTimestamp"] = context.time
-      })
+    var namespace = context.withFinalizers(namespace)
+    namespace.status.phase = .terminating
+    namespace.metadata.deletionTimestamp = context.time.string
+    return .pending(namespace.raw)
   }
 
-  var defaults: DefaultValues { ["core.v1.NamespaceStatus": ["phase": "Active"]] }
-
-  var typeChecks: TypeChecks {
+  var typeRules: [TypeRule] {
     [
-      "core.v1.NamespaceSpec": { checker, spec in
-        for name in spec.list("finalizers") where checker.isNew {
-          checker.checkNamespaceFinalizer(name, at: "finalizers")
+      .defaults(NamespaceStatus.self, values: [\.phase: "Active"]),
+      .check(NamespaceSpec.self) { checker, spec in
+        for name in spec.finalizers where checker.isNew {
+          checker.checkNamespaceFinalizer(name, at: \NamespaceSpec.finalizers)
         }
-      }
+      },
     ]
   }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkNamespaceFinalizer(_ name: Value, at field: ByteString) {
-    check(name, .qualifiedName, at: field)
-    checkQualifiedFinalizer(name.string ?? "", at: field)
+  fileprivate mutating func checkNamespaceFinalizer(_ name: ByteString, at field: any FieldName) {
+    check(name.raw, .qualifiedName, at: field.fieldPath)
+    checkQualifiedFinalizer(name, at: field)
   }
 }
 
-extension Cells {
-  fileprivate static let namespaceCells: [ByteString: Cell] = [
-    "Status": { object, _ in object.string("status", "phase") }
-  ]
+extension NamespaceStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<Namespace>] {
+    ["Status": { namespace, _ in namespace.status.phase.rawValue }]
+  }
 }

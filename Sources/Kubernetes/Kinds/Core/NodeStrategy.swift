@@ -1,158 +1,159 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct NodeStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["/Node"] }
-  var cells: [ByteString: Cell] { Cells.nodeCells }
-  var warnsOnEveryUpdate: Bool { true }
-  var keepsStatusOnCreate: Bool { true }
+struct NodeStrategy: SubresourceStrategy, SelectorStrategy, RequestStrategy {
+  typealias Object = Node
 
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    dropDynamicConfiguration(&object, nil)
+  var kinds: [ByteString] { ["/Node"] }
+  var traits: KindTraits {
+    KindTraits {
+      $0.warnsOnEveryUpdate = true
+      $0.keepsStatusOnCreate = true
+    }
   }
 
-  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    dropDynamicConfiguration(&object, old)
+  func prepareForCreate(_ node: inout Node, now: ByteString) {
+    prepareForUpdate(&node, from: Node(), now: now)
   }
 
   /// Drops the fields of dynamic kubelet configuration, which Kubernetes has removed.
-  private func dropDynamicConfiguration(_ object: inout Value.Object, _ old: Value?) {
-    drop(disabled: "configSource", in: "spec", of: &object, old)
-    drop(disabled: "config", in: "status", of: &object, old)
+  func prepareForUpdate(_ node: inout Node, from old: Node, now: ByteString) {
+    if node.spec.configSource != nil, old.spec.configSource == nil { node.spec.configSource = nil }
+    if node.status.config != nil, old.status.config == nil { node.status.config = nil }
   }
 
-  func keepUnlistedElements(in object: inout Value.Object, of old: Value) {
-    // Keep the taints that controllers set to report the node's state.
-    keepSpecElements(&object, "taints", of: old) {
-      $0.string("key").hasPrefix("node.kubernetes.io/")
+  /// Keeps the taints that controllers set to report the node's state.
+  func keepUnlistedElements(in node: inout Node, of old: Node) {
+    let keys = Set(node.spec.taints.map(\.key))
+    let kept = old.spec.taints.filter {
+      $0.key.hasPrefix("node.kubernetes.io/") && !keys.contains($0.key)
     }
+    if node.spec.isPresent, !kept.isEmpty { node.spec.taints += kept }
   }
 
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
+  func validateUpdate(from old: Node, to new: Node) -> [FieldError] {
+    let (before, spec) = (old.spec, new.spec)
     var errors: [FieldError] = []
-    for (field, name) in [("podCIDRs", "podCIDR"), ("providerID", "providerID")] {
-      guard let before = old[path: "spec", field], before != new[path: "spec", field] else {
-        continue
-      }
+    func forbid(_ field: AnyKeyPath, _ name: ByteString) {
       errors += forbiddenUpdate(
-        "spec." + field, "node updates may not change \(name) except from \"\" to valid")
+        field, "node updates may not change \(name) except from \"\" to valid")
     }
-    if old[path: "spec", "externalID"] != new[path: "spec", "externalID"] {
-      errors += forbiddenUpdate("spec.externalID", "may not be updated")
+    if !before.podCIDRs.isEmpty, before.podCIDRs != spec.podCIDRs {
+      forbid(\Node.spec.podCIDRs, "podCIDR")
+    }
+    if !before.providerID.isEmpty, before.providerID != spec.providerID {
+      forbid(\Node.spec.providerID, "providerID")
+    }
+    if before.externalID != spec.externalID {
+      errors += forbiddenUpdate(\Node.spec.externalID, "may not be updated")
     }
     return errors
   }
 
-  func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
-    guard subresource == "status", let status = new["status"] else { return [] }
-    return RuleChecker.collect(new) { $0.checkNodeStatus(status, replacing: old["status"]) }
+  func validate(_ subresource: ByteString, from old: Node, to new: Node) -> [FieldError] {
+    guard subresource == "status" else { return [] }
+    return RuleChecker.collect(new) { $0.checkNodeStatus(of: new, replacing: old.status) }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
-    guard object[path: "spec", "externalID"] != nil else { return [] }
-    return ["spec.externalID: this field is deprecated, and is unused by Kubernetes"]
+  func warnings(for node: Node, replacing old: Node?) -> [ByteString] {
+    if node.spec.externalID.isEmpty { return [] }
+    return ["\(\Node.spec.externalID): this field is deprecated, and is unused by Kubernetes"]
   }
 
   func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
-    ["spec.unschedulable": SelectableField(paths: [["spec", "unschedulable"]], missing: "false")]
+    ["\(\Node.spec.unschedulable)": SelectableField(\Node.spec.unschedulable, missing: "false")]
   }
 
-  var computedDefaults: DefaultFunctions {
+  var typeRules: [TypeRule] {
     [
-      "core.v1.NodeSpec": { node, _ in
+      .computedDefaults(NodeSpec.self) { spec, _ in
         // `podCIDR` is the first element of `podCIDRs`, and wins if they disagree.
-        let first = node["podCIDRs"]?.elements?.first
-        if let range = node["podCIDR"] {
-          if range != first { node["podCIDRs"] = .array([range]) }
-        } else if let first, first != "" {
-          node["podCIDR"] = first
-        }
+        let (range, first) = (spec.podCIDR, spec.podCIDRs.first ?? "")
+        if range == first { return }
+        if range.isEmpty { spec.podCIDR = first } else { spec.podCIDRs = [range] }
       },
-      "core.v1.NodeStatus": { status, _ in
-        if status["allocatable"] == nil { status["allocatable"] = status["capacity"] }
+      .computedDefaults(NodeStatus.self) { status, _ in
+        if status.allocatable.isEmpty { status.allocatable = status.capacity }
       },
+      .fields(Taint.self, also: ConfigMapNodeConfigSource.self, replacesSchema: true),
+      .check(Node.self) { $0.checkNode($1) },
     ]
   }
-
-  var fieldRules: FieldRules { ["core.v1.Taint core.v1.ConfigMapNodeConfigSource": ["*": .custom]] }
-  var typeChecks: TypeChecks { ["core.v1.Node": { $0.checkNode($1) }] }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkNode(_ node: Value) {
-    var seen: Set<[Value?]> = []
+  fileprivate mutating func checkNode(_ node: Node) {
     // kube-apiserver reports taints and the swap capacity below `metadata`.
-    each("metadata.taints", in: node.list("spec", "taints")) { checker, taint in
-      checker.check(taint["key"], .qualifiedName, at: "key")
-      let messages = NameRules.errorMessages(labelValue: taint.string("value"))
-      if !messages.isEmpty {
-        checker.invalid("value", taint["value"], messages.joined(separator: ";"))
+    if !node.spec.taints.isEmpty { inside(\Node.metadata) { $0.checkNodeTaints(node.spec) } }
+    if isNew {
+      checkNodeStatus(of: node, replacing: NodeStatus(.null))
+      if let capacity = node.status.nodeInfo.swap?.capacity {
+        check(capacity.raw, .positive, at: "\(\Node.metadata).nodeSwapStatus.capacity")
       }
-      checker.require(strings: "effect", of: taint)
-      checker.check(
-        taint["effect"], .oneOf(["NoSchedule", "PreferNoSchedule", "NoExecute"]), at: "effect")
-      if !seen.insert([taint["key"], taint["effect"]]).inserted {
+    }
+    checkPodCIDRs(node.spec.podCIDRs)
+  }
+
+  private mutating func checkNodeTaints(_ spec: NodeSpec) {
+    var seen: Set<[ByteString]> = []
+    each(\.taints, of: spec) { checker, _, taint in
+      checker.check(\.key, of: taint, .qualifiedName)
+      let messages = NameRules.errorMessages(labelValue: taint.value)
+      if !messages.isEmpty { checker.invalid(\.value, of: taint, messages.joined(separator: ";")) }
+      checker.requireChoice(\.effect, of: taint, ["NoSchedule", "PreferNoSchedule", "NoExecute"])
+      if !seen.insert([taint.key, taint.effect.rawValue]).inserted {
         checker.report(
           .duplicate, "",
-          "Duplicate value: \(FieldError.text(taint)): taints must be unique by key and effect pair"
+          "Duplicate value: \(FieldError.text(taint.raw)): taints must be unique by key and effect pair"
         )
       }
     }
-    if isNew, let status = node["status"] {
-      checkNodeStatus(status, replacing: nil)
-      if let capacity = status[path: "nodeInfo", "swap", "capacity"] {
-        check(capacity, .positive, at: "metadata.nodeSwapStatus.capacity")
-      }
-    }
-    checkPodCIDRs(node.list("spec", "podCIDRs"))
   }
 
-  private mutating func checkPodCIDRs(_ texts: [Value]) {
-    var families: [Value?] = []
-    each("spec.podCIDRs", in: texts) {
-      families.append($0.checkStrictRange($1.string ?? "", at: "")?.address.family)
-    }
+  private mutating func checkPodCIDRs(_ texts: ListView<ByteString>) {
+    let field = \Node.spec.podCIDRs
+    var families: [ByteString?] = []
+    each(field, of: Node(root)) { families.append($0.checkStrictRange($2, at: "")?.address.family) }
     if texts.count < 2 { return }
     if let index = families.firstIndex(of: nil) {
       report(
-        .internalError, "spec.podCIDRs",
+        .internalError, field,
         "Internal error: invalid PodCIDRs. failed to check with dual stack with error:"
-          + "invalid CIDR[\(index)]: <nil> (invalid CIDR address: \(texts[index].string ?? ""))")
+          + "invalid CIDR[\(index)]: <nil> (invalid CIDR address: \(texts[index]))")
     }
     if families != ["IPv4", "IPv6"], families != ["IPv6", "IPv4"] {
-      invalid(
-        "spec.podCIDRs", .array(texts), "may specify no more than one CIDR for each IP family")
+      invalid(field, texts.raw, "may specify no more than one CIDR for each IP family")
     }
   }
 
   /// Validates the fields that differ from the stored status, because kubelets rarely change any of them.
-  fileprivate mutating func checkNodeStatus(_ status: Value, replacing old: Value?) {
-    func changed(_ field: ByteString) -> Value? {
-      status[field] == old?[field] ? nil : status[field]
+  fileprivate mutating func checkNodeStatus(of node: Node, replacing old: NodeStatus) {
+    func checkQuantities(_ amounts: MapView<Value>, at field: AnyKeyPath) {
+      for (name, amount) in amounts { checkQuantity(amount, of: name, at: "\(field).\(name)") }
     }
-    for member in changed("capacity")?.object?.members ?? [] {
-      checkQuantity(member.value, of: member.name, at: "status.capacity.\(member.name)")
+    let status = node.status
+    if status.capacity != old.capacity {
+      checkQuantities(status.capacity, at: \Node.status.capacity)
     }
-    for member in changed("allocatable")?.object?.members ?? [] {
-      checkQuantity(member.value, of: member.name, at: "status.allocatable.\(member.name)")
+    if status.allocatable != old.allocatable {
+      checkQuantities(status.allocatable, at: \Node.status.allocatable)
     }
-    var previous: ByteString?
-    each("status.declaredFeatures", in: changed("declaredFeatures")?.elements ?? []) {
-      $0.checkDeclaredFeature($1.string ?? "", after: previous)
-      previous = $1.string
+    if status.declaredFeatures != old.declaredFeatures {
+      each(\.status.declaredFeatures, of: node) {
+        $0.checkDeclaredFeature($2, after: $1 > 0 ? status.declaredFeatures[$1 - 1] : nil)
+      }
     }
-    guard old != nil, let addresses = changed("addresses")?.elements else { return }
-    var seen: Set<Value> = []
-    each("status.addresses", in: addresses) {
-      if !seen.insert($1).inserted { $0.duplicate("", $1) }
+    if old.isPresent, status.addresses != old.addresses {
+      rejectRepeats(status.addresses.values, in: \Node.status.addresses)
     }
   }
 
   private mutating func checkDeclaredFeature(_ name: ByteString, after previous: ByteString?) {
-    if let previous, name.utf8.elementsEqual(previous.utf8) {
+    if name == previous {
       duplicate("", .string(name))
-    } else if let previous, name.utf8.lexicographicallyPrecedes(previous.utf8) {
+    } else if let previous, name < previous {
       invalid("", .string(name), "list must be sorted alphabetically")
     }
     let isWellFormed = name.split(separator: "/", omittingEmptySubsequences: false).allSatisfy {
@@ -169,40 +170,36 @@ extension RuleChecker {
   }
 }
 
-extension Cells {
-  fileprivate static let nodeCells: [ByteString: Cell] = [
-    "Status": { object, _ in
-      let ready = object.list("status", "conditions").first { $0.string("type") == "Ready" }
-      let state =
-        ready.map { $0.string("status") == "True" ? "Ready" : "NotReady" } ?? "Unknown"
-      return object[path: "spec", "unschedulable"]?.boolValue == true
-        ? state + ",SchedulingDisabled" : state
-    },
-    "Roles": { object, _ in
-      let mark = "node-role.kubernetes.io/"
-      var roles: Set<ByteString> = []
-      for label in object[path: "metadata", "labels"]?.object?.members ?? [] {
-        if label.name.hasPrefix(mark), label.name.utf8.count > mark.utf8.count {
-          roles.insert(ByteString(label.name.dropFirst(mark.count)))
-        } else if label.name == "kubernetes.io/role", let role = label.value.string, !role.isEmpty {
-          roles.insert(role)
+extension NodeStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<Node>] {
+    [
+      "Status": { node, _ in
+        let ready = node.status.conditions.first { $0.type == "Ready" }
+        let state = ready.map { $0.status == "True" ? "Ready" : "NotReady" } ?? "Unknown"
+        return node.spec.unschedulable ? state + ",SchedulingDisabled" : state
+      },
+      "Roles": { node, _ in
+        let mark = "node-role.kubernetes.io/"
+        var roles: Set = [node.metadata.labels["kubernetes.io/role"] ?? ""]
+        for key in node.metadata.labels.keys where key.hasPrefix(mark) {
+          roles.insert(ByteString(key.dropFirst(mark.count)))
         }
-      }
-      return list(roles.sorted())
-    },
-    "Version": { object, _ in object.string("status", "nodeInfo", "kubeletVersion") },
-    "Internal-IP": { object, _ in address(object, "InternalIP") },
-    "External-IP": { object, _ in address(object, "ExternalIP") },
-    "OS-Image": { object, _ in object.string("status", "nodeInfo", "osImage", or: unknown) },
-    "Kernel-Version": { object, _ in
-      object.string("status", "nodeInfo", "kernelVersion", or: unknown)
-    },
-    "Container-Runtime": { object, _ in
-      object.string("status", "nodeInfo", "containerRuntimeVersion", or: unknown)
-    },
-  ]
+        return Cells.list(roles.subtracting([""]).sorted())
+      },
+      "Version": { node, _ in node.status.nodeInfo.kubeletVersion },
+      "Internal-IP": { node, _ in address(node, "InternalIP") },
+      "External-IP": { node, _ in address(node, "ExternalIP") },
+      "OS-Image": { node, _ in Cells.text(node.status.nodeInfo.osImage, or: Cells.unknown) },
+      "Kernel-Version": { node, _ in
+        Cells.text(node.status.nodeInfo.kernelVersion, or: Cells.unknown)
+      },
+      "Container-Runtime": { node, _ in
+        Cells.text(node.status.nodeInfo.containerRuntimeVersion, or: Cells.unknown)
+      },
+    ]
+  }
 
-  private static func address(_ node: Value, _ type: ByteString) -> ByteString {
-    node.list("status", "addresses").first { $0.string("type") == type }?.string("address") ?? none
+  private func address(_ node: Node, _ type: ByteString) -> ByteString {
+    node.status.addresses.first { $0.type == type }?.address ?? Cells.none
   }
 }

@@ -1,71 +1,88 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct PersistentVolumeClaimStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["/PersistentVolumeClaim"] }
-  var returnsDeletedObject: Bool { true }
-  var cells: [ByteString: Cell] { Cells.persistentVolumeClaimCells }
-  var warnsOnEveryUpdate: Bool { true }
+struct PersistentVolumeClaimStrategy: SubresourceStrategy {
+  typealias Object = PersistentVolumeClaim
 
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    prepareDataSource(&object, replacing: nil)
+  var kinds: [ByteString] { ["/PersistentVolumeClaim"] }
+  var traits: KindTraits {
+    KindTraits {
+      $0.returnsDeletedObject = true
+      $0.warnsOnEveryUpdate = true
+    }
   }
 
-  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    prepareDataSource(&object, replacing: old["spec"])
+  func prepareForCreate(_ claim: inout PersistentVolumeClaim, now: ByteString) {
+    prepareForUpdate(&claim, from: Object(), now: now)
+  }
+
+  /// Drops the data sources that cannot be used, unless the stored claim has one.
+  func prepareForUpdate(
+    _ claim: inout PersistentVolumeClaim, from old: PersistentVolumeClaim, now: ByteString
+  ) {
+    var spec = claim.spec
+    // References to other namespaces are behind the gate CrossNamespaceVolumeDataSource.
+    if old.spec.dataSourceRef == nil, spec.dataSourceRef?.namespace?.isEmpty == false {
+      spec.dataSourceRef = nil
+    }
+    if old.spec.dataSource == nil, old.spec.dataSourceRef == nil, spec.dataSourceRef == nil,
+      let source = spec.dataSource.map({ [$0.apiGroup ?? "", $0.kind] }),
+      source != ["", "PersistentVolumeClaim"],
+      source != ["snapshot.storage.k8s.io", "VolumeSnapshot"]
+    {
+      spec.dataSource = nil
+    }
+    claim.spec = spec.withBothDataSources
   }
 
   static let classAnnotation = "volume.beta.kubernetes.io/storage-class"
 
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    guard let before = old["spec"].map(withBothDataSources), var spec = new["spec"] else {
-      return []
-    }
+  func validateUpdate(from old: PersistentVolumeClaim, to new: PersistentVolumeClaim)
+    -> [FieldError]
+  {
+    guard old.spec.isPresent, new.spec.isPresent else { return [] }
+    let before = old.spec.withBothDataSources
+    var spec = new.spec
     var errors: [FieldError] = []
-    var changeable: Set<ByteString> = before["volumeName"] == nil ? ["volumeName"] : []
+    var changeable: [PersistentVolumeClaimSpec.Field] =
+      before.volumeName.isEmpty ? [\.volumeName] : []
     // A claim without a class can get one. If the legacy annotation names a class, the field can replace it.
-    let (legacy, annotation) = (
-      old.annotation(named: Self.classAnnotation), new.annotation(named: Self.classAnnotation)
-    )
+    let legacy = old.metadata.annotations[Self.classAnnotation]
+    let annotation = new.metadata.annotations[Self.classAnnotation]
     let getsClass =
-      before["storageClassName"] == nil && (legacy == nil || legacy == spec["storageClassName"])
-    if getsClass { changeable.insert("storageClassName") }
+      before.storageClassName == nil && (legacy == nil || legacy == spec.storageClassName)
+    if getsClass { changeable.append(\.storageClassName) }
     // A write to the status may change any annotation.
-    if legacy ?? "" != annotation ?? "", !(getsClass && annotation == nil),
-      old["status"] == new["status"]
+    if legacy ?? "" != annotation ?? "", !(getsClass && annotation == nil), old.status == new.status
     {
-      errors.append(
-        .invalid(
-          "metadata.annotations.\(Self.classAnnotation)", annotation ?? "", "field is immutable"))
+      let field = "\(\Object.metadata.annotations).\(Self.classAnnotation)"
+      errors.append(.invalid(field, .string(annotation ?? ""), "field is immutable"))
     }
-    let path = ["resources", "requests", "storage"]
-    let (oldSize, size) = (before.value(at: path), spec.value(at: path))
-    if old[path: "status", "phase"] == "Bound" {
-      changeable.insert("volumeAttributesClassName")
-      if spec[path: "resources", "requests"] != nil { spec = spec.with(path: path[...], oldSize) }
+    let (oldSize, size) = (before.resources.requests["storage"], spec.resources.requests["storage"])
+    if old.status.phase == .bound {
+      changeable.append(\.volumeAttributesClassName)
+      spec[\.resources.requests] = spec[\.resources.requests]?.with("storage", oldSize)
     }
-    let changed = changedFields(before, spec, except: changeable)
+    let changed = changedFields(before.raw, spec.raw, except: Set(changeable.map { $0.fieldPath }))
     if !changed.isEmpty {
       errors += forbiddenUpdate(
-        "spec",
+        \Object.spec,
         "spec is immutable after creation except resources.requests and volumeAttributesClassName for "
           + "bound claims", changed: changed)
     }
-    if isLess(size, than: oldSize), !isLess(old[path: "status", "capacity", "storage"], than: size)
+    if isLess(size, than: oldSize), !isLess(old.status.capacity["storage"], than: size) {
+      errors += forbiddenUpdate(
+        "\(\Object.spec.resources.requests).storage", "field can not be less than status.capacity")
+    }
+    errors += RuleChecker.collect(new) { $0.immutable(\.volumeMode, of: before, and: spec) }
+    let attributes = spec.volumeAttributesClassName
+    if attributes ?? "" == "", attributes != before.volumeAttributesClassName,
+      old.status.currentVolumeAttributesClassName != nil
     {
       errors += forbiddenUpdate(
-        "spec.resources.requests.storage", "field can not be less than status.capacity")
-    }
-    if before["volumeMode"] != spec["volumeMode"] {
-      errors.append(.invalid("volumeMode", spec["volumeMode"], "field is immutable"))
-    }
-    let attributes = spec["volumeAttributesClassName"]
-    if Value.isMissing(attributes), attributes != before["volumeAttributesClassName"],
-      old[path: "status", "currentVolumeAttributesClassName"] != nil
-    {
-      errors += forbiddenUpdate(
-        "spec.volumeAttributesClassName",
+        \Object.spec.volumeAttributesClassName,
         "update to \(attributes == nil ? "nil" : "empty string") is forbidden when "
           + "status.currentVolumeAttributesClassName is not nil")
     }
@@ -80,121 +97,108 @@ struct PersistentVolumeClaimStrategy: UntypedStrategy {
     return size?.quantityValue ?? 0 < other?.quantityValue ?? 0
   }
 
-  func validateStatus(of object: Value) -> [FieldError] {
-    RuleChecker.collect(object) { checker in
-      checker.inside(.field("status")) { $0.checkClaimStatus(object["status"] ?? .emptyObject) }
-    }
+  func validateStatus(of claim: PersistentVolumeClaim) -> [FieldError] {
+    RuleChecker.collect(claim) { $0.ifSet(\.status, of: claim) { $0.checkClaimStatus($1) } }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
-    let fractions = ["requests", "limits"].compactMap { list -> ByteString? in
-      guard let size = object.value(at: ["spec", "resources", list, "storage"]),
-        size.quantityValue % 1_000_000_000 != 0
+  func warnings(for claim: PersistentVolumeClaim, replacing old: PersistentVolumeClaim?)
+    -> [ByteString]
+  {
+    let lists = [\Object.spec.resources.requests, \.spec.resources.limits]
+    let fractions = lists.compactMap { list -> ByteString? in
+      guard let size = claim[keyPath: list]["storage"], size.quantityValue % 1_000_000_000 != 0
       else { return nil }
-      return "spec.resources.\(list)[storage]: fractional byte value \(FieldError.text(size)) is "
+      return "\(list)[storage]: fractional byte value \(FieldError.text(size)) is "
         + "invalid, must be an integer"
     }
-    return Self.classWarnings(for: object) + fractions
+    return Self.classWarnings(for: claim.metadata) + fractions
   }
 
-  static func classWarnings(for object: Value) -> [ByteString] {
-    guard object.annotation(named: classAnnotation) != nil else { return [] }
+  static func classWarnings(for metadata: ObjectMeta) -> [ByteString] {
+    guard metadata.annotations[classAnnotation] != nil else { return [] }
     return [
-      "metadata.annotations[\(classAnnotation)]: deprecated since v1.8; use \"storageClassName\" "
+      "\(\Object.metadata.annotations)[\(classAnnotation)]: deprecated since v1.8; use \"storageClassName\" "
         + "attribute instead"
     ]
   }
 
-  var defaults: DefaultValues {
+  var typeRules: [TypeRule] {
     [
-      "core.v1.PersistentVolumeClaimSpec": ["volumeMode": "Filesystem"],
-      "core.v1.PersistentVolumeClaimStatus core.v1.PersistentVolumeStatus": [
-        "phase": "Pending"
-      ],
+      .defaults(PersistentVolumeClaimSpec.self, values: [\.volumeMode: "Filesystem"]),
+      .defaults(
+        PersistentVolumeClaimStatus.self, also: PersistentVolumeStatus.self,
+        values: [\.phase: "Pending"]),
+      .fields(
+        PersistentVolumeClaimSpec.self,
+        rules: [
+          \.storageClassName: .subdomain, \.volumeAttributesClassName: .subdomain,
+          \.volumeMode: .alwaysOneOf(["Block", "Filesystem"]),
+        ]),
+      .fields(
+        TypedLocalObjectReference.self, also: TypedObjectReference.self, replacesSchema: true),
+      .check(PersistentVolumeClaimSpec.self) { $0.checkClaim($1) },
     ]
   }
+}
 
-  var fieldRules: FieldRules {
-    [
-      "core.v1.PersistentVolumeClaimSpec": [
-        "storageClassName": .subdomain, "volumeAttributesClassName": .subdomain,
-        "volumeMode": .alwaysOneOf(["Block", "Filesystem"]),
-      ],
-      "core.v1.TypedLocalObjectReference core.v1.TypedObjectReference": ["*": .custom],
-    ]
-  }
-
-  var typeChecks: TypeChecks { ["core.v1.PersistentVolumeClaimSpec": { $0.checkClaim($1) }] }
-
-  /// Drops the data sources that cannot be used, unless the stored claim has one.
-  private func prepareDataSource(_ object: inout Value.Object, replacing old: Value?) {
-    guard var spec = object["spec"] else { return }
-    // References to other namespaces are behind the gate CrossNamespaceVolumeDataSource.
-    if old?["dataSourceRef"] == nil, !spec.string("dataSourceRef", "namespace").isEmpty {
-      spec = spec.with("dataSourceRef", nil)
-    }
-    let source = [spec.string("dataSource", "apiGroup"), spec.string("dataSource", "kind")]
-    if (old?["dataSource"] ?? old?["dataSourceRef"] ?? spec["dataSourceRef"]) == nil,
-      source != ["", "PersistentVolumeClaim"],
-      source != ["snapshot.storage.k8s.io", "VolumeSnapshot"]
-    {
-      spec = spec.with("dataSource", nil)
-    }
-    object["spec"] = withBothDataSources(spec)
+extension PersistentVolumeClaimSpec {
+  /// The reference in `dataSourceRef`, unless it names a namespace.
+  fileprivate var localReference: TypedLocalObjectReference? {
+    guard let reference = dataSourceRef, reference.namespace ?? "" == "" else { return nil }
+    return reference.changed { $0.namespace = nil }.as(TypedLocalObjectReference.self)
   }
 
   /// Copies `dataSource` or `dataSourceRef` to the other field, if that is unset.
-  private func withBothDataSources(_ spec: Value) -> Value {
-    guard let reference = spec["dataSourceRef"] else {
-      return spec.with("dataSourceRef", spec["dataSource"])
+  fileprivate var withBothDataSources: Self {
+    changed {
+      $0.dataSourceRef = dataSourceRef ?? dataSource?.as(TypedObjectReference.self)
+      $0.dataSource = dataSource ?? localReference
     }
-    guard spec["dataSource"] == nil, Value.isMissing(reference["namespace"]) else { return spec }
-    return spec.with("dataSource", reference.with("namespace", nil))
   }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkClaim(_ spec: Value) {
-    checkVolumeAccess(spec, "at least 1 access mode is required")
+  fileprivate mutating func checkClaim(_ spec: PersistentVolumeClaimSpec) {
+    checkVolumeAccess(spec.accessModes, "at least 1 access mode is required")
     // kube-apiserver's errors omit `requests` from the path.
-    if let size = spec[path: "resources", "requests", "storage"] {
-      if size.quantityValue <= 0 {
-        invalid("resources[storage]", size, "must be greater than zero")
-      }
+    let storage = "\(\PersistentVolumeClaimSpec.resources)[storage]"
+    if let size = spec.resources.requests["storage"] {
+      if size.quantityValue <= 0 { invalid(storage, size, "must be greater than zero") }
     } else {
-      required("resources[storage]")
+      required(storage)
     }
-    for field in ["dataSource", "dataSourceRef"] {
-      guard let source = spec[field] else { continue }
-      inside(.field(field)) { checker in
-        checker.require(strings: "name", "kind", of: source)
-        if Value.isMissing(source["apiGroup"]), source["kind"] != "PersistentVolumeClaim" {
+    let before = PersistentVolumeClaim(old ?? .null).spec
+    for field: PersistentVolumeClaimSpec.Field in [\.dataSource, \.dataSourceRef] {
+      guard let source = spec[field].map(TypedObjectReference.init(raw:)) else { continue }
+      inside(field) { checker in
+        checker.require(strings: \.name, \.kind, of: source)
+        if source.apiGroup ?? "" == "", source.kind != "PersistentVolumeClaim" {
           checker.invalid(
-            "", source["kind"],
+            "", source[\.kind],
             "must be 'PersistentVolumeClaim' when referencing the default apiGroup")
         }
-        if checker.old?[path: "spec", field, "apiGroup"] == nil {
-          checker.check(source["apiGroup"], .subdomain, at: "apiGroup")
+        if TypedObjectReference(before[field] ?? .null).apiGroup == nil {
+          checker.check(\.apiGroup, of: source, .subdomain)
         }
-        checker.check(source["namespace"], .label, at: "namespace")
+        checker.check(\.namespace, of: source, .label)
       }
     }
-    guard let source = spec["dataSource"], let reference = spec["dataSourceRef"] else { return }
-    if !Value.isMissing(reference["namespace"]) {
+    guard let source = spec.dataSource, spec.dataSourceRef != nil else { return }
+    if spec.localReference == nil {
       invalid("", shown: "{}", "may not be specified when dataSourceRef.namespace is specified")
-    } else if source != reference.with("namespace", nil) {
+    } else if source != spec.localReference {
       invalid("", shown: "{}", "must match dataSourceRef")
     }
   }
 
   /// Validates the access modes of a claim or a volume. `detail` explains that one is required.
-  mutating func checkVolumeAccess(_ spec: Value, _ detail: ByteString = "") {
+  mutating func checkVolumeAccess(_ modes: ListView<ByteString>, _ detail: ByteString = "") {
     let shared = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce"]
-    let modes = spec.list("accessModes")
-    if modes.isEmpty { required("accessModes", detail) }
-    check(spec["accessModes"], .listOf(shared + ["ReadWriteOncePod"]), at: "accessModes")
-    if modes.contains("ReadWriteOncePod"), shared.contains(where: { modes.contains(.string($0)) }) {
-      forbidden("accessModes", "may not use ReadWriteOncePod with other access modes")
+    let field = \PersistentVolumeSpec.accessModes
+    if modes.isEmpty { required(field, detail) }
+    check(modes.raw, .listOf(shared + ["ReadWriteOncePod"]), at: field)
+    if modes.contains("ReadWriteOncePod"), shared.contains(where: { modes.contains($0) }) {
+      forbidden(field, "may not use ReadWriteOncePod with other access modes")
     }
   }
 
@@ -203,31 +207,30 @@ extension RuleChecker {
     "NodeResizeInfeasible", "NodeResizePending",
   ]
 
-  fileprivate mutating func checkClaimStatus(_ status: Value) {
-    for member in status["capacity"]?.object?.members ?? [] {
-      checkVolumeSize(member.value, at: "capacity[\(member.name)]")
-    }
-    for member in status["allocatedResourceStatuses"]?.object?.members ?? [] {
-      _ = checkClaimResource(member.name, at: "allocatedResourceStatuses")
-      if !Self.resizeStatuses.contains(member.value.string ?? "") {
-        unsupported("allocatedResourceStatuses", .string(member.name), Self.resizeStatuses)
+  fileprivate mutating func checkClaimStatus(_ status: PersistentVolumeClaimStatus) {
+    typealias Status = PersistentVolumeClaimStatus
+    for (name, size) in status.capacity { checkVolumeSize(size, at: \Status.capacity[name]) }
+    for (name, state) in status.allocatedResourceStatuses {
+      _ = checkClaimResource(name, at: \Status.allocatedResourceStatuses)
+      if !Self.resizeStatuses.contains(state) {
+        unsupported(\Status.allocatedResourceStatuses, name.raw, Self.resizeStatuses)
       }
     }
-    for member in status["allocatedResources"]?.object?.members ?? []
-    where checkClaimResource(member.name, at: "allocatedResources") {
-      checkVolumeSize(member.value, at: "allocatedResources[\(member.name)]")
+    for (name, size) in status.allocatedResources
+    where checkClaimResource(name, at: \Status.allocatedResources) {
+      checkVolumeSize(size, at: \Status.allocatedResources[name])
     }
   }
 
-  mutating func checkVolumeSize(_ size: Value, at field: ByteString) {
+  mutating func checkVolumeSize(_ size: Value, at field: @autoclosure () -> any FieldName) {
     guard size.quantityValue < 0 else { return }
     invalid(
-      field, shown: "\((size.quantityValue - 999_999_999) / 1_000_000_000)",
+      field(), shown: "\((size.quantityValue - 999_999_999) / 1_000_000_000)",
       "must be a valid resource quantity")
   }
 
   /// Checks that a resource is `storage` or one of a third party. Returns whether it is.
-  private mutating func checkClaimResource(_ name: ByteString, at field: ByteString) -> Bool {
+  private mutating func checkClaimResource(_ name: ByteString, at field: AnyKeyPath) -> Bool {
     if !NameRules.isQualifiedName(name) {
       check(.string(name), .qualifiedName, at: field)
     } else if name == "storage" || name.contains("/") && !name.contains("kubernetes.io/") {
@@ -239,25 +242,24 @@ extension RuleChecker {
   }
 }
 
-extension Cells {
-  fileprivate static let persistentVolumeClaimCells: [ByteString: Cell] = [
-    "Status": { object, _ in phase(object) },
-    "Volume": { object, _ in object.string("spec", "volumeName") },
-    // The bound volume's capacity, not the requested size.
-    "Capacity": { object, _ in
-      isBound(object) ? object.string("status", "capacity", "storage", or: "0") : ""
-    },
-    "Access Modes": { object, _ in
-      isBound(object) ? modes(object.list("status", "accessModes")) : ""
-    },
-    "StorageClass": { object, _ in storageClass(object) },
-    "VolumeAttributesClass": { object, _ in
-      object.string("spec", "volumeAttributesClassName", or: unset)
-    },
-    "VolumeMode": { object, _ in object.string("spec", "volumeMode", or: unset) },
-  ]
-
-  private static func isBound(_ claim: Value) -> Bool {
-    !claim.string("spec", "volumeName").isEmpty
+extension PersistentVolumeClaimStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<PersistentVolumeClaim>] {
+    [
+      "Status": { claim, _ in Cells.phase(claim.status.phase.rawValue, claim.metadata) },
+      "Volume": { claim, _ in claim.spec.volumeName },
+      // The bound volume's capacity, not the requested size.
+      "Capacity": { claim, _ in
+        claim.spec.volumeName.isEmpty ? "" : claim.status.capacity.raw.string("storage", or: "0")
+      },
+      "Access Modes": { claim, _ in
+        claim.spec.volumeName.isEmpty ? "" : Cells.modes(claim.status.accessModes)
+      },
+      "StorageClass": { claim, _ in Cells.storageClass(claim.spec.storageClassName, claim.metadata)
+      },
+      "VolumeAttributesClass": { claim, _ in
+        Cells.text(claim.spec.volumeAttributesClassName, or: Cells.unset)
+      },
+      "VolumeMode": { claim, _ in Cells.text(claim.spec.volumeMode?.rawValue, or: Cells.unset) },
+    ]
   }
 }

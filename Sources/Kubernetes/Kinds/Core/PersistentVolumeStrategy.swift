@@ -1,48 +1,51 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct PersistentVolumeStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["/PersistentVolume"] }
-  var returnsDeletedObject: Bool { true }
-  var cells: [ByteString: Cell] { Cells.persistentVolumeCells }
-  var warnsOnEveryUpdate: Bool { true }
+struct PersistentVolumeStrategy: ResourceStrategy {
+  typealias Object = PersistentVolume
 
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    setStatus(&object, "lastPhaseTransitionTime", now)
+  var kinds: [ByteString] { ["/PersistentVolume"] }
+  var traits: KindTraits {
+    KindTraits {
+      $0.returnsDeletedObject = true
+      $0.warnsOnEveryUpdate = true
+    }
+  }
+
+  func prepareForCreate(_ volume: inout PersistentVolume, now: ByteString) {
+    volume.status.lastPhaseTransitionTime = now
   }
 
   /// Records when the phase changes, unless the client does.
-  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    let field = "lastPhaseTransitionTime"
-    let (before, time) = (old[path: "status", field], object["status"]?[field])
-    if object["status"]?["phase"] != old[path: "status", "phase"] {
-      if time == nil || time == before { setStatus(&object, field, now) }
-    } else if time == nil, let before {
-      setStatus(&object, field, before)
-    }
+  func prepareForUpdate(
+    _ volume: inout PersistentVolume, from old: PersistentVolume, now: ByteString
+  ) {
+    let (before, time) = (old.status.lastPhaseTransitionTime, volume.status.lastPhaseTransitionTime)
+    guard time == nil || time == before else { return }
+    volume.status.lastPhaseTransitionTime = volume.status.phase == old.status.phase ? before : now
   }
 
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    guard let before = old["spec"], var spec = new["spec"] else { return [] }
+  func validateUpdate(from old: PersistentVolume, to new: PersistentVolume) -> [FieldError] {
+    guard old.spec.isPresent, new.spec.isPresent else { return [] }
+    let before = old.spec
+    var spec = new.spec
     // The secret for expansion can be added to an existing volume.
-    if before[path: "csi", "controllerExpandSecretRef"] == nil {
-      spec = spec.with("csi", spec["csi"]?.with("controllerExpandSecretRef", nil))
-    }
+    if before.csi?.controllerExpandSecretRef == nil { spec.csi?.controllerExpandSecretRef = nil }
     return RuleChecker.collect(new) { checker in
       if RuleChecker.persistentSources.contains(where: { before[$0] != spec[$0] }) {
-        checker.forbidden(
-          "spec.persistentvolumesource", "spec.persistentvolumesource is immutable after creation")
+        let field = "\(\Object.spec).persistentvolumesource"
+        checker.forbidden(field, "\(field) is immutable after creation")
       }
-      checker.immutable("volumeMode", from: before["volumeMode"], to: spec["volumeMode"])
-      if let affinity = before["nodeAffinity"], !isSameAffinity(affinity, spec["nodeAffinity"]) {
+      checker.immutable(\.volumeMode, of: before, and: spec)
+      if let affinity = before.nodeAffinity, !isSameAffinity(affinity.raw, spec.nodeAffinity?.raw) {
         checker.invalid(
-          "nodeAffinity", spec["nodeAffinity"],
-          "field is immutable, except for updating from beta label to GA")
+          \.nodeAffinity, of: spec, "field is immutable, except for updating from beta label to GA")
       }
-      if before["volumeAttributesClassName"] != nil, spec["volumeAttributesClassName"] == nil {
+      if before.volumeAttributesClassName != nil, spec.volumeAttributesClassName == nil {
         checker.forbidden(
-          "spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden")
+          \Object.spec.volumeAttributesClassName, "update from non-nil value to nil is forbidden")
       }
     }
   }
@@ -63,109 +66,95 @@ struct PersistentVolumeStrategy: UntypedStrategy {
       old.count == new.count
         && old.members.allSatisfy {
           isSameAffinity($0.value, new[$0.name])
-            || $0.name == "key" && Self.stableLabels[$0.value] ?? .null == new["key"]
+            || $0.name == (\NodeSelectorRequirement.key).fieldPath
+              && Self.stableLabels[$0.value] ?? .null == new[$0.name]
         }
     default: old == new
     }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
-    var warnings = PersistentVolumeClaimStrategy.classWarnings(for: object)
-    if object.annotation(named: Self.optionsAnnotation) != nil {
+  func warnings(for volume: PersistentVolume, replacing old: PersistentVolume?) -> [ByteString] {
+    var warnings = PersistentVolumeClaimStrategy.classWarnings(for: volume.metadata)
+    if volume.metadata.annotations[Self.optionsAnnotation] != nil {
       warnings.append(
-        "metadata.annotations[\(Self.optionsAnnotation)]: deprecated since v1.31; use \"mountOptions\" "
+        "\(\Object.metadata.annotations)[\(Self.optionsAnnotation)]: deprecated since v1.31; use \"mountOptions\" "
           + "attribute instead")
     }
-    let spec = object["spec"] ?? .emptyObject
-    if spec["persistentVolumeReclaimPolicy"] == "Recycle" {
+    if volume.spec.persistentVolumeReclaimPolicy == .recycle {
       warnings.append(
-        "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the "
-          + "recommended approach is to use dynamic provisioning.")
+        "\(\Object.spec.persistentVolumeReclaimPolicy): The Recycle reclaim policy is deprecated. "
+          + "Instead, the recommended approach is to use dynamic provisioning.")
     }
     // kube-apiserver warns about these two plugins only in Pods.
-    let sources = spec.with("flocker", nil).with("quobyte", nil)
-    return warnings + PodTemplates.warnings(forVolume: sources, "spec")
+    let sources = volume.spec.changed { ($0.flocker, $0.quobyte) = (nil, nil) }
+    return warnings + PodTemplates.warnings(forVolume: sources.raw, "\(\Object.spec)")
   }
 
   private static let optionsAnnotation = "volume.beta.kubernetes.io/mount-options"
 
-  var defaults: DefaultValues {
+  var typeRules: [TypeRule] {
     [
-      "core.v1.HostPathVolumeSource": ["type": ""],
-      "core.v1.AzureDiskVolumeSource": [
-        "cachingMode": "ReadWrite", "fsType": "ext4", "kind": "Shared", "readOnly": false,
-      ],
-    ]
-  }
-
-  var computedDefaults: DefaultFunctions {
-    [
+      .defaults(HostPathVolumeSource.self, values: [\.type: ""]),
+      .defaults(
+        AzureDiskVolumeSource.self,
+        values: [\.cachingMode: "ReadWrite", \.fsType: "ext4", \.kind: "Shared", \.readOnly: false]),
       // These defaults do not apply to the same `spec` inside a VolumeAttachment.
-      "core.v1.PersistentVolume": { volume, _ in
-        guard case .object(var spec)? = volume["spec"] else { return }
-        spec["volumeMode"] = spec["volumeMode"] ?? "Filesystem"
-        spec["persistentVolumeReclaimPolicy"] = spec["persistentVolumeReclaimPolicy"] ?? "Retain"
-        volume["spec"] = .object(spec)
-      }
+      .computedDefaults(PersistentVolume.self) { volume, _ in
+        guard volume.spec.isPresent else { return }
+        volume.spec.setDefaults([
+          \.volumeMode: "Filesystem", \.persistentVolumeReclaimPolicy: "Retain",
+        ])
+      },
+      .fields(
+        PersistentVolumeSpec.self, also: LocalVolumeSource.self,
+        AzureFilePersistentVolumeSource.self, CSIPersistentVolumeSource.self,
+        CinderPersistentVolumeSource.self, FlexPersistentVolumeSource.self,
+        GlusterfsPersistentVolumeSource.self, ISCSIPersistentVolumeSource.self,
+        RBDPersistentVolumeSource.self, ScaleIOPersistentVolumeSource.self, replacesSchema: true),
+      .check(PersistentVolume.self) { checker, volume in
+        checker.inside(\Object.spec) { $0.checkPersistentVolume(volume.spec) }
+      },
     ]
   }
+}
 
-  var fieldRules: FieldRules {
+extension PersistentVolumeStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<PersistentVolume>] {
     [
-      "core.v1.PersistentVolumeSpec core.v1.LocalVolumeSource": ["*": .custom],
-      "core.v1.AzureFilePersistentVolumeSource core.v1.CSIPersistentVolumeSource": ["*": .custom],
-      "core.v1.CinderPersistentVolumeSource core.v1.FlexPersistentVolumeSource": ["*": .custom],
-      "core.v1.GlusterfsPersistentVolumeSource core.v1.ISCSIPersistentVolumeSource": ["*": .custom],
-      "core.v1.RBDPersistentVolumeSource core.v1.ScaleIOPersistentVolumeSource": ["*": .custom],
-    ]
-  }
-
-  var typeChecks: TypeChecks {
-    [
-      "core.v1.PersistentVolume": { checker, volume in
-        checker.inside(.field("spec")) { $0.checkPersistentVolume(volume["spec"] ?? .emptyObject) }
-      }
+      "Capacity": { volume, _ in volume.spec.capacity.raw.string("storage") },
+      "Access Modes": { volume, _ in Cells.modes(volume.spec.accessModes) },
+      "Reclaim Policy": { volume, _ in
+        Cells.text(volume.spec.persistentVolumeReclaimPolicy.rawValue, or: "Retain")
+      },
+      "Status": { volume, _ in Cells.phase(volume.status.phase.rawValue, volume.metadata) },
+      "Claim": { volume, _ in volume.spec.claimRef.map { "\($0.namespace)/\($0.name)" } ?? "" },
+      "StorageClass": { volume, _ in
+        Cells.storageClass(volume.spec.storageClassName, volume.metadata)
+      },
+      "VolumeAttributesClass": { volume, _ in
+        Cells.text(volume.spec.volumeAttributesClassName, or: Cells.unset)
+      },
+      "Reason": { volume, _ in volume.status.reason },
+      "VolumeMode": { volume, _ in Cells.text(volume.spec.volumeMode?.rawValue, or: Cells.unset) },
     ]
   }
 }
 
 extension Cells {
-  fileprivate static let persistentVolumeCells: [ByteString: Cell] = [
-    "Capacity": { object, _ in object.string("spec", "capacity", "storage") },
-    "Access Modes": { object, _ in modes(object.list("spec", "accessModes")) },
-    "Reclaim Policy": { object, _ in
-      object.string("spec", "persistentVolumeReclaimPolicy", or: "Retain")
-    },
-    "Status": { object, _ in phase(object) },
-    "Claim": { object, _ in
-      guard let claim = object[path: "spec", "claimRef"] else { return "" }
-      return claim.string("namespace") + "/" + claim.string("name")
-    },
-    "StorageClass": { object, _ in storageClass(object) },
-    "VolumeAttributesClass": { object, _ in
-      object.string("spec", "volumeAttributesClassName", or: unset)
-    },
-    "Reason": { object, _ in object.string("status", "reason") },
-    "VolumeMode": { object, _ in object.string("spec", "volumeMode", or: unset) },
-  ]
-
-  static func phase(_ object: Value) -> ByteString {
-    isDeleted(object) ? "Terminating" : object.string("status", "phase", or: "Pending")
+  static func phase(_ phase: ByteString, _ metadata: ObjectMeta) -> ByteString {
+    metadata.deletionTimestamp != nil ? "Terminating" : text(phase, or: "Pending")
   }
 
   /// Returns the storage class. The legacy beta annotation takes precedence over the field.
-  static func storageClass(_ object: Value) -> ByteString {
-    object.string(
-      "metadata", "annotations", "volume.beta.kubernetes.io/storage-class",
-      or: object.string("spec", "storageClassName"))
+  static func storageClass(_ name: ByteString?, _ metadata: ObjectMeta) -> ByteString {
+    text(metadata.annotations[PersistentVolumeClaimStrategy.classAnnotation], or: name ?? "")
   }
 
   /// Abbreviates access modes, without duplicates and in kube-apiserver's order.
-  static func modes(_ modes: [Value]) -> ByteString {
-    let given = modes.compactMap(\.string)
-    return [
+  static func modes(_ modes: ListView<ByteString>) -> ByteString {
+    [
       ("ReadWriteOnce", "RWO"), ("ReadOnlyMany", "ROX"), ("ReadWriteMany", "RWX"),
       ("ReadWriteOncePod", "RWOP"),
-    ].filter { given.contains($0.0) }.map(\.1).joined(separator: ",")
+    ].filter { modes.contains($0.0) }.map(\.1).joined(separator: ",")
   }
 }

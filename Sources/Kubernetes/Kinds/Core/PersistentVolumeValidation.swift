@@ -1,62 +1,63 @@
 internal import APIMachinery
+internal import APITypes
 internal import CEL
 internal import Documents
 internal import Primitives
 
 extension RuleChecker {
+  private typealias Spec = PersistentVolumeSpec
+
   /// The sources of a PersistentVolume. If it has several, the first of these counts and the others are errors.
-  static let persistentSources = [
-    "hostPath", "gcePersistentDisk", "awsElasticBlockStore", "glusterfs", "flocker", "nfs", "rbd",
-    "quobyte", "cephfs", "iscsi", "cinder", "fc", "flexVolume", "azureFile", "vsphereVolume",
-    "photonPersistentDisk", "portworxVolume", "azureDisk", "scaleIO", "local", "storageos", "csi",
+  static let persistentSources: [PersistentVolumeSpec.Field] = [
+    \.hostPath, \.gcePersistentDisk, \.awsElasticBlockStore, \.glusterfs, \.flocker, \.nfs, \.rbd,
+    \.quobyte, \.cephfs, \.iscsi, \.cinder, \.fc, \.flexVolume, \.azureFile, \.vsphereVolume,
+    \.photonPersistentDisk, \.portworxVolume, \.azureDisk, \.scaleIO, \.local, \.storageos, \.csi,
   ]
 
-  mutating func checkPersistentVolume(_ spec: Value) {
-    checkVolumeAccess(spec)
-    let capacity = spec["capacity"]?.object?.members ?? []
-    if capacity.isEmpty { required("capacity") }
-    if capacity.map(\.name) != ["storage"] {
-      unsupported("capacity", spec["capacity"], ["storage"])
+  mutating func checkPersistentVolume(_ spec: PersistentVolumeSpec) {
+    checkVolumeAccess(spec.accessModes)
+    if spec.capacity.isEmpty { required(\Spec.capacity) }
+    if spec.capacity.keys != ["storage"] {
+      unsupported(\Spec.capacity, spec[\.capacity], ["storage"])
     }
-    for member in capacity where member.value.quantityValue <= 0 {
-      checkVolumeSize(member.value, at: "capacity[\(member.name)]")
-      invalid("capacity[\(member.name)]", member.value, "must be greater than zero")
+    for (name, size) in spec.capacity where size.quantityValue <= 0 {
+      checkVolumeSize(size, at: \Spec.capacity[name])
+      invalid(\Spec.capacity[name], size, "must be greater than zero")
     }
-    let policy = "persistentVolumeReclaimPolicy"
-    check(spec[policy], .oneOf(["Delete", "Recycle", "Retain"]), at: policy)
-    if let affinity = spec["nodeAffinity"], affinity["required"] == nil {
-      required("nodeAffinity.required", "must specify required node constraints")
+    let policy = \Spec.persistentVolumeReclaimPolicy
+    check(policy, of: spec, .oneOf(["Delete", "Recycle", "Retain"]))
+    if let affinity = spec.nodeAffinity, affinity.required == nil {
+      required(\Spec.nodeAffinity?.required, "must specify required node constraints")
     }
-    checkPersistentSources(spec, hasAffinity: spec["nodeAffinity"] != nil)
-    if spec[policy] == "Recycle", Self.isRoot(spec.string("hostPath", "path")) {
+    checkPersistentSources(spec, hasAffinity: spec.nodeAffinity != nil)
+    if spec.persistentVolumeReclaimPolicy == .recycle, Self.isRoot(spec.hostPath?.path ?? "") {
       forbidden(policy, "may not be 'recycle' for a hostPath mount of '/'")
     }
-    check(spec["storageClassName"], .subdomain, at: "storageClassName")
-    check(ifSet: "volumeMode", of: spec, .alwaysOneOf(["Block", "Filesystem"]))
-    if let name = spec["volumeAttributesClassName"] {
-      if name == "" { required("volumeAttributesClassName", "an empty string is disallowed") }
-      check(name, .subdomain, at: "volumeAttributesClassName")
-      if spec["csi"] == nil {
-        required("csi", "has to be specified when using volumeAttributesClassName")
-      }
+    check(\.storageClassName, of: spec, .subdomain)
+    allowChoice(\.volumeMode, of: spec, ["Block", "Filesystem"])
+    guard let name = spec.volumeAttributesClassName else { return }
+    if name.isEmpty { required(\Spec.volumeAttributesClassName, "an empty string is disallowed") }
+    check(\.volumeAttributesClassName, of: spec, .subdomain)
+    if spec.csi == nil {
+      required(\Spec.csi, "has to be specified when using volumeAttributesClassName")
     }
   }
 
   /// Validates the volume that a VolumeAttachment describes for a Pod's inline volume.
-  mutating func checkInlineVolume(_ spec: Value) {
+  mutating func checkInlineVolume(_ spec: PersistentVolumeSpec) {
     let context = "in the context of inline volumes"
-    for field in ["claimRef", "capacity", "nodeAffinity", "storageClassName"]
+    for field: Spec.Field in [\.claimRef, \.capacity, \.nodeAffinity, \.storageClassName]
     where spec[field] != nil {
       forbidden(field, "may not be specified \(context)")
     }
-    if spec["csi"] == nil { required("csi", "has to be specified \(context)") }
-    checkVolumeAccess(spec)
-    if spec["persistentVolumeReclaimPolicy"] ?? "Retain" != "Retain" {
-      forbidden("persistentVolumeReclaimPolicy", "may only be Retain \(context)")
+    if spec.csi == nil { required(\Spec.csi, "has to be specified \(context)") }
+    checkVolumeAccess(spec.accessModes)
+    if spec[\.persistentVolumeReclaimPolicy] ?? "Retain" != "Retain" {
+      forbidden(\Spec.persistentVolumeReclaimPolicy, "may only be Retain \(context)")
     }
     checkPersistentSources(spec, hasAffinity: false)
-    if spec["volumeMode"] ?? "Filesystem" != "Filesystem" {
-      forbidden("volumeMode", "may not specify volumeMode other than Filesystem \(context)")
+    if spec.volumeMode ?? .filesystem != .filesystem {
+      forbidden(\Spec.volumeMode, "may not specify volumeMode other than Filesystem \(context)")
     }
   }
 
@@ -67,86 +68,95 @@ extension RuleChecker {
     return path.hasPrefix("/") && depth == 0
   }
 
-  private mutating func checkPersistentSources(_ spec: Value, hasAffinity: Bool) {
-    let names = Self.persistentSources.filter { spec[$0] != nil }
-    if names.isEmpty { required("", "must specify a volume type") }
-    for name in names {
+  private mutating func checkPersistentSources(_ spec: Spec, hasAffinity: Bool) {
+    let fields: [PartialKeyPath<Spec>] = Self.persistentSources.filter { spec[$0] != nil }
+    if fields.isEmpty { required("", "must specify a volume type") }
+    for field in fields {
       // kube-apiserver accepts `flexVolume` as a second source.
-      guard name == names[0] || name == "flexVolume", let source = spec[name] else {
-        forbidden(name == "cephfs" ? "cephFS" : name, "may not specify more than 1 volume type")
-        continue
+      if field == fields[0] || field == \Spec.flexVolume {
+        inside(field) { $0.checkOnlySource(of: Spec { $0[field] = spec[field] }) }
+      } else {
+        let name = field == \Spec.cephfs ? "cephFS" : field.fieldPath
+        forbidden(name, "may not specify more than 1 volume type")
       }
-      inside(.field(name)) { $0.checkPersistentSource(source, name) }
     }
-    if names.first == "local", !hasAffinity {
-      required("nodeAffinity", "Local volume requires node affinity")
+    if fields.first == \Spec.local, !hasAffinity {
+      required(\Spec.nodeAffinity, "Local volume requires node affinity")
     }
   }
 
-  /// The rules of the sources whose types differ from those in a Pod.
-  private static let persistentSourceRules: [ByteString: KeyValuePairs<ByteString, FieldRule>] = [
-    "azureFile": ["secretName": .present, "shareName": .present],
-    "cephfs": ["monitors": .nonEmptyList],
-    "cinder": ["volumeID": .present],
-    "csi": ["volumeHandle": .present],
-    "flexVolume": ["driver": .present],
-    "glusterfs": ["endpoints": .present, "path": .present, "endpointsNamespace": .label],
-    "iscsi": ["targetPortal": .present, "iqn": .present, "lun": .within(0, 255)],
-    "local": ["path": .present, "path": .noBacksteps],
-    "rbd": ["monitors": .nonEmptyList, "image": .present],
-    "scaleIO": ["gateway": .present, "system": .present, "volumeName": .present],
-    "storageos": ["volumeName": .present, "volumeName": .label, "volumeNamespace": .label],
-  ]
-
-  private mutating func checkPersistentSource(_ source: Value, _ name: ByteString) {
-    if name == "csi" { checkDriverName(source["driver"], at: "driver") }
-    for (field, rule) in Self.persistentSourceRules[name] ?? [:] {
-      check(source[field], rule, at: field)
-    }
-    switch name {
-    case "azureFile": check(ifSet: "secretNamespace", of: source, .present)
-    case "cinder", "storageos":
-      guard let secret = source["secretRef"] else { return }
-      inside(.field("secretRef")) { $0.require(strings: "name", "namespace", of: secret) }
-    case "csi":
-      for use in ["controllerPublish", "controllerExpand", "nodePublish", "nodeExpand"] {
-        guard let secret = source[use + "SecretRef"] else { continue }
-        inside(.field(use + "SecretRef")) { checker in
-          checker.require(strings: "name", "namespace", of: secret)
-          checker.check(secret["name"], .subdomain, at: "name")
-          checker.check(secret["namespace"], .label, at: "namespace")
-        }
-      }
-    case "flexVolume":
-      for key in source["options"]?.object?.members.map(\.name) ?? [] {
+  /// Validates a source whose type differs from that in a Pod.
+  private mutating func checkOnlySource(of spec: Spec) {
+    if let source = spec.azureFile {
+      require(strings: \.secretName, \.shareName, of: source)
+      check(ifSet: \.secretNamespace, of: source, .present)
+    } else if let source = spec.cephfs {
+      check(\.monitors, of: source, .nonEmptyList)
+    } else if let source = spec.cinder {
+      require(strings: \.volumeID, of: source)
+      ifSet(\.secretRef, of: source) { $0.require(strings: \.name, \.namespace, of: $1) }
+    } else if let source = spec.csi {
+      checkPersistentCSI(source)
+    } else if let source = spec.flexVolume {
+      require(strings: \.driver, of: source)
+      for key in source.options.keys {
         let domain = "." + key.prefix { $0 != "/" }.lowercased()
         guard domain.hasSuffix(".kubernetes.io") || domain.hasSuffix(".k8s.io") else { continue }
-        invalid("options[\(key)]", .string(key), "kubernetes.io and k8s.io namespaces are reserved")
+        invalid(
+          \FlexPersistentVolumeSource.options[key], .string(key),
+          "kubernetes.io and k8s.io namespaces are reserved")
       }
-    case "glusterfs" where source["endpointsNamespace"] == "":
+    } else if let source = spec.glusterfs {
+      checkMembers(
+        of: source, [\.endpoints: .present, \.path: .present, \.endpointsNamespace: .label])
+      guard source.endpointsNamespace == "" else { return }
       invalid(
-        "endpointsNamespace", "",
-        ["if the endpointnamespace is set, it must be a valid namespace name"])
-    case "iscsi": checkPersistentISCSI(source)
-    default: break
+        \.endpointsNamespace, of: source,
+        "if the endpointnamespace is set, it must be a valid namespace name")
+    } else if let source = spec.iscsi {
+      checkPersistentISCSI(source)
+    } else if let source = spec.local {
+      checkMembers(of: source, [\.path: .present, \.path: .noBacksteps])
+    } else if let source = spec.rbd {
+      checkMembers(of: source, [\.monitors: .nonEmptyList, \.image: .present])
+    } else if let source = spec.scaleIO {
+      require(strings: \.gateway, \.system, \.volumeName, of: source)
+    } else if let source = spec.storageos {
+      checkMembers(
+        of: source, [\.volumeName: .present, \.volumeName: .label, \.volumeNamespace: .label])
+      ifSet(\.secretRef, of: source) { $0.require(strings: \.name, \.namespace, of: $1) }
     }
   }
 
-  private mutating func checkPersistentISCSI(_ source: Value) {
-    if let name = source["iqn"]?.string, !name.isEmpty, !Self.isISCSINodeName(name) {
-      invalid("iqn", .string(name), "must be valid format")
+  private mutating func checkPersistentCSI(_ source: CSIPersistentVolumeSource) {
+    checkDriverName(source.driver, at: \CSIPersistentVolumeSource.driver)
+    require(strings: \.volumeHandle, of: source)
+    for field in [
+      \CSIPersistentVolumeSource.controllerPublishSecretRef, \.controllerExpandSecretRef,
+      \.nodePublishSecretRef, \.nodeExpandSecretRef,
+    ] {
+      ifSet(field, of: source) { checker, secret in
+        checker.require(strings: \.name, \.namespace, of: secret)
+        checker.checkMembers(of: secret, [\.name: .subdomain, \.namespace: .label])
+      }
     }
-    if let secret = source["secretRef"] {
-      check(secret["name"], .present, at: "secretRef.name")
-    } else if source["chapAuthDiscovery"] == true || source["chapAuthSession"] == true {
-      required("secretRef")
+  }
+
+  private mutating func checkPersistentISCSI(_ source: ISCSIPersistentVolumeSource) {
+    checkMembers(of: source, [\.targetPortal: .present, \.iqn: .present, \.lun: .within(0, 255)])
+    if !source.iqn.isEmpty, !Self.isISCSINodeName(source.iqn) {
+      invalid(\.iqn, of: source, "must be valid format")
     }
-    guard let initiator = source["initiatorName"]?.string else { return }
+    ifSet(\.secretRef, of: source) { $0.require(strings: \.name, of: $1) }
+    if source.chapAuthDiscovery || source.chapAuthSession {
+      check(\.secretRef, of: source, .present)
+    }
+    guard let initiator = source.initiatorName else { return }
     // kube-apiserver spells these two fields in lower case.
-    let volume = kind == "/PersistentVolume" ? root.string("metadata", "name") : ""
-    if volume.utf8.count + source.string("targetPortal").utf8.count >= 64 {
+    let volume = kind == "/PersistentVolume" ? root.metadata.name : ""
+    if volume.utf8.count + source.targetPortal.utf8.count >= 64 {
       invalid(
-        "targetportal", source["targetPortal"],
+        "targetportal", source[\.targetPortal],
         "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if "
           + "iscsi.initiatorName is specified.")
     }
@@ -161,9 +171,9 @@ extension RuleChecker {
   }
 
   /// Validates the name of a CSI driver: a DNS subdomain of at most 63 characters, in any case.
-  mutating func checkDriverName(_ name: Value?, at field: ByteString) {
-    guard let text = name?.string, !text.isEmpty else { return required(field) }
-    if text.utf8.count > 63 { tooLong(field, bytesMax: 63) }
-    invalid(field, text, NameRules.errorMessages(subdomain: text.lowercased()))
+  mutating func checkDriverName(_ name: ByteString, at field: any FieldName) {
+    if name.isEmpty { return required(field) }
+    if name.utf8.count > 63 { tooLong(field, bytesMax: 63) }
+    invalid(field, name, NameRules.errorMessages(subdomain: name.lowercased()))
   }
 }

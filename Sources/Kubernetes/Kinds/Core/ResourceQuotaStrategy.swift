@@ -1,27 +1,29 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct ResourceQuotaStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["/ResourceQuota"] }
-  var returnsDeletedObject: Bool { true }
-  var cells: [ByteString: Cell] { Cells.resourceQuotaCells }
+struct ResourceQuotaStrategy: SubresourceStrategy {
+  typealias Object = ResourceQuota
 
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    if Set(old.list("spec", "scopes")) == Set(new.list("spec", "scopes")) { return [] }
-    return [ImmutableField("spec.scopes").error(new[path: "spec", "scopes"])]
+  var kinds: [ByteString] { ["/ResourceQuota"] }
+  var traits: KindTraits { KindTraits { $0.returnsDeletedObject = true } }
+
+  func validateUpdate(from old: ResourceQuota, to new: ResourceQuota) -> [FieldError] {
+    if Set(old.spec.scopes) == Set(new.spec.scopes) { return [] }
+    return [ImmutableField(\ResourceQuota.spec.scopes).error(new[\.spec.scopes])]
   }
 
-  func validateStatus(of object: Value) -> [FieldError] {
-    RuleChecker.collect(object) { checker in
-      for list in ["hard", "used"] {
-        checker.checkQuotaAmounts(object[path: "status", list], at: "status.\(list)")
-      }
+  func validateStatus(of quota: ResourceQuota) -> [FieldError] {
+    RuleChecker.collect(quota) { checker in
+      checker.checkQuotaAmounts(quota.status.hard, at: \ResourceQuota.status.hard)
+      checker.checkQuotaAmounts(quota.status.used, at: \ResourceQuota.status.used)
     }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
-    guard isNew, let hard = object[path: "spec", "hard"] else { return [] }
+  func warnings(for quota: ResourceQuota, replacing old: ResourceQuota?) -> [ByteString] {
+    guard old == nil else { return [] }
+    let hard = quota.spec.hard
     return ["cpu", "memory", "ephemeral-storage"].compactMap { name in
       let isBare = hard["requests.\(name)"] == nil && name != "ephemeral-storage"
       let requested = isBare ? name : "requests.\(name)"
@@ -33,27 +35,26 @@ struct ResourceQuotaStrategy: UntypedStrategy {
     }
   }
 
-  var fieldRules: FieldRules { ["core.v1.ScopedResourceSelectorRequirement": ["*": .custom]] }
-
-  var typeChecks: TypeChecks {
+  var typeRules: [TypeRule] {
     [
-      "core.v1.ResourceQuotaSpec": { checker, spec in
-        checker.checkQuotaAmounts(spec["hard"], at: "hard")
+      .fields(ScopedResourceSelectorRequirement.self, replacesSchema: true),
+      .check(ResourceQuotaSpec.self) { checker, spec in
+        checker.checkQuotaAmounts(spec.hard, at: \ResourceQuotaSpec.hard)
         checker.checkScopes(ofQuota: spec)
-      }
+      },
     ]
   }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkQuotaAmounts(_ amounts: Value?, at list: ByteString) {
-    for member in amounts?.object?.members ?? [] {
-      let (name, field) = (member.name, "\(list)[\(member.name)]")
+  fileprivate mutating func checkQuotaAmounts(_ amounts: MapView<Value>, at list: AnyKeyPath) {
+    for (name, amount) in amounts {
+      let field = "\(list)[\(name)]"
       checkResourceName(name, .any, at: field)
       if !name.contains("/"), !Self.isStandardQuotaResource(name) {
         invalid(field, .string(name), "must be a standard resource for quota")
       }
-      checkQuantity(member.value, of: name, at: field)
+      checkQuantity(amount, of: name, at: field)
     }
   }
 
@@ -62,62 +63,59 @@ extension RuleChecker {
     "BestEffort", "CrossNamespacePodAffinity", "NotBestEffort", "NotTerminating", "Terminating",
   ]
 
-  mutating func checkScopes(ofQuota spec: Value) {
-    let scopes = spec["scopes"]?.elements ?? []
-    let shown = FieldError.text(.array(scopes))
-    for scope in scopes.map({ $0.string ?? "" }) {
-      if Self.limitable[scope] == nil { invalid("scopes", shown: shown, "unsupported scope") }
-      checkResources(in: scope, of: spec, "scopes", shown: shown)
+  mutating func checkScopes(ofQuota spec: ResourceQuotaSpec) {
+    let (list, shown) = (\ResourceQuotaSpec.scopes, FieldError.text(spec.scopes.raw))
+    for scope in spec.scopes {
+      if Self.limitable[scope] == nil { invalid(list, shown: shown, "unsupported scope") }
+      checkResources(in: scope, of: spec, list, shown: shown)
     }
-    checkConflicts(among: scopes, "scopes", .array(scopes))
+    checkConflicts(among: spec.scopes.values, list, spec[list])
 
-    let field = "scopeSelector.matchExpressions"
-    let expressions = spec["scopeSelector"]?["matchExpressions"]?.elements ?? []
-    let texts = expressions.map { GoStruct.text($0, as: .scopeRequirement) }
+    let field = \ResourceQuotaSpec.scopeSelector?.matchExpressions
+    let expressions = spec.scopeSelector?.matchExpressions ?? []
+    let texts = expressions.map { GoStruct.text($0.raw, as: .scopeRequirement) }
     // Format and truncate the selector only once, because every error quotes it.
     let selector = FieldError.shortened(
       "{\"MatchExpressions\":[\(texts.joined(separator: ","))]}".utf8)
     for expression in expressions {
-      let scope = expression["scopeName"]?.string ?? ""
-      if Self.limitable[scope] == nil {
-        invalid("\(field).scopeName", .string(scope), "unsupported scope")
+      let scope = expression.scopeName.rawValue
+      inside(field) { checker in
+        if Self.limitable[scope] == nil {
+          checker.invalid(\.scopeName, of: expression, "unsupported scope")
+        }
+        checker.checkResources(in: scope, of: spec, "", shown: selector)
+        checker.checkClasses(expression)
       }
-      checkResources(in: scope, of: spec, field, shown: selector)
-      checkClasses(expression, scope, field)
     }
-    let named = expressions.compactMap { $0["scopeName"] }
-    checkConflicts(among: named, field, scopes.isEmpty ? nil : .array(scopes))
+    checkConflicts(among: expressions.map(\.scopeName.raw), field, spec[list])
   }
 
-  private mutating func checkClasses(_ expression: Value, _ scope: ByteString, _ field: ByteString)
-  {
-    let comparison = expression["operator"]
-    let classes = expression["values"]?.elements ?? []
-    if Self.classless.contains(scope), comparison != "Exists" {
+  private mutating func checkClasses(_ expression: ScopedResourceSelectorRequirement) {
+    if Self.classless.contains(expression.scopeName.rawValue), expression.operator != .exists {
       invalid(
-        "\(field).operator", comparison,
+        \.operator, of: expression,
         "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, "
           + "ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, "
           + "ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity")
     }
-    switch comparison {
-    case "In", "NotIn":
-      if classes.isEmpty {
+    switch expression.operator {
+    case .in, .notIn:
+      if expression.values.isEmpty {
         required(
-          "\(field).values",
+          \ScopedResourceSelectorRequirement.values,
           "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector")
       }
-    case "Exists", "DoesNotExist":
-      if !classes.isEmpty {
+    case .exists, .doesNotExist:
+      if !expression.values.isEmpty {
         invalid(
-          "\(field).values", .array(classes),
+          \.values, of: expression,
           "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector")
       }
-    default: invalid("\(field).operator", comparison, "not a valid selector operator")
+    default: invalid(\.operator, of: expression, "not a valid selector operator")
     }
   }
 
-  private mutating func checkConflicts(among scopes: [Value], _ field: ByteString, _ value: Value?)
+  private mutating func checkConflicts(among scopes: [Value], _ field: AnyKeyPath, _ value: Value?)
   {
     for (scope, opposite) in [("BestEffort", "NotBestEffort"), ("Terminating", "NotTerminating")]
     where scopes.contains(.string(scope)) && scopes.contains(.string(opposite)) {
@@ -139,11 +137,11 @@ extension RuleChecker {
 
   /// Checks that a quota limits only resources that its scope supports.
   private mutating func checkResources(
-    in scope: ByteString, of spec: Value, _ field: ByteString, shown text: ByteString
+    in scope: ByteString, of spec: ResourceQuotaSpec, _ field: any FieldName, shown text: ByteString
   ) {
     guard let limitable = Self.limitable[scope] else { return }
-    for member in spec["hard"]?.object?.members ?? []
-    where Self.isStandardQuotaResource(member.name) && !limitable.contains(member.name) {
+    for (name, _) in spec.hard
+    where Self.isStandardQuotaResource(name) && !limitable.contains(name) {
       invalid(field, shown: text, "unsupported scope applied to resource")
     }
   }
@@ -155,17 +153,19 @@ extension RuleChecker {
   }
 }
 
-extension Cells {
-  fileprivate static let resourceQuotaCells: [ByteString: Cell] = [
-    "Request": { object, _ in quota(object) { !$0.hasPrefix("limits") } },
-    "Limit": { object, _ in quota(object) { $0.hasPrefix("limits") } },
-  ]
+extension ResourceQuotaStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<ResourceQuota>] {
+    [
+      "Request": { quota, _ in usage(quota.status) { !$0.hasPrefix("limits") } },
+      "Limit": { quota, _ in usage(quota.status) { $0.hasPrefix("limits") } },
+    ]
+  }
 
-  private static func quota(_ object: Value, _ isIncluded: (ByteString) -> Bool) -> ByteString {
-    (object[path: "status", "hard"]?.object?.members ?? []).filter { isIncluded($0.name) }
-      .map {
-        "\($0.name): \(object.string("status", "used", $0.name, or: "0"))/\(GoText.text($0.value))"
-      }
+  private func usage(_ status: ResourceQuotaStatus, _ isIncluded: (ByteString) -> Bool)
+    -> ByteString
+  {
+    status.hard.filter { isIncluded($0.key) }
+      .map { "\($0.key): \(status.used.raw.string($0.key, or: "0"))/\(GoText.text($0.value))" }
       .joined(separator: ", ")
   }
 }

@@ -1,46 +1,48 @@
 internal import APIMachinery
+internal import APITypes
 internal import Certificates
 internal import Documents
 internal import Primitives
 
-struct SecretStrategy: UntypedStrategy {
+struct SecretStrategy: SelectorStrategy {
+  typealias Object = Secret
+
   var kinds: [ByteString] { ["/Secret"] }
-  var cells: [ByteString: Cell] { Cells.secretCells }
-  var warnsOnEveryUpdate: Bool { true }
-  var immutableFields: [ImmutableField<Value>] { [.init("type")] }
+  var traits: KindTraits { KindTraits { $0.warnsOnEveryUpdate = true } }
+  var immutableFields: [ImmutableField<Secret>] { [.init(\.type)] }
 
   /// Merges the write-only `stringData` into `data`, overwriting keys that both have.
-  func normalize(_ object: Value) -> Value {
-    guard case .object(var secret) = object else { return object }
-    if let strings = secret["stringData"]?.object {
-      var data = secret["data"]?.object ?? Value.Object()
-      for member in strings.members {
-        data[member.name] = .string(
-          ByteString(Base64.encoded(Array((member.value.string ?? "").utf8))))
-      }
-      secret["data"] = .object(data)
+  func normalize(_ secret: Secret) -> Secret {
+    var (secret, data) = (secret, secret.data)
+    for (key, text) in secret.stringData {
+      data[key] = ByteString(Base64.encoded(Array(text.utf8)))
     }
-    secret["stringData"] = nil
-    return .object(secret)
+    if secret[\.stringData]?.object != nil { secret[\.data] = data.raw }
+    secret.stringData = [:]
+    return secret
   }
 
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    validateImmutableData(old, new)
+  func validateUpdate(from old: Secret, to new: Secret) -> [FieldError] {
+    validateImmutableData(old.as(ConfigMap.self), new.as(ConfigMap.self))
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
-    guard object["type"] == "kubernetes.io/tls" else { return [] }
-    let certificate = Base64.decoded(ByteString(object.string("data", "tls.crt"))) ?? []
+  func warnings(for secret: Secret, replacing old: Secret?) -> [ByteString] {
+    guard secret.type == "kubernetes.io/tls" else { return [] }
+    let certificate = Base64.decoded(secret.data["tls.crt"] ?? "") ?? []
     let hasData = !PEMBlock.all(in: certificate).isEmpty
     return hasData ? [] : ["tls: failed to find any PEM data in certificate input"]
   }
 
   func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
-    selectable("type")
+    selectable(\.type)
   }
 
-  var defaults: DefaultValues { ["core.v1.Secret": ["type": "Opaque"]] }
-  var typeChecks: TypeChecks { ["core.v1.Secret": { $0.checkSecret($1) }] }
+  var typeRules: [TypeRule] {
+    [
+      .defaults(Secret.self, values: [\.type: "Opaque"]),
+      .check(Secret.self) { $0.checkSecret($1) },
+    ]
+  }
 }
 
 extension RuleChecker {
@@ -51,30 +53,27 @@ extension RuleChecker {
     "kubernetes.io/dockercfg": [".dockercfg"],
   ]
 
-  mutating func checkSecret(_ secret: Value) {
-    let data = secret["data"]?.object ?? Value.Object()
-    for member in data.members { checkDataKey(member.name, in: "data") }
-    if data.members.reduce(0, { $0 + Base64.byteCount(ByteString($1.value.string ?? "")) })
-      > Self.dataBytesMax
-    {
-      tooLong("data", bytesMax: Self.dataBytesMax)
+  mutating func checkSecret(_ secret: Secret) {
+    let (data, type, field) = (secret.data, secret.type, \Secret.data)
+    for (key, _) in data { checkDataKey(key, in: field) }
+    if data.reduce(0, { $0 + Base64.byteCount($1.value) }) > Self.dataBytesMax {
+      tooLong(field, bytesMax: Self.dataBytesMax)
     }
-    let type = secret["type"]?.string ?? ""
     for key in Self.secretKeys[type] ?? [] {
-      guard let text = data[key]?.string, !text.isEmpty || key != "ssh-privatekey" else {
-        required("data[\(key)]")
+      guard let text = data.object[key]?.string, !text.isEmpty || key != "ssh-privatekey" else {
+        required("\(field)[\(key)]")
         continue
       }
-      if type.hasPrefix("kubernetes.io/dockerc") { checkCredentials(text, at: "data[\(key)]") }
+      if type.hasPrefix("kubernetes.io/dockerc") { checkCredentials(text, at: "\(field)[\(key)]") }
     }
     switch type {
     case "kubernetes.io/basic-auth" where data["username"] == nil && data["password"] == nil:
-      required("data[username]")
-      required("data[password]")
+      required(\Secret.data["username"])
+      required(\Secret.data["password"])
     case "kubernetes.io/service-account-token":
       let annotation = "kubernetes.io/service-account.name"
-      if Value.isMissing(secret[path: "metadata", "annotations", annotation]) {
-        required("metadata.annotations[\(annotation)]")
+      if secret.metadata.annotations[annotation] ?? "" == "" {
+        required(\Secret.metadata.annotations[annotation])
       }
     default: break
     }
@@ -98,9 +97,11 @@ extension RuleChecker {
   }
 }
 
-extension Cells {
-  fileprivate static let secretCells: [ByteString: Cell] = [
-    "Type": { object, _ in object.string("type", or: "Opaque") },
-    "Data": { object, _ in ByteString(object["data"]?.object?.count ?? 0) },
-  ]
+extension SecretStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<Secret>] {
+    [
+      "Type": { secret, _ in Cells.text(secret.type, or: "Opaque") },
+      "Data": { secret, _ in ByteString(secret.data.count) },
+    ]
+  }
 }

@@ -1,27 +1,30 @@
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct ServiceAccountStrategy: UntypedStrategy {
+struct ServiceAccountStrategy: ResourceStrategy {
+  typealias Object = ServiceAccount
+
   var kinds: [ByteString] { ["/ServiceAccount"] }
-  var returnsDeletedObject: Bool { true }
+  var traits: KindTraits { KindTraits { $0.returnsDeletedObject = true } }
 
   /// Keeps only the names in `secrets`, because the Secrets must be in the same namespace.
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    guard let secrets = object["secrets"]?.elements else { return }
-    object["secrets"] = .array(secrets.map { Value.emptyObject.with("name", $0["name"]) })
+  func prepareForCreate(_ account: inout ServiceAccount, now: ByteString) {
+    account.secrets.updateEach { secret in secret = ObjectReference { $0.name = secret.name } }
   }
 
-  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    prepareForCreate(&object, now: now)
+  func prepareForUpdate(_ account: inout ServiceAccount, from old: ServiceAccount, now: ByteString)
+  {
+    prepareForCreate(&account, now: now)
   }
 
-  func warnings(for object: Value, replacing old: Value?) -> [ByteString] {
+  func warnings(for account: ServiceAccount, replacing old: ServiceAccount?) -> [ByteString] {
     let name = "kubernetes.io/enforce-mountable-secrets"
-    guard object.annotation(named: name) != nil, old?.annotation(named: name) == nil else {
+    guard account.metadata.annotations[name] != nil, old?.metadata.annotations[name] == nil else {
       return []
     }
     return [
-      "metadata.annotations[\(name)]: deprecated in v1.32+; prefer separate namespaces to isolate "
+      "\(\Object.metadata.annotations)[\(name)]: deprecated in v1.32+; prefer separate namespaces to isolate "
         + "access to mounted secrets"
     ]
   }

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import Documents
 internal import Primitives
 
@@ -5,92 +6,85 @@ internal import Primitives
 extension ServiceStrategy {
   /// Defaults `ipFamilyPolicy` and `ipFamilies`. Without ClusterIPs, the defaults are those of a single-stack IPv4
   /// cluster, which the allocator corrects.
-  func defaultRouting(_ spec: inout Value.Object, from old: Value) {
-    if spec["type"] == "ExternalName" {
+  func defaultRouting(_ spec: inout ServiceSpec, from old: ServiceSpec) {
+    if spec.type == .externalName {
       // The policy has no effect here. An unknown one stays, so that validation rejects it.
-      let policy = spec["internalTrafficPolicy"]
-      if policy == "Cluster" || policy == "Local" { spec["internalTrafficPolicy"] = nil }
+      let policy = spec.internalTrafficPolicy
+      if policy == .cluster || policy == .local { spec.internalTrafficPolicy = nil }
       return
     }
     // The endpoints of such a Service are managed by hand, and may be of any family.
-    let isUnmanaged = spec["clusterIP"] == "None" && spec["selector"] == nil
-    if spec["ipFamilyPolicy"] == nil {
-      spec["ipFamilyPolicy"] =
-        old["ipFamilyPolicy"] ?? (isUnmanaged ? "RequireDualStack" : "SingleStack")
+    let isUnmanaged = spec.clusterIP == "None" && spec.selector.isEmpty
+    if spec.ipFamilyPolicy == nil {
+      spec.ipFamilyPolicy = old.ipFamilyPolicy ?? (isUnmanaged ? .requireDualStack : .singleStack)
     }
-    let isSingle = spec["ipFamilyPolicy"] == "SingleStack"
-    for field in ["clusterIPs", "ipFamilies"] where isSingle && spec[field] == old[field] {
-      spec[field] = old.list(field).first.map { .array([$0]) }
+    let isSingle = spec.ipFamilyPolicy == .singleStack
+    for field in [\ServiceSpec.clusterIPs, \.ipFamilies] where isSingle && spec[field] == old[field]
+    {
+      spec[keyPath: field] = ListView(old[keyPath: field].prefix(1))
     }
-    var families = spec["ipFamilies"]?.elements ?? []
+    var families = spec.ipFamilies
     // Validation rejects the removal of a family while the policy still asks for both.
-    if !isSingle, !families.isEmpty, families.count < old.list("ipFamilies").count { return }
-    for address in (spec["clusterIPs"]?.elements ?? []).prefix(2).dropFirst(families.count) {
-      guard let family = IPAddress(address.string ?? "")?.family, !families.contains(family) else {
-        break
-      }
+    if !isSingle, !families.isEmpty, families.count < old.ipFamilies.count { return }
+    for address in spec.clusterIPs.prefix(2).dropFirst(families.count) {
+      guard let family = IPAddress(address)?.family, !families.contains(family) else { break }
       families.append(family)
     }
     if families.isEmpty { families = ["IPv4"] }
     if isUnmanaged, !isSingle, families.count == 1 {
       families.append(families[0] == "IPv4" ? "IPv6" : "IPv4")
     }
-    spec["ipFamilies"] = .array(families)
+    spec.ipFamilies = families
   }
 
   /// Restores the ClusterIPs that an update omits. For clients that know only `clusterIP`, the list follows it.
-  func keepClusterIPs(_ spec: inout Value.Object, from old: Value) {
-    let isKept = spec["type"] != "ExternalName"
-    if isKept, spec["clusterIP"] == nil { spec["clusterIP"] = old["clusterIP"] }
-    let isSame = spec["clusterIP"] == old["clusterIP"]
-    if isKept || isSame, spec["clusterIPs"] == nil { spec["clusterIPs"] = old["clusterIPs"] }
-    if !isSame, spec["clusterIPs"] == old["clusterIPs"] {
-      spec["clusterIPs"] = spec["clusterIP"].map { .array([$0]) }
+  func keepClusterIPs(_ spec: inout ServiceSpec, from old: ServiceSpec) {
+    let isKept = spec.type != .externalName
+    if isKept, spec.clusterIP.isEmpty { spec.clusterIP = old.clusterIP }
+    let isSame = spec.clusterIP == old.clusterIP
+    if isKept || isSame, spec.clusterIPs.isEmpty { spec.clusterIPs = old.clusterIPs }
+    if !isSame, spec.clusterIPs == old.clusterIPs {
+      spec.clusterIPs = spec.clusterIP.isEmpty ? [] : [spec.clusterIP]
     }
   }
 
   /// Restores the NodePorts that an update omits. Ports are identified by name.
-  func keepNodePorts(_ spec: inout Value.Object, from old: Value) {
-    if spec["healthCheckNodePort"] == nil, Value.object(spec).hasHealthCheckPort,
-      old.hasHealthCheckPort
-    {
-      spec["healthCheckNodePort"] = old["healthCheckNodePort"]
+  func keepNodePorts(_ spec: inout ServiceSpec, from old: ServiceSpec) {
+    if spec.healthCheckNodePort == 0, spec.hasHealthCheckPort, old.hasHealthCheckPort {
+      spec.healthCheckNodePort = old.healthCheckNodePort
     }
-    let areAllocated = [old, .object(spec)].allSatisfy {
-      $0["type"] == "NodePort" || $0.usesNodePorts && $0["allocateLoadBalancerNodePorts"] != false
+    let areAllocated = [old, spec].allSatisfy {
+      $0.type == .nodePort || $0.usesNodePorts && $0.allocateLoadBalancerNodePorts != false
     }
-    guard areAllocated, let ports = spec["ports"]?.elements else { return }
-    let requested = Set(ports.map { $0["nodePort"] })
-    let former = Dictionary(old.list("ports").map { ($0["name"], $0["nodePort"]) }) { $1 }
-    spec["ports"] = .array(
-      ports.map { port in
-        guard port["nodePort"] == nil, let number = former[port["name"]],
-          !requested.contains(number)
-        else { return port }
-        return port.with("nodePort", number)
-      })
+    guard areAllocated else { return }
+    let requested = Set(spec.ports.map(\.nodePort))
+    let former = Dictionary(old.ports.map { ($0.name, $0.nodePort) }) { $1 }
+    spec.ports.updateEach { port in
+      if port.nodePort == 0, let number = former[port.name], !requested.contains(number) {
+        port.nodePort = number
+      }
+    }
   }
 
   /// Clears the fields that only the former type used, unless the update changes them.
-  func dropFieldsOfFormerType(_ spec: inout Value.Object, from old: Value) {
-    let new = Value.object(spec)
-    let uses: [(isUsed: (Value) -> Bool, fields: [ByteString])] = [
-      ({ $0["type"] != "ExternalName" }, ["clusterIP", "clusterIPs"]),
-      ({ $0["type"] != "ExternalName" }, ["ipFamilies"]),
-      ({ $0["type"] != "ExternalName" }, ["ipFamilyPolicy"]),
-      ({ $0["type"] == "LoadBalancer" }, ["allocateLoadBalancerNodePorts"]),
-      ({ $0["type"] == "LoadBalancer" }, ["loadBalancerClass"]),
-      (\.hasHealthCheckPort, ["healthCheckNodePort"]),
-      (\.isExternallyAccessible, ["externalTrafficPolicy"]),
+  func dropFieldsOfFormerType(_ spec: inout ServiceSpec, from old: ServiceSpec) {
+    let new = spec
+    let uses: [(isUsed: (ServiceSpec) -> Bool, fields: [ServiceSpec.Field])] = [
+      ({ $0.type != .externalName }, [\.clusterIP, \.clusterIPs]),
+      ({ $0.type != .externalName }, [\.ipFamilies]),
+      ({ $0.type != .externalName }, [\.ipFamilyPolicy]),
+      ({ $0.type == .loadBalancer }, [\.allocateLoadBalancerNodePorts]),
+      ({ $0.type == .loadBalancer }, [\.loadBalancerClass]),
+      (\.hasHealthCheckPort, [\.healthCheckNodePort]),
+      (\.isExternallyAccessible, [\.externalTrafficPolicy]),
     ]
     for (isUsed, fields) in uses
     where isUsed(old) && !isUsed(new) && fields.allSatisfy({ new[$0] == old[$0] }) {
       for field in fields { spec[field] = nil }
     }
-    guard old.usesNodePorts, !new.usesNodePorts, let ports = new["ports"]?.elements,
-      Set(old.list("ports").compactMap { $0["nodePort"] })
-        .isSuperset(of: ports.compactMap { $0["nodePort"] })
+    guard old.usesNodePorts, !new.usesNodePorts,
+      Set(old.ports.map(\.nodePort) + [0]).isSuperset(of: new.ports.map(\.nodePort))
     else { return }
-    spec["ports"] = .array(ports.map { $0.with("nodePort", nil) })
+    spec.ports.updateEach { $0.nodePort = 0 }
   }
 }

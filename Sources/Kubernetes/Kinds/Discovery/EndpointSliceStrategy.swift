@@ -1,101 +1,101 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct EndpointSliceStrategy: UntypedStrategy {
+struct EndpointSliceStrategy: ResourceStrategy {
+  typealias Object = EndpointSlice
+
   var kinds: [ByteString] { ["discovery.k8s.io/EndpointSlice"] }
-  var generation: GenerationPolicy { .countsChanges }
-  var cells: [ByteString: Cell] { Cells.endpointSliceCells }
-  var immutableFields: [ImmutableField<Value>] { [.init("addressType")] }
+  var traits: KindTraits { KindTraits { $0.generation = .countsChanges } }
+  var immutableFields: [ImmutableField<EndpointSlice>] { [.init(\.addressType)] }
 
   /// Drops `deprecatedTopology`, which only the removed version v1beta1 could write.
-  func prepareForCreate(_ object: inout Value.Object, now: Value) {
-    guard let endpoints = object["endpoints"]?.elements,
-      endpoints.contains(where: { $0["deprecatedTopology"] != nil })
-    else { return }
-    object["endpoints"] = .array(endpoints.map { $0.with("deprecatedTopology", nil) })
+  func prepareForCreate(_ slice: inout EndpointSlice, now: ByteString) {
+    if slice.endpoints.allSatisfy(\.deprecatedTopology.isEmpty) { return }
+    slice.endpoints.updateEach { $0.deprecatedTopology = [:] }
   }
 
-  func prepareForUpdate(_ object: inout Value.Object, from old: Value, now: Value) {
-    let hasNewEndpoints = object["endpoints"] != old["endpoints"]
-    if hasNewEndpoints { prepareForCreate(&object, now: now) }
+  func prepareForUpdate(_ slice: inout EndpointSlice, from old: EndpointSlice, now: ByteString) {
+    let hasNewEndpoints = slice.endpoints != old.endpoints
+    if hasNewEndpoints { prepareForCreate(&slice, now: now) }
     // Labels count too, because they tie the slice to its Service.
-    if hasNewEndpoints || object["metadata"]?["labels"] != old[path: "metadata", "labels"] {
-      incrementGeneration(of: &object, from: old)
+    if hasNewEndpoints || slice.metadata.labels != old.metadata.labels {
+      incrementGeneration(of: &slice, from: old)
     }
   }
 
-  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
-    guard isNew, object["addressType"] == "FQDN" else { return [] }
+  func warnings(for slice: EndpointSlice, replacing old: EndpointSlice?) -> [ByteString] {
+    guard old == nil, slice.addressType == .fqdn else { return [] }
     return ["spec.addressType: FQDN endpoints are deprecated"]
   }
 
-  var defaults: DefaultValues { ["discovery.v1.EndpointPort": ["protocol": "TCP", "name": ""]] }
-
-  var fieldRules: FieldRules {
-    ["discovery.v1.EndpointPort discovery.v1.ForZone discovery.v1.ForNode": ["*": .custom]]
+  var typeRules: [TypeRule] {
+    [
+      .defaults(DiscoveryV1EndpointPort.self, values: [\.protocol: "TCP", \.name: ""]),
+      .fields(DiscoveryV1EndpointPort.self, also: ForZone.self, ForNode.self, replacesSchema: true),
+      .check(EndpointSlice.self) { $0.checkEndpointSlice($1) },
+    ]
   }
-
-  var typeChecks: TypeChecks { ["discovery.v1.EndpointSlice": { $0.checkEndpointSlice($1) }] }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkEndpointSlice(_ slice: Value) {
-    var names: Set<Value?> = []
-    each("ports", of: slice, atMost: 20_000) { checker, port in
-      checker.check(port["name"], .label, at: "name")
-      if !names.insert(port["name"]).inserted { checker.duplicate("name", port["name"]) }
-      checker.check(port["protocol"], .portProtocol, at: "protocol")
-      checker.check(ifSet: "appProtocol", of: port, .qualifiedName)
+  fileprivate mutating func checkEndpointSlice(_ slice: EndpointSlice) {
+    var names: Set<ByteString?> = []
+    each(\.ports, of: slice, atMost: 20_000) { checker, port in
+      checker.check(\.name, of: port, .label)
+      if !names.insert(port.name).inserted { checker.duplicate(\EndpointPort.name, port.name?.raw) }
+      checker.check(\.protocol, of: port, .portProtocol)
+      checker.check(ifSet: \.appProtocol, of: port, .qualifiedName)
     }
-    if slice["endpoints"] == old?["endpoints"] { return }
-    each("endpoints", of: slice, atMost: 1_000) { checker, endpoint in
-      let addresses = endpoint.list("addresses")
-      if addresses.isEmpty { checker.required("addresses", "must contain at least 1 address") }
-      if addresses.count > 100 { checker.tooMany("addresses", addresses.count, max: 100) }
+    if let old, slice.endpoints == EndpointSlice(old).endpoints { return }
+    each(\.endpoints, of: slice, atMost: 1_000) { checker, endpoint in
+      let (addresses, field) = (endpoint.addresses, \Endpoint.addresses)
+      if addresses.isEmpty { checker.required(field, "must contain at least 1 address") }
+      if addresses.count > 100 { checker.tooMany(field, addresses.count, max: 100) }
       for (index, address) in addresses.enumerated() {
-        checker.checkSliceAddress(
-          address.string ?? "", slice["addressType"], at: "addresses[\(index)]")
+        checker.checkSliceAddress(address, slice.addressType, at: "\(field)[\(index)]")
       }
-      checker.check(ifSet: "nodeName", of: endpoint, .alwaysSubdomain)
-      checker.check(ifSet: "hostname", of: endpoint, .label)
-      guard let hints = endpoint["hints"] else { return }
-      checker.inside(.field("hints")) { checker in
-        checker.checkHints("forZones", of: hints, NameRules.errorMessages(labelValue:))
-        checker.checkHints("forNodes", of: hints, NameRules.errorMessages(subdomain:))
+      checker.check(ifSet: \.nodeName, of: endpoint, .alwaysSubdomain)
+      checker.check(ifSet: \.hostname, of: endpoint, .label)
+      checker.ifSet(\.hints, of: endpoint) { checker, hints in
+        checker.checkHints(\.forZones, of: hints, NameRules.errorMessages(labelValue:))
+        checker.checkHints(\.forNodes, of: hints, NameRules.errorMessages(subdomain:))
       }
     }
   }
 
   /// Runs `body` for each element of a list, unless the list is too long.
-  private mutating func each(
-    _ field: ByteString, of owner: Value, atMost most: Int,
-    _ body: (inout RuleChecker, Value) -> Void
+  private mutating func each<View: ObjectView, Element>(
+    _ field: KeyPath<View, ListView<Element>>, of owner: View, atMost most: Int,
+    _ body: (inout RuleChecker, Element) -> Void
   ) {
-    let elements = owner.list(field)
-    if elements.count > most { return tooMany(field, elements.count, max: most) }
-    each(field, in: elements, body)
+    let count = owner[keyPath: field].count
+    if count > most { return tooMany(field, count, max: most) }
+    each(field, of: owner) { body(&$0, $2) }
   }
 
   private mutating func checkHints(
-    _ field: ByteString, of hints: Value, _ rule: (ByteString) -> [ByteString]
+    _ field: KeyPath<EndpointHints, ListView<some ObjectView>>, of hints: EndpointHints,
+    _ rule: (ByteString) -> [ByteString]
   ) {
     var names: Set<ByteString> = []
     each(field, of: hints, atMost: 8) { checker, hint in
-      let name = hint.string("name")
-      if !names.insert(name).inserted { checker.duplicate("name", .string(name)) }
-      checker.invalid("name", name, rule(name))
+      let name = hint.as(ForZone.self).name
+      if !names.insert(name).inserted { checker.duplicate(\ForZone.name, .string(name)) }
+      checker.invalid(\ForZone.name, name, rule(name))
     }
   }
 
-  private mutating func checkSliceAddress(_ text: ByteString, _ type: Value?, at field: ByteString)
-  {
-    if type == "FQDN" { return checkDomainName(text, at: field) }
-    guard type == "IPv4" || type == "IPv6",
-      let address = checkStrictAddress(text, at: field, isCanonical: type == "IPv6")
+  private mutating func checkSliceAddress(
+    _ text: ByteString, _ type: EndpointSliceAddressType, at field: ByteString
+  ) {
+    if type == .fqdn { return checkDomainName(text, at: field) }
+    guard type == .ipv4 || type == .ipv6,
+      let address = checkStrictAddress(text, at: field, isCanonical: type == .ipv6)
     else { return }
-    if address.family != type {
-      invalid("addresses", .string(text), "must be an \(type?.string ?? "") address")
+    if address.family != type.rawValue {
+      invalid(\Endpoint.addresses, .string(text), "must be an \(type) address")
     }
     checkRoutable(address, text, at: field)
   }
@@ -115,19 +115,19 @@ extension RuleChecker {
   }
 }
 
-extension Cells {
-  fileprivate static let endpointSliceCells: [ByteString: Cell] = [
-    "AddressType": { object, _ in object.string("addressType") },
-    "Ports": { object, _ in
-      list(
-        object.list("ports").map { port in
-          port.string("port", or: port.string("name", or: "*"))
-        }, atMost: 3, empty: unset)
-    },
-    "Endpoints": { object, _ in
-      list(
-        object.list("endpoints").flatMap { $0.list("addresses").map(GoText.text) }, atMost: 3,
-        empty: unset)
-    },
-  ]
+extension EndpointSliceStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<EndpointSlice>] {
+    [
+      "AddressType": { slice, _ in slice.addressType.rawValue },
+      "Ports": { slice, _ in
+        let ports = slice.ports.map {
+          $0.port.map { ByteString($0) } ?? Cells.text($0.name, or: "*")
+        }
+        return Cells.list(ports, atMost: 3, empty: Cells.unset)
+      },
+      "Endpoints": { slice, _ in
+        Cells.list(slice.endpoints.flatMap(\.addresses), atMost: 3, empty: Cells.unset)
+      },
+    ]
+  }
 }

@@ -1,38 +1,40 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct IPAddressStrategy: UntypedStrategy {
+struct IPAddressStrategy: ResourceStrategy {
+  typealias Object = NetworkingV1IPAddress
+
   var kinds: [ByteString] { ["networking.k8s.io/IPAddress"] }
-  var nameRule: NameRules.Rule { .pathSegment }
-  var cells: [ByteString: Cell] { Cells.ipAddressCells }
-  var immutableFields: [ImmutableField<Value>] { [.init("spec.parentRef")] }
+  var traits: KindTraits { KindTraits { $0.nameRule = .pathSegment } }
+  var immutableFields: [ImmutableField<Object>] { [.init(\.spec.parentRef)] }
 
-  var fieldRules: FieldRules { ["networking.v1.ParentReference": ["group": .subdomain]] }
-
-  var typeChecks: TypeChecks {
+  var typeRules: [TypeRule] {
     [
-      "networking.v1.IPAddress": { checker, address in
-        if let name = address[path: "metadata", "name"]?.string {
-          checker.checkStrictAddress(name, at: "metadata.name", isCanonical: true)
+      .fields(ParentReference.self, rules: [\.group: .subdomain]),
+      .check(Object.self) { checker, address in
+        if case let name = address.metadata.name, !name.isEmpty {
+          checker.checkStrictAddress(name, at: \Object.metadata.name, isCanonical: true)
         }
-        checker.check(address[path: "spec", "parentRef"], .present, at: "spec.parentRef")
+        checker.check(\.spec.parentRef, of: address, .present)
       },
-      "networking.v1.ParentReference": {
-        $0.check(pathSegments: "resource", "name", "namespace", of: $1)
+      .check(ParentReference.self) {
+        $0.check(pathSegments: \.resource, \.name, \.namespace, of: $1)
       },
     ]
   }
 }
 
-extension Cells {
-  fileprivate static let ipAddressCells: [ByteString: Cell] = [
-    "ParentRef": { object, _ in
-      guard let parent = object[path: "spec", "parentRef"] else { return none }
-      let group = parent.string("group")
-      let resource = parent.string("resource") + (group.isEmpty ? "" : ".\(group)")
-      return [resource, parent.string("namespace"), parent.string("name")]
-        .filter { !$0.isEmpty }.joined(separator: "/")
-    }
-  ]
+extension IPAddressStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<NetworkingV1IPAddress>] {
+    [
+      "ParentRef": { address, _ in
+        guard let parent = address.spec.parentRef else { return Cells.none }
+        let resource = parent.resource + (parent.group.isEmpty ? "" : ".\(parent.group)")
+        return [resource, parent.namespace, parent.name]
+          .filter { !$0.isEmpty }.joined(separator: "/")
+      }
+    ]
+  }
 }

@@ -1,23 +1,21 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct IngressClassStrategy: UntypedStrategy {
+struct IngressClassStrategy: ResourceStrategy {
+  typealias Object = IngressClass
+
   var kinds: [ByteString] { ["networking.k8s.io/IngressClass"] }
-  var generation: GenerationPolicy { .countsChanges }
-  var cells: [ByteString: Cell] { Cells.ingressClassCells }
-  var immutableFields: [ImmutableField<Value>] { [.init("spec.controller")] }
+  var traits: KindTraits { KindTraits { $0.generation = .countsChanges } }
+  var immutableFields: [ImmutableField<IngressClass>] { [.init(\.spec.controller)] }
 
-  var defaults: DefaultValues {
-    ["networking.v1.IngressClassParametersReference": ["scope": "Cluster"]]
-  }
-
-  var fieldRules: FieldRules { ["networking.v1.IngressClassParametersReference": ["*": .custom]] }
-
-  var typeChecks: TypeChecks {
+  var typeRules: [TypeRule] {
     [
-      "networking.v1.IngressClassSpec": { $0.checkIngressController($1.string("controller")) },
-      "networking.v1.IngressClassParametersReference": { $0.checkClassParameters($1) },
+      .defaults(IngressClassParametersReference.self, values: [\.scope: "Cluster"]),
+      .fields(IngressClassParametersReference.self, replacesSchema: true),
+      .check(IngressClassSpec.self) { $0.checkIngressController($1.controller) },
+      .check(IngressClassParametersReference.self) { $0.checkClassParameters($1) },
     ]
   }
 }
@@ -26,7 +24,7 @@ extension RuleChecker {
   private static let pathCharacters = "/-._~%!$&'()*+,;=:"
 
   fileprivate mutating func checkIngressController(_ name: ByteString) {
-    let field = "controller"
+    let field = \IngressClassSpec.controller
     if name.isEmpty { return required(field) }
     if name.utf8.count > 250 { tooLong(field, bytesMax: 250) }
     let parts = name.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
@@ -44,26 +42,28 @@ extension RuleChecker {
       #"Invalid path (regex used for validation is '[A-Za-z0-9/\-._~%!$&'()*+,;=:]+')"#)
   }
 
-  fileprivate mutating func checkClassParameters(_ parameters: Value) {
-    checkIngressReference(parameters)
-    check(parameters["scope"], .alwaysOneOf(["Cluster", "Namespace"]), at: "scope")
-    switch (parameters["scope"], parameters["namespace"]) {
-    case ("Namespace", nil): required("namespace", "`parameters.scope` is set to 'Namespace'")
-    case ("Namespace", _): check(ifSet: "namespace", of: parameters, .label)
-    case ("Cluster", _?): forbidden("namespace", "`parameters.scope` is set to 'Cluster'")
+  fileprivate mutating func checkClassParameters(_ parameters: IngressClassParametersReference) {
+    checkIngressReference(parameters.as(TypedLocalObjectReference.self))
+    check(\.scope, of: parameters, .alwaysOneOf(["Cluster", "Namespace"]))
+    let field = \IngressClassParametersReference.namespace
+    switch (parameters.scope, parameters.namespace) {
+    case ("Namespace", nil): required(field, "`parameters.scope` is set to 'Namespace'")
+    case ("Namespace", _): check(ifSet: field, of: parameters, .label)
+    case ("Cluster", _?): forbidden(field, "`parameters.scope` is set to 'Cluster'")
     default: break
     }
   }
 }
 
-extension Cells {
-  fileprivate static let ingressClassCells: [ByteString: Cell] = [
-    "Controller": { object, _ in object.string("spec", "controller") },
-    "Parameters": { object, _ in
-      guard let parameters = object[path: "spec", "parameters"] else { return none }
-      let group = parameters.string("apiGroup")
-      return parameters.string("kind") + (group.isEmpty ? "" : ".\(group)") + "/"
-        + parameters.string("name")
-    },
-  ]
+extension IngressClassStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<IngressClass>] {
+    [
+      "Controller": { type, _ in type.spec.controller },
+      "Parameters": { type, _ in
+        guard let parameters = type.spec.parameters else { return Cells.none }
+        let group = parameters.apiGroup ?? ""
+        return "\(parameters.kind)\(group.isEmpty ? "" : ".")\(group)/\(parameters.name)"
+      },
+    ]
+  }
 }

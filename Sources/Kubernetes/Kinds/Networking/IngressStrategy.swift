@@ -1,15 +1,17 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct IngressStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["networking.k8s.io/Ingress"] }
-  var generation: GenerationPolicy { .countsChanges }
-  var cells: [ByteString: Cell] { Cells.ingressCells }
+struct IngressStrategy: SubresourceStrategy {
+  typealias Object = Ingress
 
-  func warnings(for object: Value, isNew: Bool) -> [ByteString] {
-    guard isNew, object[path: "metadata", "annotations", "kubernetes.io/ingress.class"] != nil,
-      object[path: "spec", "ingressClassName"] == nil
+  var kinds: [ByteString] { ["networking.k8s.io/Ingress"] }
+  var traits: KindTraits { KindTraits { $0.generation = .countsChanges } }
+
+  func warnings(for ingress: Ingress, replacing old: Ingress?) -> [ByteString] {
+    guard old == nil, ingress.metadata.annotations["kubernetes.io/ingress.class"] != nil,
+      ingress.spec.ingressClassName == nil
     else { return [] }
     return [
       "annotation \"kubernetes.io/ingress.class\" is deprecated, please use "
@@ -17,126 +19,116 @@ struct IngressStrategy: UntypedStrategy {
     ]
   }
 
-  func validateStatus(of object: Value) -> [FieldError] {
-    RuleChecker.collect(object) { checker in
-      checker.each(
-        "status.loadBalancer.ingress", in: object.list("status", "loadBalancer", "ingress")
-      ) { $0.checkLoadBalancerIngress($1) }
+  func validateStatus(of ingress: Ingress) -> [FieldError] {
+    RuleChecker.collect(ingress) { checker in
+      checker.each(\.status.loadBalancer.ingress, of: ingress) {
+        $0.checkLoadBalancerIngress($2.as(LoadBalancerIngress.self))
+      }
     }
   }
 
-  var fieldRules: FieldRules {
+  var typeRules: [TypeRule] {
     [
-      "networking.v1.HTTPIngressRuleValue": ["paths": .nonEmptyList],
-      "networking.v1.IngressServiceBackend networking.v1.HTTPIngressPath": ["*": .custom],
-      "networking.v1.IngressTLS": ["secretName": .subdomain],
-    ]
-  }
-
-  var typeChecks: TypeChecks {
-    [
-      "networking.v1.IngressSpec": { $0.checkIngress($1) },
-      "networking.v1.HTTPIngressPath": { $0.checkIngressPath($1) },
+      .fields(HTTPIngressRuleValue.self, rules: [\.paths: .nonEmptyList]),
+      .fields(IngressServiceBackend.self, also: HTTPIngressPath.self, replacesSchema: true),
+      .fields(IngressTLS.self, rules: [\.secretName: .subdomain]),
+      .check(IngressSpec.self) { $0.checkIngress($1) },
+      .check(HTTPIngressPath.self) { $0.checkIngressPath($1) },
     ]
   }
 }
 
 extension RuleChecker {
-  mutating func checkIngress(_ spec: Value) {
-    if spec["rules"] == nil, spec["defaultBackend"] == nil {
+  mutating func checkIngress(_ spec: IngressSpec) {
+    if spec.rules.isEmpty, spec.defaultBackend == nil {
       invalid("", nil, "either `defaultBackend` or `rules` must be specified")
     }
-    checkBackend("defaultBackend", of: spec)
-    each("rules", of: spec) { checker, _, rule in
-      guard let host = rule["host"]?.string else { return }
-      checker.checkIsNoAddress(host, at: "host")
-      checker.checkHost(host, at: "host")
+    ifSet(\.defaultBackend, of: spec) { $0.checkBackend($1) }
+    each(\.rules, of: spec) { checker, _, rule in
+      if rule.host.isEmpty { return }
+      checker.checkIsNoAddress(rule.host, at: \IngressRule.host)
+      checker.checkHost(rule.host, at: \IngressRule.host)
     }
-    each("tls", of: spec) { checker, _, security in
-      checker.each("hosts", in: security.list("hosts")) { $0.checkHost($1.string ?? "", at: "") }
-    }
+    each(\.tls, of: spec) { $0.each(\.hosts, of: $2) { $0.checkHost($2, at: "") } }
     let annotation = "kubernetes.io/ingress.class"
-    if isNew, let written = root[path: "metadata", "annotations", annotation],
-      let name = spec["ingressClassName"], written != name
+    if isNew, let written = root.metadata.annotations[annotation],
+      let name = spec.ingressClassName, written != name
     {
       outside { checker in
         checker.invalid(
-          "annotations.\(annotation)", written,
+          "\(\ObjectMeta.annotations).\(annotation)", written.raw,
           "must match `ingressClassName` when both are specified")
       }
     }
-    check(ifSet: "ingressClassName", of: spec, .alwaysSubdomain)
+    check(ifSet: \.ingressClassName, of: spec, .alwaysSubdomain)
   }
 
-  private mutating func checkHost(_ host: ByteString, at field: ByteString) {
+  private mutating func checkHost(_ host: ByteString, at field: any FieldName) {
     invalid(
       field, host,
       host.contains("*")
         ? NameRules.errorMessages(wildcard: host) : NameRules.errorMessages(subdomain: host))
   }
 
-  mutating func checkIngressPath(_ path: Value) {
-    guard let type = path["pathType"] else {
-      return required("pathType", "pathType must be specified")
+  mutating func checkIngressPath(_ path: HTTPIngressPath) {
+    guard let type = path.pathType else {
+      return required(\HTTPIngressPath.pathType, "pathType must be specified")
     }
-    check(type, .alwaysOneOf(["Exact", "ImplementationSpecific", "Prefix"]), at: "pathType")
-    let text = path.string("path")
-    if type == "Exact" || type == "Prefix" {
-      if text.utf8.first != UInt8(ascii: "/") {
-        invalid("path", .string(text), "must be an absolute path")
-      }
-      for part in ["//", "/./", "/../", "%2f", "%2F"]
-      where text.utf8.firstRange(of: part.utf8) != nil {
-        invalid("path", .string(text), "must not contain '\(part)'")
+    allowChoice(\.pathType, of: path, ["Exact", "ImplementationSpecific", "Prefix"])
+    let (text, field) = (path.path, \HTTPIngressPath.path)
+    if type == .exact || type == .prefix {
+      if !text.hasPrefix("/") { invalid(field, text.raw, "must be an absolute path") }
+      for part in ["//", "/./", "/../", "%2f", "%2F"] where text.contains(part) {
+        invalid(field, text.raw, "must not contain '\(part)'")
       }
       for end in ["/..", "/."] where text.hasSuffix(end) {
-        invalid("path", .string(text), "cannot end with '\(end)'")
+        invalid(field, text.raw, "cannot end with '\(end)'")
       }
-    } else if type == "ImplementationSpecific" {
-      check(path["path"], .absolutePath, at: "path")
+    } else if type == .implementationSpecific {
+      check(field, of: path, .absolutePath)
     }
-    checkBackend("backend", of: path)
+    ifSet(\.backend, of: path) { $0.checkBackend($1) }
   }
 
-  private mutating func checkBackend(_ field: ByteString, of owner: Value) {
-    guard let backend = owner[field] else { return }
-    switch (backend["service"], backend["resource"]) {
-    case (nil, nil): invalid(field, "", "resource or service backend is required")
-    case (_?, _?): invalid(field, "", "cannot set both resource and service backends")
-    case (nil, let resource?):
-      inside(.field(field), .field("resource")) { $0.checkIngressReference(resource) }
+  private mutating func checkBackend(_ backend: IngressBackend) {
+    switch (backend.service, backend.resource) {
+    case (nil, nil): invalid("", "", "resource or service backend is required")
+    case (_?, _?): invalid("", "", "cannot set both resource and service backends")
+    case (nil, _?): ifSet(\.resource, of: backend) { $0.checkIngressReference($1) }
     case (let service?, nil):
-      check(
-        service["name"], Value.isMissing(service["name"]) ? .present : .label,
-        at: "\(field).service.name")
-      switch (service[path: "port", "name"], service[path: "port", "number"]) {
-      case (nil, nil): required(field, "port name or number is required")
-      case (_?, _?): invalid(field, "", "cannot set both port name & port number")
-      case (let name?, nil): check(name, .portName, at: "\(field).service.port.name")
-      case (nil, let number?): check(number, .port, at: "\(field).service.port.number")
+      check(\.service?.name, of: backend, service.name.isEmpty ? .present : .label)
+      switch (service.port.name, service.port.number) {
+      case ("", 0): required("", "port name or number is required")
+      case (_, 0): check(\.service?.port.name, of: backend, .portName)
+      case ("", _): check(\.service?.port.number, of: backend, .port)
+      default: invalid("", "", "cannot set both port name & port number")
       }
     }
   }
 
   /// Validates a reference to an object of any kind, from an Ingress or an IngressClass.
-  mutating func checkIngressReference(_ reference: Value) {
-    check(ifSet: "apiGroup", of: reference, .alwaysSubdomain)
-    require(strings: "kind", "name", of: reference)
-    check(pathSegments: "kind", "name", of: reference)
+  mutating func checkIngressReference(_ reference: TypedLocalObjectReference) {
+    check(ifSet: \.apiGroup, of: reference, .alwaysSubdomain)
+    require(strings: \.kind, \.name, of: reference)
+    check(pathSegments: \.kind, \.name, of: reference)
   }
 }
 
-extension Cells {
-  fileprivate static let ingressCells: [ByteString: Cell] = [
-    "Class": { object, _ in object.string("spec", "ingressClassName", or: none) },
-    "Hosts": { object, _ in
-      let rules = object.list("spec", "rules")
-      let hosts = rules.map { $0.string("host") }.filter { !$0.isEmpty }
-      if hosts.isEmpty { return "*" }
-      let text = hosts.prefix(3).joined(separator: ",")
-      return hosts.count > 3 ? "\(text) + \(rules.count - 3) more..." : text
-    },
-    "Address": { object, context in balancers(object, context) },
-    "Ports": { object, _ in object.list("spec", "tls").isEmpty ? "80" : "80, 443" },
-  ]
+extension IngressStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<Ingress>] {
+    [
+      "Class": { ingress, _ in Cells.text(ingress.spec.ingressClassName) },
+      "Hosts": { ingress, _ in
+        let rules = ingress.spec.rules
+        let hosts = rules.map(\.host).filter { !$0.isEmpty }
+        if hosts.isEmpty { return "*" }
+        let text = hosts.prefix(3).joined(separator: ",")
+        return hosts.count > 3 ? "\(text) + \(rules.count - 3) more..." : text
+      },
+      "Address": { ingress, context in
+        Cells.balancers(ingress.status.loadBalancer.as(LoadBalancerStatus.self), context)
+      },
+      "Ports": { ingress, _ in ingress.spec.tls.isEmpty ? "80" : "80, 443" },
+    ]
+  }
 }

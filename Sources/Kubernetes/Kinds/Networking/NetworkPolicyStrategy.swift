@@ -1,83 +1,74 @@
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct NetworkPolicyStrategy: UntypedStrategy {
+struct NetworkPolicyStrategy: ResourceStrategy {
+  typealias Object = NetworkPolicy
+
   var kinds: [ByteString] { ["networking.k8s.io/NetworkPolicy"] }
-  var generation: GenerationPolicy { .countsChangesAndEmptyValues }
-  var cells: [ByteString: Cell] { Cells.networkPolicyCells }
+  var traits: KindTraits { KindTraits { $0.generation = .countsChangesAndEmptyValues } }
 
-  var defaults: DefaultValues { ["networking.v1.NetworkPolicyPort": ["protocol": "TCP"]] }
-
-  var computedDefaults: DefaultFunctions {
+  var typeRules: [TypeRule] {
     [
-      "networking.v1.NetworkPolicySpec": { policy, _ in
-        if policy["policyTypes"] != nil { return }
-        policy["policyTypes"] = .array(
-          policy["egress"] == nil ? ["Ingress"] : ["Ingress", "Egress"])
-      }
-    ]
-  }
-
-  var fieldRules: FieldRules {
-    ["networking.v1.NetworkPolicyPort": ["protocol": .alwaysOneOf(["TCP", "UDP", "SCTP"])]]
-  }
-
-  var typeChecks: TypeChecks {
-    [
-      "networking.v1.NetworkPolicySpec": { checker, spec in
-        if spec.list("policyTypes").count > 2 {
-          checker.invalid(
-            "policyTypes", spec["policyTypes"], "may not specify more than two policyTypes")
+      .defaults(NetworkPolicyPort.self, values: [\.protocol: "TCP"]),
+      .computedDefaults(NetworkPolicySpec.self) { spec, _ in
+        guard spec.policyTypes.isEmpty else { return }
+        spec.policyTypes = spec.egress.isEmpty ? ["Ingress"] : ["Ingress", "Egress"]
+      },
+      .fields(NetworkPolicyPort.self, rules: [\.protocol: .alwaysOneOf(["TCP", "UDP", "SCTP"])]),
+      .check(NetworkPolicySpec.self) { checker, spec in
+        if spec.policyTypes.count > 2 {
+          checker.invalid(\.policyTypes, of: spec, "may not specify more than two policyTypes")
         } else {
-          checker.check(spec["policyTypes"], .eachOf(["Ingress", "Egress"]), at: "policyTypes")
+          checker.check(\.policyTypes, of: spec, .eachOf(["Ingress", "Egress"]))
         }
       },
-      "networking.v1.NetworkPolicyPeer": { $0.checkPeer($1) },
-      "networking.v1.NetworkPolicyPort": { $0.checkPolicyPort($1) },
-      "networking.v1.IPBlock": { $0.checkBlock($1) },
+      .check(NetworkPolicyPeer.self) { $0.checkPeer($1) },
+      .check(NetworkPolicyPort.self) { $0.checkPolicyPort($1) },
+      .check(IPBlock.self) { $0.checkBlock($1) },
     ]
   }
 }
 
 extension RuleChecker {
-  mutating func checkPeer(_ peer: Value) {
-    let selects = peer["podSelector"] != nil || peer["namespaceSelector"] != nil
-    if peer["ipBlock"] == nil, !selects { required("", "must specify a peer") }
-    if peer["ipBlock"] != nil, selects {
+  mutating func checkPeer(_ peer: NetworkPolicyPeer) {
+    let selects = peer.podSelector != nil || peer.namespaceSelector != nil
+    if peer.ipBlock == nil, !selects { required("", "must specify a peer") }
+    if peer.ipBlock != nil, selects {
       forbidden("", "may not specify both ipBlock and another peer")
     }
   }
 
-  mutating func checkBlock(_ block: Value) {
-    guard let text = block["cidr"]?.string, !text.isEmpty,
-      let range = checkStrictRange(text, at: "cidr")
+  mutating func checkBlock(_ block: IPBlock) {
+    guard !block.cidr.isEmpty,
+      let range = checkStrictRange(block.cidr, at: \IPBlock.cidr)
     else { return }
-    each("except", of: block) { checker, _, exception in
-      guard let inner = checker.checkStrictRange(exception.string ?? "", at: ""),
+    each(\.except, of: block) { checker, _, exception in
+      guard let inner = checker.checkStrictRange(exception, at: ""),
         !range.isLarger(than: inner)
       else { return }
-      checker.invalid("", exception, "must be a strict subset of `cidr`")
+      checker.invalid("", exception.raw, "must be a strict subset of `cidr`")
     }
   }
 
-  mutating func checkPolicyPort(_ port: Value) {
-    if let number = port["port"] { check(number, .portOrName, at: "port") }
-    guard let end = port["endPort"] else { return }
-    guard let start = port["port"] else {
-      return invalid("endPort", end, "may not be specified when `port` is not specified")
+  mutating func checkPolicyPort(_ port: NetworkPolicyPort) {
+    check(ifSet: \.port, of: port, .portOrName)
+    guard let end = port.endPort else { return }
+    guard let start = port.port else {
+      return invalid(\.endPort, of: port, "may not be specified when `port` is not specified")
     }
     guard let first = start.integerValue else {
-      return invalid("endPort", end, "may not be specified when `port` is non-numeric")
+      return invalid(\.endPort, of: port, "may not be specified when `port` is non-numeric")
     }
-    if let last = end.integerValue, last < first {
-      invalid("endPort", start, "must be greater than or equal to `port`")
+    if end < first {
+      invalid(\NetworkPolicyPort.endPort, start, "must be greater than or equal to `port`")
     }
-    check(end, .port, at: "endPort")
+    check(\.endPort, of: port, .port)
   }
 }
 
-extension Cells {
-  fileprivate static let networkPolicyCells: [ByteString: Cell] = [
-    "Pod-Selector": { object, _ in selector(object[path: "spec", "podSelector"]) }
-  ]
+extension NetworkPolicyStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<NetworkPolicy>] {
+    ["Pod-Selector": { policy, _ in Cells.selector(policy.spec.podSelector.raw) }]
+  }
 }

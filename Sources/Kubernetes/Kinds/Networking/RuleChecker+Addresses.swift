@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
@@ -12,7 +13,7 @@ extension IPAddress {
       address.isMapped ? IPAddress(bits: address.bits & 0xffff_ffff, isVersion6: false) : address
   }
 
-  var family: Value { isVersion6 ? "IPv6" : "IPv4" }
+  var family: ByteString { isVersion6 ? "IPv6" : "IPv4" }
 
   fileprivate var isMapped: Bool { isVersion6 && bits >> 32 == 0xffff }
 
@@ -52,7 +53,7 @@ extension RuleChecker {
   /// - Returns: the address, or nil if an error was reported.
   @discardableResult
   mutating func checkStrictAddress(
-    _ text: ByteString, at field: ByteString, isCanonical: Bool = false
+    _ text: ByteString, at field: any FieldName, isCanonical: Bool = false
   )
     -> IPAddress?
   {
@@ -76,7 +77,7 @@ extension RuleChecker {
   /// - Returns: the range if the text can be read as one, even if an error was reported.
   @discardableResult
   mutating func checkStrictRange(
-    _ text: ByteString, at field: ByteString, isCanonical: Bool = false
+    _ text: ByteString, at field: any FieldName, isCanonical: Bool = false
   )
     -> IPRange?
   {
@@ -99,19 +100,19 @@ extension RuleChecker {
   }
 
   /// Rejects an address that cannot receive a Service's traffic, such as a loopback address.
-  mutating func checkRoutable(_ address: IPAddress?, _ text: ByteString, at field: ByteString) {
+  mutating func checkRoutable(_ address: IPAddress?, _ text: ByteString, at field: any FieldName) {
     guard let problem = address.flatMap(IPAddressText.endpointMessage) else { return }
     invalid(field, .string(text), problem)
   }
 
   /// Validates the address and the host name in the status of a load balancer.
-  mutating func checkLoadBalancerIngress(_ ingress: Value) {
-    if let address = ingress["ip"]?.string { checkStrictAddress(address, at: "ip") }
-    check(ingress["hostname"], .subdomain, at: "hostname")
-    checkIsNoAddress(ingress.string("hostname"), at: "hostname")
+  mutating func checkLoadBalancerIngress(_ ingress: LoadBalancerIngress) {
+    if !ingress.ip.isEmpty { checkStrictAddress(ingress.ip, at: \LoadBalancerIngress.ip) }
+    check(\.hostname, of: ingress, .subdomain)
+    checkIsNoAddress(ingress.hostname, at: \LoadBalancerIngress.hostname)
   }
 
-  mutating func checkIsNoAddress(_ host: ByteString, at field: ByteString) {
+  mutating func checkIsNoAddress(_ host: ByteString, at field: any FieldName) {
     if IPAddress(legacy: host) == nil { return }
     invalid(field, .string(host), "must be a DNS name, not an IP address")
   }

@@ -1,58 +1,54 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct ServiceCIDRStrategy: UntypedStrategy {
+struct ServiceCIDRStrategy: ResourceStrategy {
+  typealias Object = ServiceCIDR
+
   var kinds: [ByteString] { ["networking.k8s.io/ServiceCIDR"] }
-  var statusWritesMetadata: Bool { false }
-  var cells: [ByteString: Cell] { Cells.serviceCIDRCells }
+  var traits: KindTraits { KindTraits { $0.statusWritesMetadata = false } }
 
   /// An update can only add a range of the second IP family.
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    let (before, after) = (old.list("spec", "cidrs"), new.list("spec", "cidrs"))
+  func validateUpdate(from old: ServiceCIDR, to new: ServiceCIDR) -> [FieldError] {
+    let (before, after) = (old.spec.cidrs, new.spec.cidrs)
     return RuleChecker.collect(new) { checker in
       let isExtended = before.count == 1 && after.count == 2
       guard before.count == after.count || isExtended else {
-        return checker.immutable(
-          "spec.cidrs", from: old[path: "spec", "cidrs"], to: new[path: "spec", "cidrs"])
+        return checker.immutable(\.spec.cidrs, of: old, and: new)
       }
-      for index in before.indices {
-        checker.immutable("spec.cidrs[\(index)]", from: before[index], to: after[index])
-      }
-      if isExtended { checker.checkServiceCIDRs(after, at: "spec.cidrs") }
+      for index in before.indices { checker.immutable(\.spec.cidrs[index], of: old, and: new) }
+      if isExtended { checker.ifSet(\.spec, of: new) { $0.checkServiceCIDRs($1) } }
     }
   }
 
-  var typeChecks: TypeChecks {
-    [
-      "networking.v1.ServiceCIDRSpec": { checker, spec in
-        if checker.isNew { checker.checkServiceCIDRs(spec.list("cidrs"), at: "cidrs") }
-      }
-    ]
+  var typeRules: [TypeRule] {
+    [.check(ServiceCIDRSpec.self) { if $0.isNew { $0.checkServiceCIDRs($1) } }]
   }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkServiceCIDRs(_ texts: [Value], at field: ByteString) {
+  fileprivate mutating func checkServiceCIDRs(_ spec: ServiceCIDRSpec) {
+    let (texts, field) = (spec.cidrs, \ServiceCIDRSpec.cidrs)
     if texts.isEmpty { return required(field, "at least one CIDR required") }
     if texts.count > 2 {
-      return invalid(field, .object(["CIDRs": .array(texts)]), "may only hold up to 2 values")
+      return invalid(field, .object(["CIDRs": texts.raw]), "may only hold up to 2 values")
     }
-    var families: [Value?] = []
-    each(field, in: texts) {
+    var families: [ByteString?] = []
+    each(field, of: spec) {
       families.append(
-        $0.checkStrictRange($1.string ?? "", at: "", isCanonical: true)?.address.family)
+        $0.checkStrictRange($2, at: "", isCanonical: true)?.address.family)
     }
     if families.count == 2, families[0] != nil, families[0] == families[1] {
       invalid(
-        field, .array(texts),
+        field, texts.raw,
         "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64")
     }
   }
 }
 
-extension Cells {
-  fileprivate static let serviceCIDRCells: [ByteString: Cell] = [
-    "CIDRs": { object, _ in object.list("spec", "cidrs").map(GoText.text).joined(separator: ",") }
-  ]
+extension ServiceCIDRStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<ServiceCIDR>] {
+    ["CIDRs": { range, _ in range.spec.cidrs.joined(separator: ",") }]
+  }
 }

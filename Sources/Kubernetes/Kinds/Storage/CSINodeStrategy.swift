@@ -1,48 +1,54 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct CSINodeStrategy: UntypedStrategy {
+struct CSINodeStrategy: ResourceStrategy {
+  typealias Object = CSINode
+
   var kinds: [ByteString] { ["storage.k8s.io/CSINode"] }
-  var allowsUnconditionalUpdate: Bool { false }
-  var returnsDeletedObject: Bool { true }
-  var cells: [ByteString: Cell] { Cells.csiNodeCells }
+  var traits: KindTraits {
+    KindTraits {
+      $0.allowsUnconditionalUpdate = false
+      $0.returnsDeletedObject = true
+    }
+  }
 
   /// Drivers can be added and removed, but of an existing one only `allocatable` can change.
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    let known = Dictionary(old.list("spec", "drivers").map { ($0["name"], $0) }) { $1 }
+  func validateUpdate(from old: CSINode, to new: CSINode) -> [FieldError] {
+    let known = Dictionary(old.spec.drivers.map { ($0.name, $0) }) { $1 }
     return RuleChecker.collect(new) { checker in
-      for driver in new.list("spec", "drivers") {
-        guard let before = known[driver["name"]] else { continue }
-        checker.immutable(
-          "spec.drivers", from: before.with("allocatable", nil), to: driver.with("allocatable", nil)
-        )
+      for var driver in new.spec.drivers {
+        guard var before = known[driver.name] else { continue }
+        (before.allocatable, driver.allocatable) = (nil, nil)
+        checker.immutable(\CSINode.spec.drivers, from: before.raw, to: driver.raw)
       }
     }
   }
 
-  var fieldRules: FieldRules {
+  var typeRules: [TypeRule] {
     [
-      "storage.v1.CSINodeDriver": ["name": .custom],
-      "storage.v1.VolumeNodeResources": ["count": .nonNegative],
+      .fields(CSINodeDriver.self, rules: [\.name: .custom]),
+      .fields(VolumeNodeResources.self, rules: [\.count: .nonNegative]),
+      .check(CSINodeSpec.self) { $0.checkNodeDrivers($1) },
     ]
   }
-
-  var typeChecks: TypeChecks { ["storage.v1.CSINodeSpec": { $0.checkNodeDrivers($1) }] }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkNodeDrivers(_ spec: Value) {
-    var names: Set<Value?> = []
-    each("drivers", of: spec) { checker, _, driver in
-      checker.checkDriverName(driver["name"], at: "name")
-      if driver.string("nodeID").utf8.count > 256 {
-        checker.invalid("nodeID", driver["nodeID"], "must be 256 characters or less")
+  fileprivate mutating func checkNodeDrivers(_ spec: CSINodeSpec) {
+    var names: Set<ByteString> = []
+    each(\.drivers, of: spec) { checker, _, driver in
+      checker.checkDriverName(driver.name, at: \CSINodeDriver.name)
+      if driver.nodeID.utf8.count > 256 {
+        checker.invalid(\.nodeID, of: driver, "must be 256 characters or less")
       }
-      if !names.insert(driver["name"]).inserted { checker.duplicate("name", driver["name"]) }
+      if !names.insert(driver.name).inserted {
+        checker.duplicate(\CSINodeDriver.name, driver.name.raw)
+      }
       // Errors about topology keys name the whole driver.
       var keys: Set<Value> = []
-      for key in driver.list("topologyKeys") {
+      for key in driver.topologyKeys.values {
         checker.check(key, .present, at: "")
         if !keys.insert(key).inserted { checker.duplicate("", key) }
         checker.check(key, .qualifiedName, at: "")
@@ -51,8 +57,8 @@ extension RuleChecker {
   }
 }
 
-extension Cells {
-  fileprivate static let csiNodeCells: [ByteString: Cell] = [
-    "Drivers": { object, _ in ByteString(object.list("spec", "drivers").count) }
-  ]
+extension CSINodeStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<CSINode>] {
+    ["Drivers": { node, _ in ByteString(node.spec.drivers.count) }]
+  }
 }

@@ -1,23 +1,23 @@
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct CSIStorageCapacityStrategy: UntypedStrategy {
+struct CSIStorageCapacityStrategy: ResourceStrategy {
+  typealias Object = CSIStorageCapacity
+
   var kinds: [ByteString] { ["storage.k8s.io/CSIStorageCapacity"] }
-  var allowsUnconditionalUpdate: Bool { false }
-  var immutableFields: [ImmutableField<Value>] {
-    [.init("nodeTopology"), .init("storageClassName")]
+  var traits: KindTraits { KindTraits { $0.allowsUnconditionalUpdate = false } }
+  var immutableFields: [ImmutableField<Object>] {
+    [.init(\.nodeTopology), .init(\.storageClassName)]
   }
 
-  var fieldRules: FieldRules {
-    ["storage.v1.CSIStorageCapacity": ["storageClassName": .alwaysSubdomain]]
-  }
-
-  var typeChecks: TypeChecks {
+  var typeRules: [TypeRule] {
     [
-      "storage.v1.CSIStorageCapacity": { checker, object in
-        guard let capacity = object["capacity"], capacity.quantityValue < 0 else { return }
-        checker.invalid("capacity", capacity, "must be greater than or equal to 0")
-      }
+      .fields(CSIStorageCapacity.self, rules: [\.storageClassName: .alwaysSubdomain]),
+      .check(CSIStorageCapacity.self) { checker, storage in
+        guard let capacity = storage.capacity, capacity.quantityValue < 0 else { return }
+        checker.invalid(\.capacity, of: storage, "must be greater than or equal to 0")
+      },
     ]
   }
 }

@@ -1,93 +1,95 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct StorageClassStrategy: UntypedStrategy {
+struct StorageClassStrategy: ResourceStrategy {
+  typealias Object = StorageClass
+
   var kinds: [ByteString] { ["storage.k8s.io/StorageClass"] }
-  var returnsDeletedObject: Bool { true }
-  var cells: [ByteString: Cell] { Cells.storageClassCells }
-  var immutableFields: [ImmutableField<Value>] {
-    [.init("provisioner"), .init("parameters"), .init("reclaimPolicy"), .init("volumeBindingMode")]
+  var traits: KindTraits { KindTraits { $0.returnsDeletedObject = true } }
+  var immutableFields: [ImmutableField<StorageClass>] {
+    [.init(\.provisioner), .init(\.parameters), .init(\.reclaimPolicy), .init(\.volumeBindingMode)]
   }
 
-  var defaults: DefaultValues {
-    ["storage.v1.StorageClass": ["reclaimPolicy": "Delete", "volumeBindingMode": "Immediate"]]
-  }
-
-  var fieldRules: FieldRules {
+  var typeRules: [TypeRule] {
     [
-      "storage.v1.StorageClass": [
-        "reclaimPolicy": .oneOf(["Delete", "Retain"]),
-        "volumeBindingMode": .alwaysOneOf(["Immediate", "WaitForFirstConsumer"]),
-      ],
-      "core.v1.TopologySelectorLabelRequirement": ["key": .qualifiedName, "values": .nonEmptyList],
-    ]
-  }
-
-  var typeChecks: TypeChecks {
-    [
-      "storage.v1.StorageClass": { checker, object in
-        checker.checkProvisioning(by: "provisioner", of: object)
-        checker.checkAllowedTopologies(object)
-      }
+      .defaults(
+        StorageClass.self, values: [\.reclaimPolicy: "Delete", \.volumeBindingMode: "Immediate"]),
+      .fields(
+        StorageClass.self,
+        rules: [
+          \.reclaimPolicy: .oneOf(["Delete", "Retain"]),
+          \.volumeBindingMode: .alwaysOneOf(["Immediate", "WaitForFirstConsumer"]),
+        ]),
+      .fields(
+        TopologySelectorLabelRequirement.self,
+        rules: [\.key: .qualifiedName, \.values: .nonEmptyList]),
+      .check(StorageClass.self) { checker, type in
+        checker.checkProvisioning(by: \.provisioner, of: type)
+        checker.checkAllowedTopologies(type)
+      },
     ]
   }
 }
 
 extension RuleChecker {
   /// Validates the driver's name in `field`, and the parameters that a class passes to it.
-  mutating func checkProvisioning(by field: ByteString, of object: Value) {
-    let name = object.string(field).lowercased()
-    if !name.isEmpty { check(.string(name), .qualifiedName, at: field) }
-    let parameters = object["parameters"]?.object?.members ?? []
-    if parameters.count > 512 { return tooLong("parameters", bytesMax: 512) }
-    if object[path: "parameters", ""] != nil {
-      invalid("parameters", "", ["field can not be empty."])
-    }
-    checkMapSize(object["parameters"], at: "parameters")
+  mutating func checkProvisioning<Class: ObjectView>(
+    by field: PartialKeyPath<Class>, of type: Class
+  ) {
+    let name = type.string(field).lowercased()
+    if !name.isEmpty { check(name.raw, .qualifiedName, at: field) }
+    let parameters = type.as(StorageClass.self).parameters
+    if parameters.count > 512 { return tooLong(\StorageClass.parameters, bytesMax: 512) }
+    if parameters[""] != nil { invalid(\StorageClass.parameters, "", ["field can not be empty."]) }
+    checkMapSize(parameters, at: \StorageClass.parameters)
   }
 
   /// Limits the total size of a map that is passed to a storage driver.
-  mutating func checkMapSize(_ map: Value?, at field: ByteString) {
-    let bytes = (map?.object?.members ?? []).reduce(0) {
-      $0 + $1.name.utf8.count + ($1.value.string?.utf8.count ?? 0)
-    }
+  mutating func checkMapSize(_ map: MapView<ByteString>, at field: AnyKeyPath) {
+    let bytes = map.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }
     if bytes > 256 * 1024 { tooLong(field, bytesMax: 256 * 1024) }
   }
 
-  fileprivate mutating func checkAllowedTopologies(_ object: Value) {
+  fileprivate mutating func checkAllowedTopologies(_ type: StorageClass) {
+    typealias Requirement = TopologySelectorLabelRequirement
     // kube-apiserver reports an empty term as a duplicate.
-    var terms: Set<[Value?: Set<Value>]> = [[:]]
-    each("allowedTopologies", of: object) { checker, _, term in
-      var allowed: [Value?: Set<Value>] = [:]
-      checker.each("matchLabelExpressions", of: term) { checker, _, requirement in
-        var values: Set<Value> = []
-        checker.each("values", in: requirement.list("values")) {
-          if !values.insert($1).inserted { $0.duplicate("", $1) }
-        }
-        if allowed.updateValue(values, forKey: requirement["key"]) != nil {
-          checker.duplicate("key", requirement["key"])
+    var terms: Set<[ByteString: Set<ByteString>]> = [[:]]
+    each(\.allowedTopologies, of: type) { checker, _, term in
+      var allowed: [ByteString: Set<ByteString>] = [:]
+      checker.each(\.matchLabelExpressions, of: term) { checker, _, requirement in
+        checker.rejectRepeats(requirement.values.map(\.raw), in: \Requirement.values)
+        if allowed.updateValue(Set(requirement.values), forKey: requirement.key) != nil {
+          checker.duplicate(\Requirement.key, requirement.key.raw)
         }
       }
-      if !terms.insert(allowed).inserted { checker.duplicate("matchLabelExpressions", "") }
+      if !terms.insert(allowed).inserted {
+        checker.duplicate(\TopologySelectorTerm.matchLabelExpressions, "")
+      }
     }
   }
 }
 
-extension Cells {
-  fileprivate static let storageClassCells: [ByteString: Cell] = [
-    "Name": { object, _ in withDefault(object, "storageclass") },
-    "Provisioner": { object, _ in object.string("provisioner") },
-    "ReclaimPolicy": { object, _ in object.string("reclaimPolicy", or: "Delete") },
-    "VolumeBindingMode": { object, _ in object.string("volumeBindingMode", or: "Immediate") },
-    "AllowVolumeExpansion": { object, _ in boolValue(object["allowVolumeExpansion"], or: false) },
-  ]
+extension StorageClassStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<StorageClass>] {
+    [
+      "Name": { type, _ in Cells.withDefault(type.metadata, "storageclass") },
+      "Provisioner": { type, _ in type.provisioner },
+      "ReclaimPolicy": { type, _ in Cells.text(type.reclaimPolicy?.rawValue, or: "Delete") },
+      "VolumeBindingMode": { type, _ in
+        Cells.text(type.volumeBindingMode?.rawValue, or: "Immediate")
+      },
+      "AllowVolumeExpansion": { type, _ in ByteString(type.allowVolumeExpansion ?? false) },
+    ]
+  }
+}
 
-  static func withDefault(_ object: Value, _ kind: ByteString) -> ByteString {
+extension Cells {
+  static func withDefault(_ metadata: ObjectMeta, _ kind: ByteString) -> ByteString {
     let isDefault = ["", "beta."].contains { stage in
-      object.string("metadata", "annotations", "\(kind).\(stage)kubernetes.io/is-default-class")
-        == "true"
+      metadata.annotations["\(kind).\(stage)kubernetes.io/is-default-class"] == "true"
     }
-    return object.string("metadata", "name") + (isDefault ? " (default)" : "")
+    return metadata.name + (isDefault ? " (default)" : "")
   }
 }

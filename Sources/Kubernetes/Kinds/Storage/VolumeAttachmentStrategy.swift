@@ -1,62 +1,72 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct VolumeAttachmentStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["storage.k8s.io/VolumeAttachment"] }
-  var statusWritesMetadata: Bool { false }
-  var allowsUnconditionalUpdate: Bool { false }
-  var returnsDeletedObject: Bool { true }
-  var cells: [ByteString: Cell] { Cells.volumeAttachmentCells }
-  var immutableFields: [ImmutableField<Value>] { [.init("spec")] }
+struct VolumeAttachmentStrategy: SubresourceStrategy {
+  typealias Object = VolumeAttachment
 
-  func validateStatus(of object: Value) -> [FieldError] {
-    RuleChecker.collect(object) { checker in
+  var kinds: [ByteString] { ["storage.k8s.io/VolumeAttachment"] }
+  var traits: KindTraits {
+    KindTraits {
+      $0.statusWritesMetadata = false
+      $0.allowsUnconditionalUpdate = false
+      $0.returnsDeletedObject = true
+    }
+  }
+  var immutableFields: [ImmutableField<VolumeAttachment>] { [.init(\.spec)] }
+
+  func validateStatus(of attachment: VolumeAttachment) -> [FieldError] {
+    RuleChecker.collect(attachment) { checker in
       checker.checkMapSize(
-        object[path: "status", "attachmentMetadata"], at: "status.attachmentMetadata")
-      for field in ["attachError", "detachError"] {
-        guard let error = object[path: "status", field] else { continue }
-        // kube-apiserver's message names the limit of the metadata instead.
-        if error.string("message").utf8.count > 1_024 {
-          checker.tooLong("status.\(field).message", bytesMax: 256 * 1024)
+        attachment.status.attachmentMetadata, at: \Object.status.attachmentMetadata)
+      for field in [\Object.status.attachError, \.status.detachError] {
+        checker.ifSet(field, of: attachment) { checker, error in
+          // kube-apiserver's message names the limit of the metadata instead.
+          if error.message.utf8.count > 1_024 {
+            checker.tooLong(\VolumeError.message, bytesMax: 256 * 1024)
+          }
+          checker.check(\.errorCode, of: error, .within(0, Int64(Int32.max)))
         }
-        checker.check(
-          error["errorCode"], .within(0, Int64(Int32.max)), at: "status.\(field).errorCode")
       }
     }
   }
 
-  var fieldRules: FieldRules {
-    ["storage.v1.VolumeAttachmentSpec": ["attacher": .custom, "nodeName": .alwaysSubdomain]]
-  }
-
-  var typeChecks: TypeChecks {
+  var typeRules: [TypeRule] {
     [
-      "storage.v1.VolumeAttachmentSpec": { $0.checkDriverName($1["attacher"], at: "attacher") },
-      "storage.v1.VolumeAttachmentSource": { $0.checkAttachmentSource($1) },
+      .fields(
+        VolumeAttachmentSpec.self, rules: [\.attacher: .custom, \.nodeName: .alwaysSubdomain]),
+      .check(VolumeAttachmentSpec.self) {
+        $0.checkDriverName($1.attacher, at: \VolumeAttachmentSpec.attacher)
+      },
+      .check(VolumeAttachmentSource.self) { $0.checkAttachmentSource($1) },
     ]
   }
 }
 
 extension RuleChecker {
-  fileprivate mutating func checkAttachmentSource(_ source: Value) {
+  fileprivate mutating func checkAttachmentSource(_ source: VolumeAttachmentSource) {
     let rule = "must specify exactly one of inlineVolumeSpec and persistentVolumeName"
-    switch (source["inlineVolumeSpec"], source["persistentVolumeName"]) {
+    switch (source.inlineVolumeSpec, source.persistentVolumeName) {
     case (nil, nil): required("", rule)
     case (_?, _?): forbidden("", rule)
-    case (let spec?, nil): inside(.field("inlineVolumeSpec")) { $0.checkInlineVolume(spec) }
-    case (nil, ""): required("persistentVolumeName", "must specify non empty persistentVolumeName")
+    case (_?, nil): ifSet(\.inlineVolumeSpec, of: source) { $0.checkInlineVolume($1) }
+    case (nil, ""):
+      required(
+        \VolumeAttachmentSource.persistentVolumeName, "must specify non empty persistentVolumeName")
     default: break
     }
-    check(ifSet: "persistentVolumeName", of: source, .alwaysSubdomain)
+    check(ifSet: \.persistentVolumeName, of: source, .alwaysSubdomain)
   }
 }
 
-extension Cells {
-  fileprivate static let volumeAttachmentCells: [ByteString: Cell] = [
-    "Attacher": { object, _ in object.string("spec", "attacher") },
-    "PV": { object, _ in object.string("spec", "source", "persistentVolumeName") },
-    "Node": { object, _ in object.string("spec", "nodeName") },
-    "Attached": { object, _ in boolValue(object[path: "status", "attached"], or: false) },
-  ]
+extension VolumeAttachmentStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<VolumeAttachment>] {
+    [
+      "Attacher": { attachment, _ in attachment.spec.attacher },
+      "PV": { attachment, _ in attachment.spec.source.persistentVolumeName ?? "" },
+      "Node": { attachment, _ in attachment.spec.nodeName },
+      "Attached": { attachment, _ in ByteString(attachment.status.attached) },
+    ]
+  }
 }

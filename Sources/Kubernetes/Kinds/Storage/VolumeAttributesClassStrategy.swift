@@ -1,33 +1,40 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct VolumeAttributesClassStrategy: UntypedStrategy {
-  var kinds: [ByteString] { ["storage.k8s.io/VolumeAttributesClass"] }
-  var returnsDeletedObject: Bool { true }
-  var cells: [ByteString: Cell] { Cells.volumeAttributesClassCells }
+struct VolumeAttributesClassStrategy: ResourceStrategy {
+  typealias Object = VolumeAttributesClass
 
-  func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    ["driverName", "parameters"].filter { old[$0] != new[$0] }.map {
+  var kinds: [ByteString] { ["storage.k8s.io/VolumeAttributesClass"] }
+  var traits: KindTraits { KindTraits { $0.returnsDeletedObject = true } }
+
+  func validateUpdate(from old: VolumeAttributesClass, to new: VolumeAttributesClass)
+    -> [FieldError]
+  {
+    let fields: [PartialKeyPath<Object>] = [\.driverName, \.parameters]
+    return fields.filter { old[$0] != new[$0] }.map {
       .forbidden($0, "updates to \($0) are forbidden.")
     }
   }
 
-  var typeChecks: TypeChecks {
+  var typeRules: [TypeRule] {
     [
-      "storage.v1.VolumeAttributesClass": { checker, type in
-        checker.checkProvisioning(by: "driverName", of: type)
-        if type["parameters"] == nil {
-          checker.required("parameters", "must contain at least one key/value pair")
+      .check(VolumeAttributesClass.self) { checker, type in
+        checker.checkProvisioning(by: \.driverName, of: type)
+        if type.parameters.isEmpty {
+          checker.required(\Object.parameters, "must contain at least one key/value pair")
         }
       }
     ]
   }
 }
 
-extension Cells {
-  fileprivate static let volumeAttributesClassCells: [ByteString: Cell] = [
-    "Name": { object, _ in withDefault(object, "volumeattributesclass") },
-    "DriverName": { object, _ in object.string("driverName") },
-  ]
+extension VolumeAttributesClassStrategy: TableStrategy {
+  var cells: [ByteString: CellOf<VolumeAttributesClass>] {
+    [
+      "Name": { type, _ in Cells.withDefault(type.metadata, "volumeattributesclass") },
+      "DriverName": { type, _ in type.driverName },
+    ]
+  }
 }
