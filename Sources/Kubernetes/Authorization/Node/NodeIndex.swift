@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 internal import Documents
 public import Primitives
@@ -86,17 +87,17 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
   }
 
   /// The PV fields that reference Secrets used by nodes. Secrets used only by controllers are excluded.
-  private static let secretReferences = [
-    ("cephfs", "secretRef"), ("cinder", "secretRef"), ("flexVolume", "secretRef"),
-    ("rbd", "secretRef"), ("scaleIO", "secretRef"), ("iscsi", "secretRef"),
-    ("storageos", "secretRef"), ("csi", "nodePublishSecretRef"), ("csi", "nodeStageSecretRef"),
-    ("csi", "nodeExpandSecretRef"),
+  private static let secretReferences: [PersistentVolumeSpec.Field] = [
+    \.cephfs?.secretRef, \.cinder?.secretRef, \.flexVolume?.secretRef, \.rbd?.secretRef,
+    \.scaleIO?.secretRef, \.iscsi?.secretRef, \.storageos?.secretRef, \.csi?.nodePublishSecretRef,
+    \.csi?.nodeStageSecretRef, \.csi?.nodeExpandSecretRef,
   ]
 
   /// Extracts a PersistentVolume's claim and Secrets; nil if it has no `claimRef`.
   private static func volume(_ object: Value) -> Volume? {
-    guard let claim = object[path: "spec", "claimRef"] else { return nil }
-    let namespace = claim.string("namespace")
+    let spec = PersistentVolume(object).spec
+    guard let claim = spec[\.claimRef].map(ObjectReference.init(raw:)) else { return nil }
+    let namespace = claim.text(\.namespace)
     var secrets: [Bytes] = []
     func add(_ name: ByteString, in secretNamespace: ByteString) {
       if name.isEmpty { return }
@@ -104,15 +105,15 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
         PodReferences.secrets.key(
           namespace: secretNamespace.isEmpty ? namespace : secretNamespace, name: name))
     }
-    for (source, field) in secretReferences {
-      guard let reference = object[path: "spec", source, field] else { continue }
-      add(reference.string("name"), in: reference.string("namespace"))
+    for field in secretReferences {
+      let reference = SecretReference(spec[field] ?? .null)
+      add(reference.text(\.name), in: reference.text(\.namespace))
     }
-    if let file = object[path: "spec", "azureFile"] {
-      add(file.string("secretName"), in: file.string("secretNamespace"))
+    if let file = spec.azureFile {
+      add(file.text(\.secretName), in: file.text(\.secretNamespace))
     }
     return Volume(
-      claim: PodReferences.claims.key(namespace: namespace, name: claim.string("name")),
+      claim: PodReferences.claims.key(namespace: namespace, name: claim.text(\.name)),
       secrets: secrets)
   }
 
@@ -135,7 +136,7 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
 
 /// Reads `spec.nodeName` from stored objects of one type.
 struct NodeName: Sendable {
-  private static let path = ["spec", "nodeName"]
+  private static let path = (\Pod.spec.nodeName).fieldNames
   private let form: StoredForm?
   private let lookup: MessageLookup?
 
@@ -149,6 +150,6 @@ struct NodeName: Sendable {
     if let lookup, let message = form.flatMap({ StoredMessage(value, $0) }) {
       return lookup.text(in: message)
     }
-    return StoredValue(value).object?.string("spec", "nodeName") ?? ""
+    return Pod(StoredValue(value).object ?? .null).spec.text(\.nodeName)
   }
 }

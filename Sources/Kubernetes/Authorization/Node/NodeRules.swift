@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 public import Primitives
@@ -131,7 +132,7 @@ public struct NodeRules: Sendable {
 
   /// The rules of the `system:node` role, which apply to all resources without a special case above.
   private static let defaultRules: [PolicyRule] = {
-    let role = BootstrapPolicy.items.first { $0.object.string("metadata", "name") == "system:node" }
+    let role = BootstrapPolicy.items.first { $0.object.metadata.text(\.name) == "system:node" }
     guard let role else { fatalError("there is no role for nodes") }
     return PolicyRule.all(of: role.object)
   }()

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 public import Documents
 internal import Kinds
@@ -22,46 +23,45 @@ public struct PodReferences: Sendable {
     /// The path as protobuf field numbers.
     let numbers: [UInt32]
 
-    init(_ type: ResourceType, _ path: ByteString) {
+    init(_ type: ResourceType, _ path: [ByteString]) {
       self.type = type
-      self.path = path.split(separator: ".").map(ByteString.init)
+      self.path = path
       numbers = MessageLookup.numbers(self.path, of: PodReferences.pods)
     }
   }
 
   private static let referencePaths: [ReferencePath] = {
-    func referencePaths(_ name: ByteString, _ paths: [ByteString]) -> [ReferencePath] {
+    func referencePaths(_ name: ByteString, _ paths: [[ByteString]]) -> [ReferencePath] {
       paths.map { ReferencePath(.builtIn(name), $0) }
     }
-    func containers(_ paths: ByteString...) -> [ByteString] {
-      ["containers", "initContainers", "ephemeralContainers"].flatMap { list in
-        paths.map { "spec.\(list).\($0)" }
+    // The names of a path omit its indices, so `[0]` stands for every element.
+    func pod(_ fields: Pod.Field...) -> [[ByteString]] { fields.map { $0.fieldNames } }
+    func containers(_ fields: Container.Field...) -> [[ByteString]] {
+      pod(\.spec.containers, \.spec.initContainers, \.spec.ephemeralContainers).flatMap { list in
+        fields.map { list + $0.fieldNames }
       }
     }
-    let mounted = ["cephfs", "cinder", "flexVolume", "iscsi", "rbd", "scaleIO", "storageos"].map {
-      "spec.volumes.\($0).secretRef.name"
+    func volumes(_ fields: Volume.Field...) -> [[ByteString]] {
+      fields.map { (\Pod.spec.volumes).fieldNames + $0.fieldNames }
     }
-    return referencePaths(
-      "secrets",
-      containers("env.valueFrom.secretKeyRef.name", "envFrom.secretRef.name") + mounted + [
-        "spec.imagePullSecrets.name", "spec.volumes.azureFile.secretName",
-        "spec.volumes.csi.nodePublishSecretRef.name", "spec.volumes.projected.sources.secret.name",
-        "spec.volumes.secret.secretName",
-      ])
-      + referencePaths(
-        "configmaps",
-        containers("env.valueFrom.configMapKeyRef.name", "envFrom.configMapRef.name") + [
-          "spec.volumes.configMap.name", "spec.volumes.projected.sources.configMap.name",
-        ])
-      + referencePaths("serviceaccounts", ["spec.serviceAccountName", "spec.serviceAccount"])
-      + referencePaths("persistentvolumeclaims", ["spec.volumes.persistentVolumeClaim.claimName"])
-      + referencePaths(
-        "resourceclaims",
-        [
-          "spec.resourceClaims.resourceClaimName",
-          "status.resourceClaimStatuses.resourceClaimName",
-          "status.extendedResourceClaimStatus.resourceClaimName",
-        ])
+    var secrets = containers(\.env[0].valueFrom?.secretKeyRef?.name, \.envFrom[0].secretRef?.name)
+    secrets += pod(\.spec.imagePullSecrets[0].name)
+    secrets += volumes(
+      \.cephfs?.secretRef?.name, \.cinder?.secretRef?.name, \.flexVolume?.secretRef?.name,
+      \.iscsi?.secretRef?.name, \.rbd?.secretRef?.name, \.scaleIO?.secretRef?.name,
+      \.storageos?.secretRef?.name, \.azureFile?.secretName, \.csi?.nodePublishSecretRef?.name,
+      \.projected?.sources[0].secret?.name, \.secret?.secretName)
+    var maps = containers(
+      \.env[0].valueFrom?.configMapKeyRef?.name, \.envFrom[0].configMapRef?.name)
+    maps += volumes(\.configMap?.name, \.projected?.sources[0].configMap?.name)
+    let devices = pod(
+      \.spec.resourceClaims[0].resourceClaimName,
+      \.status.resourceClaimStatuses[0].resourceClaimName,
+      \.status.extendedResourceClaimStatus?.resourceClaimName)
+    return referencePaths("secrets", secrets) + referencePaths("configmaps", maps)
+      + referencePaths("serviceaccounts", pod(\.spec.serviceAccountName, \.spec.serviceAccount))
+      + referencePaths("persistentvolumeclaims", volumes(\.persistentVolumeClaim?.claimName))
+      + referencePaths("resourceclaims", devices)
   }()
 
   private static let form = StoredForm(pods)
@@ -69,8 +69,8 @@ public struct PodReferences: Sendable {
   /// `referencePaths`, followed by the annotation keys and the ephemeral volumes.
   private static let fields = FieldTree(
     referencePaths.map(\.numbers) + [
-      MessageLookup.numbers(["metadata", "annotations"], of: pods) + [1],
-      MessageLookup.numbers(["spec", "volumes", "ephemeral"], of: pods),
+      MessageLookup.numbers((\Pod.metadata.annotations).fieldNames, of: pods) + [1],
+      MessageLookup.numbers((\Pod.spec.volumes[0].ephemeral).fieldNames, of: pods),
     ])
 
   /// Reads a stored pod. Returns nil if the pod is not scheduled.
@@ -106,7 +106,7 @@ public struct PodReferences: Sendable {
   }
 
   public static func isMirror(_ pod: Value) -> Bool {
-    pod[path: "metadata", "annotations", mirrorAnnotation] != nil
+    pod.metadata[\.annotations]?[mirrorAnnotation] != nil
   }
 
   private static func keys(_ pod: Value, in namespace: ByteString?) -> Set<Bytes> {
@@ -115,9 +115,9 @@ public struct PodReferences: Sendable {
     for reference in referencePaths {
       visit(pod, reference.path[...]) { add(reference.type, $0, in: namespace, to: &keys) }
     }
-    for volume in pod.list("spec", "volumes") where volume["ephemeral"] != nil {
+    for volume in Pod(pod).spec.volumes where volume[\.ephemeral] != nil {
       // The PVC of an ephemeral volume is named after the pod and the volume.
-      let name = pod.string("metadata", "name") + "-" + volume.string("name")
+      let name = pod.metadata.text(\.name) + "-" + volume.text(\.name)
       add(claims, name, in: namespace, to: &keys)
     }
     return keys

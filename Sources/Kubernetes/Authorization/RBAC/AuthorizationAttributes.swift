@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 internal import Documents
 public import Primitives
@@ -88,29 +89,29 @@ public struct AuthorizationAttributes: Hashable, Sendable {
       apiGroup: attributes.group, name: attributes.name, namespace: attributes.namespace)
   }
 
-  init(review spec: Value) {
-    if let path = spec["nonResourceAttributes"] {
-      self.init(path.string("verb"), path: path.string("path"))
+  init(review spec: SubjectAccessReviewSpec) {
+    if let path = spec[\.nonResourceAttributes].map(NonResourceAttributes.init(raw:)) {
+      self.init(path.text(\.verb), path: path.text(\.path))
       return
     }
-    let requested = spec["resourceAttributes"] ?? .emptyObject
+    let requested = spec.resourceAttributes ?? ResourceAttributes()
     self.init(
-      requested.string("verb"), requested.string("resource"),
-      subresource: requested.string("subresource"),
-      apiGroup: requested.string("group"), name: requested.string("name"),
-      namespace: requested.string("namespace"))
-    selectedFields = Self.fields(selectedBy: requested["fieldSelector"] ?? .emptyObject)
+      requested.text(\.verb), requested.text(\.resource),
+      subresource: requested.text(\.subresource),
+      apiGroup: requested.text(\.group), name: requested.text(\.name),
+      namespace: requested.text(\.namespace))
+    selectedFields = Self.fields(selectedBy: requested.fieldSelector ?? FieldSelectorAttributes())
   }
 
   /// Parses a review's field selector. An invalid selector yields no terms.
-  private static func fields(selectedBy selector: Value) -> [FieldTerm] {
-    let requirements = selector.list("requirements")
-    if requirements.isEmpty { return (try? FieldTerm.terms(selector.string("rawSelector"))) ?? [] }
+  private static func fields(selectedBy selector: FieldSelectorAttributes) -> [FieldTerm] {
+    let requirements = selector.requirements
+    if requirements.isEmpty { return (try? FieldTerm.terms(selector.text(\.rawSelector))) ?? [] }
     let terms = requirements.compactMap { requirement -> FieldTerm? in
-      let values = requirement.list("values").compactMap(\.string)
-      let isEqual = ["In": true, "NotIn": false][requirement.string("operator")]
+      let values = requirement.values.strings
+      let isEqual = ["In": true, "NotIn": false][requirement.text(\.operator)]
       guard let isEqual, values.count == 1 else { return nil }
-      return FieldTerm(field: requirement.string("key"), value: values[0], isEqual: isEqual)
+      return FieldTerm(field: requirement.text(\.key), value: values[0], isEqual: isEqual)
     }
     return terms.count == requirements.count ? terms : []
   }

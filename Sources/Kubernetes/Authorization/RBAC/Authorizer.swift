@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 public import Documents
 public import Primitives
@@ -29,8 +30,8 @@ extension Authorizer {
 
   public func status(of request: AuthorizationAttributes, by user: UserInfo) -> Value {
     let reason = reason(for: request, of: user)
-    return Value.object(["allowed": .bool(allows(request, to: user))]).with(
-      "reason", reason.isEmpty ? nil : .string(reason))
+    let isAllowed = allows(request, to: user)
+    return SubjectAccessReviewStatus { ($0.allowed, $0.reason) = (isAllowed, reason) }.raw
   }
 
   /// Throws a 403 error unless the request is allowed.

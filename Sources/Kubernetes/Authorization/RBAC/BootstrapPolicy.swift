@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 public import Documents
 public import Primitives
@@ -10,7 +11,7 @@ public enum BootstrapPolicy {
     public var object: Value
 
     public var key: Bytes {
-      type.key(namespace: namespace, name: object.string("metadata", "name"))
+      type.key(namespace: namespace, name: object.metadata.text(\.name))
     }
   }
 
@@ -21,21 +22,20 @@ public enum BootstrapPolicy {
   public static let items = roles + bindings
 
   private static func item(
-    _ kind: ByteString, _ title: ByteSubstring, labels: [ByteString] = [], _ members: Value.Object
+    _ kind: ByteString, _ title: ByteSubstring, labels: [ByteString] = [],
+    _ members: some ObjectView
   ) -> Item {
     let parts = title.split(separator: "/").map(ByteString.init)
     let isNamespaced = parts.count == 2
-    var all: Value.Object = ["kubernetes.io/bootstrapping": "rbac-defaults"]
+    var all: MapView<ByteString> = ["kubernetes.io/bootstrapping": "rbac-defaults"]
     for label in labels { all["\(group)/\(label)"] = "true" }
-    let metadata: Value.Object = [
-      "name": .string(parts[parts.count - 1]), "labels": .object(all),
-      "annotations": .object([automatic: "true"]),
-    ]
-    var object = members
-    object["metadata"] = .object(metadata)
+    var object = members.raw
+    object.metadata = ObjectMeta {
+      ($0.name, $0.labels, $0.annotations) = (parts[parts.count - 1], all, [automatic: "true"])
+    }
     return Item(
       type: .builtIn((isNamespaced ? "" : "cluster") + kind),
-      namespace: isNamespaced ? parts[0] : nil, object: .object(object))
+      namespace: isNamespaced ? parts[0] : nil, object: object)
   }
 
   public static var roles: [Item] {
@@ -44,16 +44,16 @@ public enum BootstrapPolicy {
       let words = line.split(separator: " ")
       if line.first == " " {
         let last = roles.count - 1
-        let rules = roles[last].object.list("rules") + [rule(words).value]
-        roles[last].object = roles[last].object.with("rules", .array(rules))
+        let role = ClusterRole(roles[last].object)
+        roles[last].object = role.changed { $0.rules.values.append(rule(words).value) }.raw
         continue
       }
-      var members = Value.Object()
+      var members = ClusterRole()
       if let mark = words.first(where: { $0.first == "<" }) {
-        let labels = Value.object(["\(group)/\(mark.dropFirst())": "true"])
-        members["aggregationRule"] = .object([
-          "clusterRoleSelectors": .array([.object(["matchLabels": labels])])
-        ])
+        let selector = MetaV1LabelSelector {
+          $0.matchLabels["\(group)/\(mark.dropFirst())"] = "true"
+        }
+        members.aggregationRule = AggregationRule { $0.clusterRoleSelectors = [selector] }
       }
       let labels = words.filter { $0.first == ">" }.map { ByteString($0.dropFirst()) }
       roles.append(item("roles", words[0], labels: labels, members))
@@ -74,27 +74,24 @@ public enum BootstrapPolicy {
   public static var bindings: [Item] {
     bindingText.split(separator: "\n").map { line in
       let words = line.split(separator: " ")
-      let role: Value.Object = [
-        "apiGroup": .string(group), "kind": .string(ByteString(words[1])),
-        "name": .string(ByteString(words[2])),
-      ]
-      let subjects = words.dropFirst(3).map(subject)
-      var members: Value.Object = ["roleRef": .object(role)]
-      if !subjects.isEmpty { members["subjects"] = .array(subjects) }
+      var members = ClusterRoleBinding()
+      members.roleRef = RoleRef {
+        ($0.apiGroup, $0.kind, $0.name) = (group, ByteString(words[1]), ByteString(words[2]))
+      }
+      members.subjects = ListView(words.dropFirst(3).map(subject))
       return item("rolebindings", words[0], members)
     }
   }
 
-  private static func subject(_ word: ByteSubstring) -> Value {
+  private static func subject(_ word: ByteSubstring) -> Subject {
     let parts = word.split(separator: ":", maxSplits: 1).map(ByteString.init)
-    var subject: Value.Object = ["kind": .string(parts[0]), "name": .string(parts[1])]
+    var subject = Subject { ($0.kind, $0.name) = (parts[0], parts[1]) }
     if parts[0] == "ServiceAccount" {
       let account = parts[1].split(separator: "/").map(ByteString.init)
-      subject["namespace"] = .string(account[0])
-      subject["name"] = .string(account[1])
+      (subject.namespace, subject.name) = (account[0], account[1])
     } else {
-      subject["apiGroup"] = .string(group)
+      subject.apiGroup = group
     }
-    return .object(subject)
+    return subject
   }
 }

@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 public import Documents
 internal import Primitives
@@ -51,7 +52,9 @@ public struct EscalationGuard: Sendable {
     if authorizer.allows(escalation, to: user) || changesOnlyGCFields(new, old) { return }
     try confirm(PolicyRule.all(of: new))
     // Aggregation can add any permission to a role, so it requires full permissions.
-    let isAggregated = new["aggregationRule"] != nil || old?["aggregationRule"] != nil
+    let isAggregated =
+      ClusterRole(new)[\.aggregationRule] != nil
+      || ClusterRole(old ?? .null)[\.aggregationRule] != nil
     if isAggregated, !missing(Self.everything).isEmpty {
       throw forbidden("must have cluster-admin privileges to use the aggregationRule")
     }
@@ -59,13 +62,13 @@ public struct EscalationGuard: Sendable {
 
   private func checkBinding(_ new: Value, _ old: Value?) throws(APIError) {
     if changesOnlyGCFields(new, old) { return }
-    let kind = new.string("roleRef", "kind")
-    let name = new.string("roleRef", "name")
+    let role = ClusterRoleBinding(new).roleRef
+    let (kind, name) = (role.kind, role.text(\.name))
     let resources = ["ClusterRole": "clusterroles", "Role": "roles"]
     // Validation rejects a `roleRef` of any other kind.
     guard let resource = resources[kind] else { return }
     let binding = AuthorizationAttributes(
-      "bind", resource, apiGroup: new.string("roleRef", "apiGroup", or: Self.group), name: name,
+      "bind", resource, apiGroup: role.text(\.apiGroup, or: Self.group), name: name,
       namespace: namespace)
     if authorizer.allows(binding, to: user) { return }
     let rules = authorizer.rules(ofRole: name, in: kind == "Role" ? namespace : "")
@@ -97,9 +100,9 @@ public struct EscalationGuard: Sendable {
   /// Whether only finalizers, owner references and managed fields change, as in the garbage collector's writes.
   private func changesOnlyGCFields(_ new: Value, _ old: Value?) -> Bool {
     guard let old else { return false }
-    let same = new.withMetadata { metadata in
-      for field in ["finalizers", "managedFields", "ownerReferences"] {
-        metadata[field] = old[path: "metadata", field]
+    let same = new.changingMetadata { metadata in
+      for field in [\.finalizers, \.managedFields, \.ownerReferences] as [ObjectMeta.Field] {
+        metadata[field] = old.metadata[field]
       }
     }
     return same == old

@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 public import Documents
 public import Primitives
@@ -31,43 +32,49 @@ public struct ParameterGuard: Sendable {
   public func check(
     _ new: Value, replacing old: Value?, _ records: [Bytes: StoredRecord]
   ) throws(APIError) {
-    guard target.type.group == Self.group, let spec = new["spec"] else { return }
-    func isUnchanged(_ field: ByteString) -> Bool {
-      guard let before = old?[path: "spec", field] else { return false }
-      return before == spec[field] ?? .null
+    guard target.type.group == Self.group else { return }
+    typealias Policy = ValidatingAdmissionPolicy
+    typealias Binding = ValidatingAdmissionPolicyBinding
+    func isUnchanged(_ field: AnyKeyPath) -> Bool {
+      guard let before = old.flatMap(field.read) else { return false }
+      return before == field.read(from: new) ?? .null
     }
     guard let policies = Self.policies(of: target) else {
-      guard let kind = spec["paramKind"], kind != .null, !isUnchanged("paramKind") else { return }
+      guard let kind = Policy(new).spec.paramKind, !isUnchanged(\Policy.spec.paramKind) else {
+        return
+      }
       if allows("get", kind, name: "*", namespace: "*") { return }
       throw invalid(
-        "paramKind",
+        \Policy.spec.paramKind,
         "must have \"get\" permission on all objects of the referenced paramKind "
-          + "(kind=\(kind.string("kind")), apiVersion=\(kind.string("apiVersion")))")
+          + "(kind=\(kind.text(\.kind)), apiVersion=\(kind.text(\.apiVersion)))")
     }
-    guard let parameters = spec["paramRef"], parameters != .null,
-      !isUnchanged("paramRef") || !isUnchanged("policyName")
+    let spec = Binding(new).spec
+    guard let parameters = spec.paramRef,
+      !isUnchanged(\Binding.spec.paramRef) || !isUnchanged(\Binding.spec.policyName)
     else { return }
-    let policy = records[policies.key(namespace: nil, name: spec.string("policyName"))]
+    let policy = records[policies.key(namespace: nil, name: spec.text(\.policyName))]
       .flatMap { StoredValue($0.value).object }
-    let name = parameters.string("name")
+    let name = parameters.text(\.name)
     let verb = name.isEmpty ? "list" : "get"
     let isAllowed = allows(
-      verb, policy?[path: "spec", "paramKind"], name: name,
-      namespace: parameters.string("namespace"))
+      verb, Policy(policy ?? .null).spec[\.paramKind].map(ParamKind.init(raw:)), name: name,
+      namespace: parameters.text(\.namespace))
     if isAllowed { return }
     throw invalid(
-      "paramRef", "does not have \"\(verb)\" permission on the object referenced by paramRef")
+      \Binding.spec.paramRef,
+      "does not have \"\(verb)\" permission on the object referenced by paramRef")
   }
 
   /// Whether the user may read objects of a kind. An unknown kind requires permission on all resources.
   private func allows(
-    _ verb: ByteString, _ kind: Value?, name: ByteString, namespace: ByteString
+    _ verb: ByteString, _ kind: ParamKind?, name: ByteString, namespace: ByteString
   ) -> Bool {
     var (group, resource) = ("*", "*")
     if let kind {
-      let apiVersion = kind.string("apiVersion")
+      let apiVersion = kind.text(\.apiVersion)
       group = apiVersion.contains("/") ? ByteString(apiVersion.prefix { $0 != "/" }) : ""
-      let type = target.kinds.type(apiVersion: apiVersion, kind: kind.string("kind"))
+      let type = target.kinds.type(apiVersion: apiVersion, kind: kind.text(\.kind))
       resource = type?.plural ?? resource
     }
     return authorizer.allows(
@@ -75,13 +82,13 @@ public struct ParameterGuard: Sendable {
       to: target.options.requester)
   }
 
-  private func invalid(_ field: ByteString, _ message: ByteString) -> APIError {
+  private func invalid(_ field: AnyKeyPath, _ message: ByteString) -> APIError {
     let user = target.options.requester
     let extra = user.extra.map { "\($0.name):[\($0.values.joined(separator: " "))]" }
     // Formats the user like Go's `%v`.
     let text =
       "&{\(user.name) \(user.uid) [\(user.groups.joined(separator: " "))] "
       + "map[\(extra.joined(separator: " "))]}"
-    return target.invalid([.forbidden("spec.\(field)", "user \(text) \(message)")])
+    return target.invalid([.forbidden(field.fieldPath, "user \(text) \(message)")])
   }
 }

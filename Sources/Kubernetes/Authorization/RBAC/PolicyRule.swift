@@ -1,3 +1,4 @@
+internal import APITypes
 public import Documents
 public import Primitives
 internal import Requests
@@ -29,11 +30,11 @@ public struct PolicyRule: Hashable, Sendable {
     commonVerbs = VerbSet(verbs)
   }
 
-  init(_ rule: Value) {
-    func strings(_ field: ByteString) -> [ByteString] { rule.list(field).compactMap(\.string) }
+  init(_ rule: RbacV1PolicyRule) {
     self.init(
-      verbs: strings("verbs"), apiGroups: strings("apiGroups"), resources: strings("resources"),
-      resourceNames: strings("resourceNames"), nonResourceURLs: strings("nonResourceURLs"))
+      verbs: rule.verbs.strings, apiGroups: rule.apiGroups.strings,
+      resources: rule.resources.strings,
+      resourceNames: rule.resourceNames.strings, nonResourceURLs: rule.nonResourceURLs.strings)
   }
 
   /// Compares the strings bytewise.
@@ -43,26 +44,29 @@ public struct PolicyRule: Hashable, Sendable {
 
   public func hash(into hasher: inout Hasher) { hasher.combine(value) }
 
-  public static func all(of role: Value) -> [PolicyRule] { role.list("rules").map(PolicyRule.init) }
+  public static func all(of role: Value) -> [PolicyRule] {
+    ClusterRole(role).rules.map(PolicyRule.init)
+  }
 
   public var value: Value {
     var value = Value.Object()
     for (field, strings) in fields where !strings.isEmpty {
-      value[field] = .array(strings.map(Value.string))
+      value[field.fieldPath] = .array(strings.map(Value.string))
     }
     return .object(value)
   }
 
-  private var fields: KeyValuePairs<ByteString, [ByteString]> {
+  private var fields: KeyValuePairs<RbacV1PolicyRule.Field, [ByteString]> {
     [
-      "apiGroups": apiGroups, "resources": resources, "nonResourceURLs": nonResourceURLs,
-      "resourceNames": resourceNames, "verbs": verbs,
+      \.apiGroups: apiGroups, \.resources: resources, \.nonResourceURLs: nonResourceURLs,
+      \.resourceNames: resourceNames, \.verbs: verbs,
     ]
   }
 
   /// The rule as error messages show it: `{APIGroups:["apps"], Resources:["deployments"], Verbs:["get" "list"]}`.
   var description: ByteString {
     let parts = fields.filter { !$0.value.isEmpty }.map { field, strings in
+      let field = field.fieldPath
       let name =
         field == "apiGroups" ? "APIGroups" : field.prefix(1).uppercased() + field.dropFirst()
       return name + ":" + Self.quoted(strings)

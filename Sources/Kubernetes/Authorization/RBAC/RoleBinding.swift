@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -14,13 +15,13 @@ struct RoleBinding: Sendable {
     var isGroup: Bool { kind == "Group" }
 
     /// Parses a subject; nil for an unknown kind, or for a service account without a namespace.
-    init?(_ subject: Value, in namespace: ByteString) {
-      kind = subject.string("kind")
-      title = subject.string("name")
+    init?(_ subject: APITypes.Subject, in namespace: ByteString) {
+      kind = subject.text(\.kind)
+      title = subject.text(\.name)
       switch kind {
       case "User", "Group": name = title
       case "ServiceAccount":
-        let own = subject.string("namespace", or: namespace)
+        let own = subject.text(\.namespace, or: namespace)
         if own.isEmpty { return nil }
         name = "system:serviceaccount:\(own):\(title)"
         title += "/\(own)"
@@ -39,14 +40,15 @@ struct RoleBinding: Sendable {
   var role = 0
 
   init(_ binding: Value, _ identity: (namespace: ByteString?, name: ByteString)) {
+    let binding = APITypes.RoleBinding(binding)
     name = identity.name
     let namespace = identity.namespace ?? ""
     self.namespace = namespace
-    roleKind = binding.string("roleRef", "kind")
+    roleKind = binding.roleRef.text(\.kind)
     roleName = RBACIndex.RoleName(
       namespace: roleKind == "Role" ? namespace : "",
-      name: binding.string("roleRef", "name"))
-    subjects = binding.list("subjects").compactMap { Subject($0, in: namespace) }
+      name: binding.roleRef.text(\.name))
+    subjects = binding.subjects.compactMap { Subject($0, in: namespace) }
   }
 
   var distinctSubjects: [Subject] {

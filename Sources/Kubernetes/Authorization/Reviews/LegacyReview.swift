@@ -1,3 +1,4 @@
+internal import APITypes
 public import Documents
 public import Primitives
 public import Requests
@@ -16,7 +17,7 @@ public struct LegacyReview: Sendable {
   /// Converts a request body; nil unless it is a `v1beta1` SubjectAccessReview.
   public init?(_ body: Bytes, for resource: ServedResource) {
     guard resource.name == "subjectaccessreviews",
-      let review = try? Value(json: body), review.string("apiVersion") == Self.version
+      let review = try? Value(json: body), GenericObject(review).text(\.apiVersion) == Self.version
     else { return nil }
     request = Self.rewritten(review, Self.currentVersion, from: "group", to: "groups").json
   }
@@ -28,10 +29,11 @@ public struct LegacyReview: Sendable {
   private static func rewritten(
     _ review: Value, _ version: ByteString, from old: ByteString, to new: ByteString
   ) -> Value {
-    var review = review.with("apiVersion", .string(version))
-    if let spec = review["spec"], let groups = spec[old] {
-      review = review.with("spec", spec.with(old, nil).with(new, groups))
+    var review = GenericObject(review)
+    review.apiVersion = version
+    if let spec = review.spec, let groups = spec[old] {
+      review.spec = spec.with(old, nil).with(new, groups)
     }
-    return review
+    return review.raw
   }
 }

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import Kinds
 public import APIMachinery
 public import Documents
@@ -32,11 +33,13 @@ public struct Review: Sendable {
     switch resource.name {
     case "selfsubjectreviews": break
     case "tokenreviews":
-      if review.string("spec", "token").isEmpty {
+      if TokenReview(review).spec.text(\.token).isEmpty {
         throw .badRequest("token is required for TokenReview in authentication")
       }
     case "selfsubjectrulesreviews":
-      if review.string("spec", "namespace").isEmpty { throw .badRequest("no namespace on request") }
+      if SelfSubjectRulesReview(review).spec.text(\.namespace).isEmpty {
+        throw .badRequest("no namespace on request")
+      }
     default: try validateAccess(review)
     }
   }
@@ -46,8 +49,8 @@ public struct Review: Sendable {
     in review: Value, _ rules: TokenRules
   ) -> (text: ByteString, audiences: [ByteString])? {
     guard resource.name == "tokenreviews" else { return nil }
-    let token = review.string("spec", "token")
-    let audiences = review.list("spec", "audiences").compactMap(\.string)
+    let token = TokenReview(review).spec.text(\.token)
+    let audiences = TokenReview(review).spec.audiences.strings
     return (token, audiences.isEmpty ? rules.audiences : audiences)
   }
 
@@ -57,11 +60,11 @@ public struct Review: Sendable {
   ) -> Value {
     switch resource.name {
     case "selfsubjectreviews":
-      return .object([
-        "apiVersion": .string(resource.apiVersion), "kind": .string(resource.kind.kind),
-        "metadata": .object(["creationTimestamp": .string(Timestamp.text(stamp.seconds))]),
-        "status": .object(["userInfo": options.requester.value]),
-      ])
+      return SelfSubjectReview {
+        ($0.apiVersion, $0.kind) = (resource.apiVersion, resource.kind.kind)
+        $0.metadata.creationTimestamp = Timestamp.text(stamp.seconds)
+        $0.status.userInfo.raw = options.requester.value
+      }.raw
     case "tokenreviews": return withStatus(review, Self.identity(tokenResult))
     case "selfsubjectrulesreviews": return rules(review)
     default: return withStatus(review, access(review))
@@ -70,12 +73,12 @@ public struct Review: Sendable {
 
   /// Returns the review with managed fields for the caller and the given status.
   private func withStatus(_ review: Value, _ status: Value) -> Value {
-    FieldOwnership.recorded(
-      review.with("status", nil).withMetadata { _ in }, replacing: nil, manager: options.manager,
-      subresource: "",
+    let recorded = FieldOwnership.recorded(
+      GenericObject(review).changed { $0.status = nil }.raw.withMetadata { _ in },
+      replacing: nil, manager: options.manager, subresource: "",
       apiVersion: resource.apiVersion, time: Timestamp.text(stamp.seconds),
-      schema: Schema.kubernetes.type(resource.kind)
-    ).with("status", status)
+      schema: Schema.kubernetes.type(resource.kind))
+    return GenericObject(recorded).changed { $0.status = status }.raw
   }
 
   // MARK: TokenReview
@@ -83,46 +86,47 @@ public struct Review: Sendable {
   private static func identity(_ tokenResult: TokenResult) -> Value {
     switch tokenResult {
     case .user(let user, let audiences):
-      .object([
-        "authenticated": true, "user": user.value,
-        "audiences": .array(audiences.map(Value.string)),
-      ])
+      TokenReviewStatus {
+        ($0.authenticated, $0.user.raw) = (true, user.value)
+        $0[\.audiences] = .array(audiences.map(Value.string))
+      }.raw
     case .unauthenticated(let reason):
-      .object([
-        "user": .emptyObject,
-        "error": .string(
-          reason.map { "[invalid bearer token, \($0)]" } ?? "invalid bearer token"),
-      ])
+      TokenReviewStatus {
+        $0.user = AuthenticationV1UserInfo()
+        $0.error = reason.map { "[invalid bearer token, \($0)]" } ?? "invalid bearer token"
+      }.raw
     }
   }
 
   // MARK: Access reviews
 
   private func validateAccess(_ review: Value) throws(APIError) {
-    let spec = review["spec"] ?? .emptyObject
+    let spec = SubjectAccessReview(review).spec
     let isAboutSelf = resource.name == "selfsubjectaccessreviews"
     var errors = Self.errors(spec, isAboutSelf: isAboutSelf)
     let metadata = ObjectDefaults.normalized(
-      review["metadata"] ?? .emptyObject, EmbeddedResources.metadataType)
-    let allowed = namespace == nil ? ["managedFields"] : ["managedFields", "namespace"]
-    if metadata.object?.members.contains(where: { !allowed.contains($0.name) }) == true {
+      SubjectAccessReview(review)[\.metadata] ?? .emptyObject, EmbeddedResources.metadataType)
+    var others = ObjectMeta(metadata).changed { $0.managedFields = [] }
+    if namespace != nil { others.namespace = "" }
+    if !others.isEmpty {
       errors.append(
         .invalid(
-          "metadata", metadata,
+          \SubjectAccessReview.metadata, metadata,
           namespace == nil ? "must be empty" : "must be empty except for namespace"))
     }
     if let namespace {
-      if spec["nonResourceAttributes"] != nil {
+      if spec[\.nonResourceAttributes] != nil {
         errors.append(
           .invalid(
-            "spec.nonResourceAttributes", Self.attributes(spec),
+            \SubjectAccessReview.spec.nonResourceAttributes, Self.attributes(spec),
             "disallowed on this kind of request"))
       }
-      let named = spec.string("resourceAttributes", "namespace")
-      if spec["resourceAttributes"] != nil, named != namespace {
+      let named = spec.text(\.resourceAttributes?.namespace)
+      if spec[\.resourceAttributes] != nil, named != namespace {
         errors.append(
           .invalid(
-            "spec.resourceAttributes.namespace", .string(named), "must match metadata.namespace"))
+            \SubjectAccessReview.spec.resourceAttributes?.namespace, .string(named),
+            "must match metadata.namespace"))
       }
     }
     if !errors.isEmpty {
@@ -133,7 +137,7 @@ public struct Review: Sendable {
 
   private func access(_ review: Value) -> Value {
     let user = subject(of: review)
-    let request = AuthorizationAttributes(review: review["spec"] ?? .emptyObject)
+    let request = AuthorizationAttributes(review: SubjectAccessReview(review).spec)
     return authorizer.status(of: request, by: user)
   }
 
@@ -143,53 +147,53 @@ public struct Review: Sendable {
       return options.requester
     }
     var user = UserInfo()
-    user.name = review.string("spec", "user")
-    user.uid = review.string("spec", "uid")
-    user.setExtra(review[path: "spec", "extra"])
+    let spec = SubjectAccessReview(review).spec
+    (user.name, user.uid) = (spec.text(\.user), spec.text(\.uid))
+    user.setExtra(spec[\.extra])
     // No groups are implied, because the review may be about an anonymous user.
-    var seen: Set<Value> = []
-    user.groups = review.list("spec", "groups").filter { seen.insert($0).inserted }.compactMap(
-      \.string)
+    var seen: Set<ByteString> = []
+    user.groups = spec.groups.strings.filter { seen.insert($0).inserted }
     return user
   }
 
-  private static func errors(_ spec: Value, isAboutSelf: Bool) -> [FieldError] {
+  private static func errors(_ spec: SubjectAccessReviewSpec, isAboutSelf: Bool) -> [FieldError] {
     var errors: [FieldError] = []
-    let hasPath = spec["nonResourceAttributes"] != nil
-    if spec["resourceAttributes"] != nil, hasPath {
+    let hasPath = spec[\.nonResourceAttributes] != nil
+    if spec[\.resourceAttributes] != nil, hasPath {
       errors.append(
         .invalid(
-          "spec.nonResourceAttributes", attributes(spec),
+          \SubjectAccessReview.spec.nonResourceAttributes, attributes(spec),
           "cannot be specified in combination with resourceAttributes"))
-    } else if spec["resourceAttributes"] == nil, !hasPath {
+    } else if spec[\.resourceAttributes] == nil, !hasPath {
       errors.append(
         .invalid(
-          "spec.resourceAttributes", .null,
+          \SubjectAccessReview.spec.resourceAttributes, .null,
           "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
     }
-    for name in ["fieldSelector", "labelSelector"] {
-      guard let selector = spec[path: "resourceAttributes", name] else { continue }
-      errors += ReviewSelector.errors(in: selector, named: name)
+    for field in [\.fieldSelector, \.labelSelector] as [ResourceAttributes.Field] {
+      guard let selector = spec.resourceAttributes?[field] else { continue }
+      errors += ReviewSelector.errors(in: selector, named: field.fieldPath)
     }
-    if !isAboutSelf, spec.string("user").isEmpty, spec.list("groups").isEmpty {
+    if !isAboutSelf, spec.text(\.user).isEmpty, spec.groups.isEmpty {
       errors.append(
-        .invalid("spec.user", "", "at least one of user or group must be specified"))
+        .invalid(
+          \SubjectAccessReview.spec.user, "", "at least one of user or group must be specified"))
     }
     return errors
   }
 
   /// The non-resource attributes under their Go field names, as kube-apiserver's errors show them.
-  private static func attributes(_ spec: Value) -> Value {
+  private static func attributes(_ spec: SubjectAccessReviewSpec) -> Value {
     .object([
-      "Path": .string(spec.string("nonResourceAttributes", "path")),
-      "Verb": .string(spec.string("nonResourceAttributes", "verb")),
+      "Path": .string(spec.text(\.nonResourceAttributes?.path)),
+      "Verb": .string(spec.text(\.nonResourceAttributes?.verb)),
     ])
   }
 
   // MARK: SelfSubjectRulesReview
 
   private func rules(_ review: Value) -> Value {
-    let namespace = review.string("spec", "namespace")
+    let namespace = SelfSubjectRulesReview(review).spec.text(\.namespace)
     let (rules, resolutionError) = authorizer.rules(for: options.requester, in: namespace)
     let incompletenessReason = authorizer.incompletenessReason(for: options.requester)
     var resources = rules.filter { !$0.resources.isEmpty }
@@ -200,19 +204,18 @@ public struct Review: Sendable {
         if rule.resources.isEmpty { paths.append(rule) } else { resources.append(rule) }
       }
     }
-    var status: Value.Object = [
-      "resourceRules": .array(resources.map(\.value)),
-      "nonResourceRules": .array(paths.map(\.value)),
-      "incomplete": .bool(incompletenessReason != nil),
-    ]
+    var status = SubjectRulesReviewStatus()
+    status[\.resourceRules] = .array(resources.map(\.value))
+    status[\.nonResourceRules] = .array(paths.map(\.value))
+    status.incomplete = incompletenessReason != nil
     let problems = [incompletenessReason ?? "", resolutionError].filter { !$0.isEmpty }
     if !problems.isEmpty {
-      status["evaluationError"] = .string(
-        problems.count == 1 ? problems[0] : "[\(problems.joined(separator: ", "))]")
+      status.evaluationError =
+        problems.count == 1 ? problems[0] : "[\(problems.joined(separator: ", "))]"
     }
-    return .object([
-      "apiVersion": .string(resource.apiVersion), "kind": .string(resource.kind.kind),
-      "metadata": .emptyObject, "spec": .emptyObject, "status": .object(status),
-    ])
+    return GenericObject {
+      ($0.apiVersion, $0.kind) = (resource.apiVersion, resource.kind.kind)
+      ($0.metadata, $0.spec, $0.status) = (ObjectMeta(), .emptyObject, status.raw)
+    }.raw
   }
 }

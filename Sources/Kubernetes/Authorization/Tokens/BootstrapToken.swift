@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 internal import Documents
 public import Primitives
@@ -37,10 +38,13 @@ public struct BootstrapToken: Sendable {
 
   /// Authenticates the token against its Secret at `seconds` since 1970. Returns nil if it is invalid or expired.
   public func requester(by record: StoredRecord, at seconds: Int64) -> UserInfo? {
-    guard let object = StoredValue(record.value).object, object.string("type") == Self.secretType,
-      object[path: "metadata", "deletionTimestamp"] == nil
+    guard let object = StoredValue(record.value).object,
+      Secret(object).text(\.type) == Self.secretType,
+      object.metadata[\.deletionTimestamp] == nil
     else { return nil }
-    func data(_ name: ByteString) -> Bytes { Base64.decoded(object.string("data", name)) ?? [] }
+    func data(_ name: ByteString) -> Bytes {
+      Base64.decoded(Secret(object).data.raw.string(name)) ?? []
+    }
     func text(_ name: ByteString) -> ByteString { ByteString(decoding: data(name)) }
     guard isSecret(data("token-secret")), text("token-id") == identifier,
       text("usage-bootstrap-authentication") == "true"

@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 internal import Documents
 public import Primitives
@@ -211,7 +212,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
       }
       guard metadata.isDeleted else { continue }
       // Tokens of a terminating object stay valid for a grace period, so that it can finish its work.
-      let deletion = StoredValue(record.value).object?.string("metadata", "deletionTimestamp") ?? ""
+      let deletion = StoredValue(record.value).object?.metadata.deletionTimestamp ?? ""
       let last = (Timestamp.seconds(deletion) ?? 0) + Self.leewaySeconds
       if last < seconds {
         return isAccount

@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 public import Documents
 public import Primitives
@@ -21,7 +22,7 @@ public struct StoredToken {
 
   private static let secretType = "kubernetes.io/service-account-token"
   private static let form = StoredForm(type)
-  private static let typeField = MessageLookup(["type"], of: type)
+  private static let typeField = MessageLookup((\Secret.type).fieldNames, of: type)
 
   /// A cheap filter that rules out most other Secrets without decoding them.
   public static func mayBe(_ record: StoredRecord) -> Bool {
@@ -34,15 +35,15 @@ public struct StoredToken {
   /// Decodes a token Secret; nil if the Secret has another type or names no service account.
   public init?(_ record: StoredRecord) {
     guard let secret = StoredValue(record.value).object,
-      secret.string("type") == Self.secretType,
+      Secret(secret).text(\.type) == Self.secretType,
       let identity = Self.type.identity(ofKey: record.key)
     else { return nil }
     namespace = identity.namespace ?? ""
     name = identity.name
-    account = secret.string("metadata", "annotations", Self.nameAnnotation)
-    accountUID = secret.string("metadata", "annotations", Self.uidAnnotation)
-    isDeleted = secret[path: "metadata", "deletionTimestamp"] != nil
-    data = secret["data"] ?? .emptyObject
+    account = secret.metadata.annotations.raw.string(Self.nameAnnotation)
+    accountUID = secret.metadata.annotations.raw.string(Self.uidAnnotation)
+    isDeleted = secret.metadata[\.deletionTimestamp] != nil
+    data = Secret(secret)[\.data] ?? .emptyObject
     if account.isEmpty { return nil }
   }
 

@@ -1,3 +1,5 @@
+internal import Kinds
+internal import APITypes
 public import APIMachinery
 public import Documents
 internal import FieldManager
@@ -14,6 +16,8 @@ public struct TokenRequest: Sendable {
   private let options: WriteOptions
   private let rules: TokenRules
   private let stamp: RequestStamp
+
+  private typealias Object = AuthenticationV1TokenRequest
 
   private static let kind = GroupVersionKind(
     apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest")
@@ -37,9 +41,11 @@ public struct TokenRequest: Sendable {
 
   /// Returns the request as mutating admission sees it, with the audiences that the client sent.
   package func defaulted(_ request: Value) -> Value {
-    let request = request.with(path: ["spec", "expirationSeconds"], .integer(seconds(in: request)))
+    var object = Object(request)
+    object.spec.expirationSeconds = seconds(in: request)
+    object[\.status] = nil
     return FieldOwnership.recorded(
-      request.with("status", nil).withMetadata { _ in },
+      object.raw.withMetadata { _ in },
       replacing: nil, manager: options.manager, subresource: "token",
       apiVersion: Self.kind.apiVersion, time: Timestamp.text(stamp.seconds),
       schema: Schema.kubernetes.type(Self.kind))
@@ -48,10 +54,10 @@ public struct TokenRequest: Sendable {
   /// Validates the request, and returns it as validating admission sees it, with the audiences that
   /// the token gets. `record` is that of the ServiceAccount.
   package func prepared(_ request: Value, for record: StoredRecord?) throws(APIError) -> Value {
-    try check(request["metadata"] ?? .emptyObject)
+    try check(request.metadata)
     guard let record else { throw .notFound(Self.accounts, account) }
-    let uid = try record.object(Self.accounts, in: "v1").string("metadata", "uid")
-    let wanted = request.string("metadata", "uid")
+    let uid = try record.object(Self.accounts, in: "v1").metadata.text(\.uid)
+    let wanted = request.metadata.text(\.uid)
     if !wanted.isEmpty, wanted != uid {
       throw .conflict(
         ResourceType(virtual: Self.kind.kind, Self.kind, isNamespaced: true), account,
@@ -60,21 +66,16 @@ public struct TokenRequest: Sendable {
     }
     try check(seconds: seconds(in: request))
 
-    var request = request
-    if request.list("spec", "audiences").isEmpty {
-      request = request.with(
-        path: ["spec", "audiences"], .array(rules.audiences.map(Value.string)))
-    }
-    return request.withMetadata { metadata in
-      metadata["name"] = .string(account)
-      metadata["namespace"] = .string(namespace)
-      metadata["uid"] = .string(uid)
-      metadata["creationTimestamp"] = .string(Timestamp.text(stamp.seconds))
+    var request = Object(request)
+    if request.spec.audiences.isEmpty { request.spec[\.audiences] = ListView(rules.audiences).raw }
+    return request.raw.changingMetadata {
+      ($0.name, $0.namespace, $0[\.uid]) = (account, namespace, .string(uid))
+      $0.creationTimestamp = Timestamp.text(stamp.seconds)
     }
   }
 
   private func seconds(in request: Value) -> Int64 {
-    request[path: "spec", "expirationSeconds"]?.integerValue ?? Self.defaultSeconds
+    Object(request).spec[\.expirationSeconds]?.integerValue ?? Self.defaultSeconds
   }
 
   /// Returns a `prepared` request with the issued token, and the warnings for the response.
@@ -84,16 +85,14 @@ public struct TokenRequest: Sendable {
     to request: Value, read: (Bytes) throws(APIError) -> StoredRecord?,
     sign: (Bytes) throws(APIError) -> ByteString
   ) throws(APIError) -> (response: Value, warnings: [ByteString]) {
-    var spec = request["spec"]?.object ?? Value.Object()
+    var spec = Object(request).spec
     var claims = ServiceAccountClaims(
-      issuer: rules.issuers[0], audiences: spec["audiences"]?.elements?.compactMap(\.string) ?? [],
+      issuer: rules.issuers[0], audiences: spec.audiences.strings,
       id: RequestStamp.uniqueIdentifier(
         UInt64(truncatingIfNeeded: stamp.random >> 64), UInt64(truncatingIfNeeded: stamp.random)),
       start: stamp.seconds, end: 0, namespace: namespace,
-      account: .init(name: account, uid: request.string("metadata", "uid")))
-    if let boundRef = spec["boundObjectRef"], boundRef != .null {
-      try bind(&claims, to: boundRef, read)
-    }
+      account: .init(name: account, uid: request.metadata.text(\.uid)))
+    if let boundRef = spec.boundObjectRef { try bind(&claims, to: boundRef, read) }
     var warnings: [ByteString] = []
     var granted = seconds(in: request)
     if let most = rules.secondsMax, granted > most {
@@ -108,24 +107,23 @@ public struct TokenRequest: Sendable {
       // The extended lifetime is not limited by `secondsMax`.
       claims.end = stamp.seconds + Self.extendedSeconds
     }
-    spec["expirationSeconds"] = .integer(granted)
-    if spec["boundObjectRef"] == nil { spec["boundObjectRef"] = .null }
-    let status: Value.Object = [
-      "token": .string(try sign(claims.json)),
-      "expirationTimestamp": .string(Timestamp.text(stamp.seconds + granted)),
-    ]
-    return (request.with("spec", .object(spec)).with("status", .object(status)), warnings)
+    spec.expirationSeconds = granted
+    if spec[\.boundObjectRef] == nil { spec[\.boundObjectRef] = .null }
+    var status = TokenRequestStatus()
+    status.token = try sign(claims.json)
+    status.expirationTimestamp = Timestamp.text(stamp.seconds + granted)
+    return (Object(request).changed { ($0.spec, $0.status) = (spec, status) }.raw, warnings)
   }
 
   /// Checks that any name and namespace in the body match the path.
-  private func check(_ metadata: Value) throws(APIError) {
-    for (field, wanted) in [("name", account), ("namespace", namespace)] {
-      let given = metadata.string(field)
+  private func check(_ metadata: ObjectMeta) throws(APIError) {
+    for (field, wanted) in [(\ObjectMeta.name, account), (\.namespace, namespace)] {
+      let given = metadata.text(field)
       if given.isEmpty || given == wanted { continue }
       throw invalid(
         account,
         .invalid(
-          "metadata.\(field)", .string(given),
+          "\(\Object.metadata).\(field)", .string(given),
           "must match the service account \(field) if specified"
         ))
     }
@@ -136,7 +134,7 @@ public struct TokenRequest: Sendable {
     throw invalid(
       "",
       .invalid(
-        "spec.expirationSeconds", .integer(seconds),
+        \Object.spec.expirationSeconds, .integer(seconds),
         seconds < Self.secondsAllowed.lowerBound
           ? "may not specify a duration less than 10 minutes"
           : "may not specify a duration larger than 2^32 seconds"))
@@ -147,26 +145,26 @@ public struct TokenRequest: Sendable {
   }
 
   private func bind(
-    _ claims: inout ServiceAccountClaims, to boundRef: Value,
+    _ claims: inout ServiceAccountClaims, to boundRef: BoundObjectReference,
     _ read: (Bytes) throws(APIError) -> StoredRecord?
   ) throws(APIError) {
-    let kind = boundRef.string("kind")
-    let name = boundRef.string("name")
-    let parts = boundRef.string("apiVersion").split(
+    let kind = boundRef.text(\.kind)
+    let name = boundRef.text(\.name)
+    let parts = boundRef.text(\.apiVersion).split(
       separator: "/", omittingEmptySubsequences: false)
     let group = parts.count > 1 ? ByteString(parts[0]) : ""
     let uid: ByteString
     switch (group, kind) {
     case ("", "Pod"):
       let pod = try object(.builtIn("pods"), name, read)
-      guard pod.string("spec", "serviceAccountName") == account else {
+      guard Pod(pod).spec.text(\.serviceAccountName) == account else {
         throw .badRequest(
           "cannot bind token for serviceaccount \(GoText.quoted(account)) to pod running with "
             + "different serviceaccount name.")
       }
-      uid = pod.string("metadata", "uid")
+      uid = pod.metadata.text(\.uid)
       claims.pod = .init(name: name, uid: uid)
-      let nodeName = pod.string("spec", "nodeName")
+      let nodeName = Pod(pod).spec.text(\.nodeName)
       if !nodeName.isEmpty {
         // The pod's node may not exist yet, or may have been deleted.
         let node = try read(ResourceType.builtIn("nodes").key(namespace: nil, name: nodeName))
@@ -174,16 +172,16 @@ public struct TokenRequest: Sendable {
         claims.node = .init(name: nodeName, uid: found?.uid ?? "")
       }
     case ("", "Secret"):
-      uid = try object(.builtIn("secrets"), name, read).string("metadata", "uid")
+      uid = try object(.builtIn("secrets"), name, read).metadata.text(\.uid)
       claims.secret = .init(name: name, uid: uid)
     case ("", "Node"):
-      uid = try object(.builtIn("nodes"), name, read).string("metadata", "uid")
+      uid = try object(.builtIn("nodes"), name, read).metadata.text(\.uid)
       claims.node = .init(name: name, uid: uid)
     default:
       throw .badRequest(
         "cannot bind token to object of type \(group)/\(parts.last ?? ""), Kind=\(kind)")
     }
-    let wanted = boundRef.string("uid")
+    let wanted = boundRef.text(\.uid)
     if wanted.isEmpty || wanted == uid { return }
     var details = APIError.Details()
     (details.name, details.kind) = (name, kind)
