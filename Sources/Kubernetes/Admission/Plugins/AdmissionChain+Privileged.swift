@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 public import Documents
 internal import Kinds
@@ -10,20 +11,24 @@ extension AdmissionChain {
     if settings.allowsPrivileged || target.type.isCustom { return [] }
     let found =
       target.type.isA(.podTemplates)
-      ? object["template"].map { (pod: $0, path: "template.spec") } : PodTemplates.pod(in: object)
+      ? PodTemplate(object)[\.template].map {
+        (pod: $0, path: (\PodTemplate.template.spec).fieldPath)
+      } : PodTemplates.pod(in: object)
     guard let (pod, path) = found else { return [] }
-    let hostProcess = ["securityContext", "windowsOptions", "hostProcess"]
+    let spec = Pod(pod).spec
+    let inherited = spec[\.securityContext?.windowsOptions?.hostProcess]
     var errors: [FieldError] = []
     var hasHostProcess = false
-    for list in ["containers", "initContainers", "ephemeralContainers"] {
-      for (index, container) in pod.list("spec", list).enumerated() {
-        if container[path: "securityContext", "privileged"] == true {
+    for list in [\PodSpec.containers, \.initContainers, \.ephemeralContainers] as [PodSpec.Field] {
+      for (index, container) in spec.containers(in: list).enumerated() {
+        if container.securityContext?.privileged == true {
           errors.append(
             .forbidden(
-              "\(path).\(list)[\(index)].securityContext.privileged", "disallowed by cluster policy"
+              "\(path).\(list)[\(index)].\(\Container.securityContext?.privileged)",
+              "disallowed by cluster policy"
             ))
         }
-        if container.value(at: hostProcess) ?? pod.value(at: ["spec"] + hostProcess) == true {
+        if container[\.securityContext?.windowsOptions?.hostProcess] ?? inherited == true {
           hasHostProcess = true
         }
       }

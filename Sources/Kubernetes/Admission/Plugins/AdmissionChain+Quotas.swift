@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 public import Documents
 public import Primitives
@@ -37,7 +38,7 @@ extension AdmissionChain {
     let new = CountedObject(object, type)
     let matching = quotas.quotas.filter { $0.concerns(new, type) }
     let containers =
-      object.list("spec", "containers").count + object.list("spec", "initContainers").count
+      Pod(object).spec.containers.count + Pod(object).spec.initContainers.count
     try WorkBudget.require(steps: matching.count * (1_000 + 500 * containers))
     for quota in matching { try check(object, quota) }
     let former = old.map { CountedObject($0, type) }

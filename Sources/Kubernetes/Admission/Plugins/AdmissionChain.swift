@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 public import Authorization
 internal import Documents
@@ -96,7 +97,7 @@ public struct AdmissionChain: Sendable {
 
   func forbidden(_ message: ByteString) -> APIError { target.denial(message) }
 
-  var namespaceLabels: Value? { namespace?.object?[path: "metadata", "labels"] }
+  var namespaceLabels: Value? { namespace?.object?.metadata[\.labels] }
 
   /// The precondition that the Namespace has not changed.
   public var namespaceRecord: [RelatedRecord] {
@@ -109,9 +110,9 @@ public struct AdmissionChain: Sendable {
   func defaults(_ type: ResourceType, _ annotation: ByteString) -> [ByteString] {
     var classes: [(time: ByteString, name: ByteString)] = []
     for object in objects(type)
-    where object[path: "metadata", "annotations", annotation] == "true" {
+    where object.metadata[\.annotations]?[annotation] == "true" {
       classes.append(
-        (object.string("metadata", "creationTimestamp"), object.string("metadata", "name")))
+        (object.metadata.text(\.creationTimestamp), object.metadata.text(\.name)))
     }
     classes.sort { $0.time == $1.time ? $0.name < $1.name : $0.time > $1.time }
     return classes.map(\.name)

@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 internal import Authorization
 public import Documents
@@ -11,13 +12,18 @@ public enum AdmissionObjectRules {
     -> [FieldError]
   {
     guard type.group == ParameterGuard.group else { return [] }
-    if let old, old["spec"] == object["spec"], old["webhooks"] == object["webhooks"] { return [] }
+    typealias Configuration = ValidatingWebhookConfiguration
+    if let old, GenericObject(old)[\.spec] == GenericObject(object)[\.spec],
+      Configuration(old)[\.webhooks] == Configuration(object)[\.webhooks]
+    {
+      return []
+    }
     switch type {
     case .validatingAdmissionPolicies: return ValidatingPolicy(object).errors
     case .mutatingAdmissionPolicies: return MutatingPolicy(object).errors
     case .validatingWebhookConfigurations, .mutatingWebhookConfigurations:
       return Webhook.all(in: object).enumerated().flatMap { index, webhook in
-        webhook.errors(at: "webhooks[\(index)]")
+        webhook.errors(at: "\(\Configuration.webhooks)[\(index)]")
       }
     default: return []
     }

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -50,15 +51,28 @@ extension AdmissionPlugin {
   func checkDeletion(_ chain: AdmissionChain) throws(APIError) {}
 }
 
+extension PodSpec {
+  func containers(in list: PartialKeyPath<PodSpec>) -> ListView<Container> {
+    ListView(raw: self[list] ?? .null)
+  }
+
+  /// The containers of each list, in the order in which they start.
+  var containersByList: [ListView<Container>] {
+    [initContainers, containers, containers(in: \.ephemeralContainers)]
+  }
+}
+
 extension Value {
   /// Modifies `spec`, if present. It is removed from the object during the change, to avoid a copy-on-write.
-  mutating func withSpec(_ change: (inout Value.Object) throws(APIError) -> Void) throws(APIError) {
-    guard case .object(var object) = self, case .object(var spec)? = object["spec"] else { return }
+  mutating func withSpec(_ change: (inout PodSpec) throws(APIError) -> Void) throws(APIError) {
+    var pod = Pod(self)
+    var spec = pod.spec
+    guard case .object = spec.raw else { return }
     self = .null
-    object["spec"] = .null
+    pod.spec = PodSpec()
     defer {
-      object["spec"] = .object(spec)
-      self = .object(object)
+      pod.spec = spec
+      self = pod.raw
     }
     try change(&spec)
   }

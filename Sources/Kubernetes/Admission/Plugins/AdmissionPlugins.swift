@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 public import APIMachinery
 public import Documents
 public import Primitives
@@ -80,7 +82,8 @@ extension AdmissionChain {
     var body = body
     // No built-in plugin handles CONNECT, whose options have no metadata.
     if operation == .create {
-      body = try mutate(body.withMetadata { $0["namespace"] = target.namespace.map(Value.string) })
+      body = try mutate(
+        body.changingMetadata { $0[\.namespace] = target.namespace.map(Value.string) })
     }
     body = try prepare(mutateDynamically(body, by: operation))
     let warnings = try operation == .create ? validate(body) : []

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import Documents
@@ -16,13 +17,14 @@ enum CertificateSignerPlugin: AdmissionPlugin {
   func validate(
     _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
   ) throws(APIError) -> [ByteString] {
+    let (object, old) = (CertificateSigningRequest(object), CertificateSigningRequest(old))
     let isUnchanged =
-      object.string("status", "certificate") == old.string("status", "certificate")
-      && object.list("status", "conditions") == old.list("status", "conditions")
+      object.status.text(\.certificate) == old.status.text(\.certificate)
+      && object.status.conditions.values == old.status.conditions.values
     if self == .signing, isUnchanged { return [] }
 
     let verb = self == .approval ? "approve" : "sign"
-    let signer = old.string("spec", "signerName")
+    let signer = old.spec.text(\.signerName)
     let domain = signer.prefix { $0 != "/" }
     let isAllowed = [signer, "\(domain)/*"].contains {
       chain.isAuthorized(

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -13,12 +14,11 @@ struct DefaultIngressClassPlugin: AdmissionPlugin {
   }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
-    guard object[path: "spec", "ingressClassName"] == nil,
-      object[path: "metadata", "annotations", "kubernetes.io/ingress.class"] == nil
+    guard Ingress(object).spec[\.ingressClassName] == nil,
+      object.metadata[\.annotations]?["kubernetes.io/ingress.class"] == nil
     else { return }
     let names = chain.defaults(.ingressClasses, "ingressclass.kubernetes.io/is-default-class")
     guard let name = names.first else { return }
-    object = object.with(
-      "spec", (object["spec"] ?? .emptyObject).with("ingressClassName", .string(name)))
+    object = Ingress(object).changed { $0.spec[\.ingressClassName] = .string(name) }.raw
   }
 }

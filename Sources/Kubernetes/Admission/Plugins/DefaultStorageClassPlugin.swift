@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -13,10 +14,12 @@ struct DefaultStorageClassPlugin: AdmissionPlugin {
   }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
-    guard object[path: "spec", "storageClassName"] == nil,
+    var claim = PersistentVolumeClaim(object)
+    guard claim.spec.isPresent, claim.spec[\.storageClassName] == nil,
       let name = chain.defaults(.storageClasses, "storageclass.kubernetes.io/is-default-class")
         .first
     else { return }
-    object = object.with("spec", object["spec"]?.with("storageClassName", .string(name)))
+    claim.spec[\.storageClassName] = .string(name)
+    object = claim.raw
   }
 }

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Kinds
@@ -10,18 +12,18 @@ struct DefaultTolerationSecondsPlugin: AdmissionPlugin {
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
     try object.withSpec { (spec) throws(APIError) in
-      var tolerations = spec["tolerations"]?.elements ?? []
+      var tolerations = spec.tolerations
       for (key, toleration) in Self.defaultTolerations {
         let isTolerated = tolerations.contains {
-          ["", key].contains($0.string("key")) && ["", "NoExecute"].contains($0.string("effect"))
+          ["", key].contains($0.text(\.key)) && ["", "NoExecute"].contains($0.text(\.effect))
         }
         if !isTolerated { tolerations.append(toleration) }
       }
-      spec["tolerations"] = .array(tolerations)
+      spec.tolerations = tolerations
     }
   }
 
   private static let defaultTolerations = InjectedValue.tolerations.map { part in
-    (key: part.value.string("key"), toleration: part.value)
+    (key: Toleration(part.value).key, toleration: Toleration(part.value))
   }
 }

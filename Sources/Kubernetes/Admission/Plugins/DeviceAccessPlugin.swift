@@ -1,3 +1,5 @@
+internal import Kinds
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import Documents
@@ -16,11 +18,12 @@ struct DeviceAccessPlugin: AdmissionPlugin {
   private static let label = "resource.kubernetes.io/admin-access"
 
   func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
-    let requests =
-      (object[path: "spec", "spec"] ?? object["spec"])?.list("devices", "requests").map {
-        $0["exactly"] ?? .null
-      } ?? []
-    return try finish(adminErrors(in: requests, at: "spec.devices.requests", chain), object, chain)
+    let spec = ResourceClaimTemplate(object).spec[\.spec].map(ResourceClaimSpec.init(raw:))
+    let access = (spec ?? ResourceClaim(object).spec).devices.requests.map {
+      $0.exactly?.adminAccess
+    }
+    let errors = adminErrors(in: access, at: \.spec.devices.requests, chain)
+    return try finish(errors, object, chain)
   }
 
   func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: ByteString) -> [Bytes] {
@@ -30,14 +33,12 @@ struct DeviceAccessPlugin: AdmissionPlugin {
   func validate(
     _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
   ) throws(APIError) -> [ByteString] {
-    let (status, before) = (object["status"] ?? .emptyObject, old["status"] ?? .emptyObject)
+    let (status, before) = (ResourceClaim(object).status, ResourceClaim(old).status)
     var errors: [FieldError] = []
-    if !before.list("allocation", "devices", "results").contains(where: {
-      $0["adminAccess"] == true
-    }) {
+    if before.allocation?.devices.results.contains(where: { $0.adminAccess == true }) != true {
       errors = adminErrors(
-        in: status.list("allocation", "devices", "results"),
-        at: "status.allocation.devices.results", chain)
+        in: status.allocation?.devices.results.map(\.adminAccess) ?? [],
+        at: \.status.allocation?.devices.results, chain)
     }
     guard let (authorizer, verb) = chain.authorization else {
       return try finish(errors, object, chain)
@@ -58,42 +59,44 @@ struct DeviceAccessPlugin: AdmissionPlugin {
       return requests.contains { authorizer.allows($0, to: user) }
         ? nil : requests[0].forbidden(for: user.name).message
     }
-    if status["allocation"] != before["allocation"]
-      || status.list("reservedFor") != before.list("reservedFor"),
+    if status[\.allocation] != before[\.allocation]
+      || status.reservedFor != before.reservedFor,
       let reason = denial([verb], "binding")
     {
       let rule =
         #"changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="\#(verb)""#
-      errors.append(.forbidden("status.allocation", "\(rule) permission: \(reason)"))
+      errors.append(.forbidden(\ResourceClaim.status.allocation, "\(rule) permission: \(reason)"))
     }
-    if let allocation = status["allocation"] {
+    if let allocation = status[\.allocation] {
       let verbs =
         (Self.runs(user, onNodeOf: allocation) ? ["associated-node:" + verb] : []) + [
           "arbitrary-node:" + verb
         ]
-      let changed = Set(status.list("devices")).symmetricDifference(before.list("devices"))
-      for driver in Set(changed.map { $0.string("driver") }).sorted() {
+      let changed = Set(status.devices).symmetricDifference(before.devices)
+      for driver in Set(changed.map { $0.text(\.driver) }).sorted() {
         guard
           let reason = denial(
             verbs, "driver", name: driver, namespace: chain.target.namespace ?? "")
         else { continue }
         let rule =
           #"changing status.devices requires resource="resourceclaims/driver", verb="[\#(verbs.joined(separator: " "))]""#
-        errors.append(.forbidden("status.devices", "\(rule) permission: \(reason)"))
+        errors.append(.forbidden(\ResourceClaim.status.devices, "\(rule) permission: \(reason)"))
       }
     }
     return try finish(errors, object, chain)
   }
 
-  private func adminErrors(in items: [Value], at path: ByteString, _ chain: AdmissionChain)
+  private func adminErrors(
+    in access: [Bool?], at path: PartialKeyPath<ResourceClaim>, _ chain: AdmissionChain
+  )
     -> [FieldError]
   {
     guard chain.namespaceLabels?[Self.label] != "true",
-      let index = items.firstIndex(where: { $0["adminAccess"] == true })
+      let index = access.firstIndex(of: true)
     else { return [] }
     return [
       .forbidden(
-        "\(path)[\(index)].adminAccess",
+        "\(path)[\(index)].\(\ExactDeviceRequest.adminAccess)",
         "admin access to devices requires the `\(Self.label): true` label on the containing namespace"
       )
     ]
@@ -112,11 +115,10 @@ struct DeviceAccessPlugin: AdmissionPlugin {
       let nodes = user.extra.first(where: { $0.name == "authentication.kubernetes.io/node-name" })?
         .values, nodes.count == 1
     else { return false }
-    let field: Value = .object([
-      "key": "metadata.name", "operator": "In", "values": .array([.string(nodes[0])]),
-    ])
-    return allocation.list("nodeSelector", "nodeSelectorTerms") == [
-      .object(["matchFields": .array([field])])
-    ]
+    let field = NodeSelectorRequirement {
+      ($0.key, $0.operator, $0.values) = ("metadata.name", .in, [nodes[0]])
+    }
+    let term = NodeSelectorTerm { $0.matchFields = [field] }
+    return AllocationResult(allocation).nodeSelector?.nodeSelectorTerms == [term]
   }
 }

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -11,45 +13,51 @@ enum LimitRanger {
     var pod = pod
     for range in ranges {
       var notes: [ByteString] = []
-      for item in range.list("spec", "limits") where item["type"] == "Container" {
+      for item in LimitRange(range).spec.limits where item.type == "Container" {
         pod = defaulted(pod, item, &notes)
       }
       if notes.isEmpty { continue }
-      pod = pod.withMetadata {
-        $0["annotations"] = ($0["annotations"] ?? .emptyObject)
+      pod = pod.changingMetadata {
+        $0[\.annotations] = ($0[\.annotations] ?? .emptyObject)
           .with(annotation, .string("LimitRanger plugin set: " + notes.joined(separator: "; ")))
       }
     }
     return pod
   }
 
-  private static func defaulted(_ pod: Value, _ item: Value, _ notes: inout [ByteString]) -> Value {
-    guard case .object(var spec)? = pod["spec"] else { return pod }
-    for (list, title) in [("containers", "container"), ("initContainers", "init container")] {
+  private static func defaulted(_ pod: Value, _ item: LimitRangeItem, _ notes: inout [ByteString])
+    -> Value
+  {
+    var spec = Pod(pod).spec
+    guard case .object = spec.raw else { return pod }
+    for (list, title) in [(\PodSpec.containers, "container"), (\.initContainers, "init container")]
+    {
       guard let containers = spec[list]?.elements else { continue }
       var completed: [Value] = []
-      for container in containers {
-        var resources = container["resources"]?.object ?? Value.Object()
+      for var container in containers.map(Container.init(raw:)) {
+        var resources = container.resources.isEmpty ? ResourceRequirements() : container.resources
         for (field, source, word) in [
-          ("requests", "defaultRequest", "request"), ("limits", "default", "limit"),
+          (\ResourceRequirements.requests, item.defaultRequest, "request"),
+          (\.limits, item.default, "limit"),
         ] {
           var amounts = resources[field]?.object ?? Value.Object()
-          let count = item[source]?.object?.count ?? 0
+          let count = source.count
           guard WorkBudget.spend(steps: 50 + count * (100 + amounts.count / 4)) else { return pod }
-          let added = (item[source]?.object?.members ?? []).filter { amounts[$0.name] == nil }
+          let added = source.object.members.filter { amounts[$0.name] == nil }
           if added.isEmpty { continue }
           for member in added { amounts[member.name] = member.value }
           resources[field] = .object(amounts)
           let note =
             added.map(\.name).joined(separator: ", ") + " \(word) for \(title) "
-            + container.string("name")
+            + container.text(\.name)
           if WorkBudget.spend(bytes: note.utf8.count) { notes.append(note) }
         }
-        completed.append(container.with("resources", .object(resources)))
+        container.resources = resources
+        completed.append(container.raw)
       }
       spec[list] = .array(completed)
     }
-    return pod.with("spec", .object(spec))
+    return Pod(pod).changed { $0.spec = spec }.raw
   }
 
   private struct Amounts {
@@ -71,11 +79,11 @@ enum LimitRanger {
       }
     }
 
-    init(_ resources: Value?) {
-      for member in resources?["requests"]?.object?.members ?? [] {
+    init(_ resources: ResourceRequirements) {
+      for member in resources.requests.object.members {
         requests[member.name] = Quantity(member.value.string ?? "")
       }
-      for member in resources?["limits"]?.object?.members ?? [] {
+      for member in resources.limits.object.members {
         limits[member.name] = Quantity(member.value.string ?? "")
       }
     }
@@ -85,16 +93,16 @@ enum LimitRanger {
   static func errorMessages(about object: Value, _ type: ResourceType, _ ranges: [Value])
     -> [ByteString]
   {
-    let items = ranges.flatMap { $0.list("spec", "limits") }
+    let items = ranges.flatMap { LimitRange($0).spec.limits }
     if items.isEmpty { return [] }
     switch type {
     case .pods:
-      let main = object.list("spec", "containers").map { Amounts($0["resources"]) }
-      let first = object.list("spec", "initContainers").map { Amounts($0["resources"]) }
+      let main = Pod(object).spec.containers.map { Amounts($0.resources) }
+      let first = Pod(object).spec.initContainers.map { Amounts($0.resources) }
       let total = Amounts(ofPod: main, first)
       return items.flatMap { item -> [ByteString] in
         if WorkBudget.isExceeded { return [] }
-        switch item["type"] {
+        switch item.type {
         case "Container":
           return (main + first).flatMap { errorMessages($0, item, "Container") }
         case "Pod": return errorMessages(total, item, "Pod")
@@ -102,8 +110,9 @@ enum LimitRanger {
         }
       }
     case .persistentVolumeClaims:
-      let amounts = Amounts(object[path: "spec", "resources"])
-      return items.filter { $0["type"] == "PersistentVolumeClaim" }.flatMap {
+      let amounts = Amounts(
+        PersistentVolumeClaim(object).spec.resources.as(ResourceRequirements.self))
+      return items.filter { $0.type == "PersistentVolumeClaim" }.flatMap {
         errorMessages(ofClaim: amounts, $0)
       }
     default: return []
@@ -111,13 +120,13 @@ enum LimitRanger {
   }
 
   private static func errorMessages(
-    _ amounts: Amounts, _ item: Value, _ title: ByteString
+    _ amounts: Amounts, _ item: LimitRangeItem, _ title: ByteString
   ) -> [ByteString] {
-    let bounds = item.object?.members.reduce(1) { $0 + ($1.value.object?.count ?? 0) } ?? 1
+    let bounds = item.raw.object?.members.reduce(1) { $0 + ($1.value.object?.count ?? 0) } ?? 1
     guard WorkBudget.spend(steps: 100 * bounds) else { return [] }
     var errorMessages: [ByteString] = []
     defer { WorkBudget.charge(bytes: errorMessages.reduce(0) { $0 + $1.utf8.count }) }
-    for member in item["min"]?.object?.members ?? [] {
+    for member in item.min.object.members {
       guard let bound = Quantity(member.value.string ?? "") else { continue }
       let start = "minimum \(member.name) usage per \(title) is \(bound.canonical)"
       if let request = amounts.requests[member.name] {
@@ -130,7 +139,7 @@ enum LimitRanger {
         errorMessages.append("\(start).  No request is specified")
       }
     }
-    for member in item["maxLimitRequestRatio"]?.object?.members ?? [] {
+    for member in item.maxLimitRequestRatio.object.members {
       guard let bound = Quantity(member.value.string ?? "") else { continue }
       let start =
         "\(member.name) max limit to request ratio per \(title) is \(bound.canonical), but "
@@ -149,7 +158,7 @@ enum LimitRanger {
             + ByteString(repeating: "0", count: 6 - fraction.utf8.count) + fraction)
       }
     }
-    for member in item["max"]?.object?.members ?? [] {
+    for member in item.max.object.members {
       guard let bound = Quantity(member.value.string ?? "") else { continue }
       let start = "maximum \(member.name) usage per \(title) is \(bound.canonical)"
       if let limit = amounts.limits[member.name] {
@@ -166,13 +175,15 @@ enum LimitRanger {
     return errorMessages
   }
 
-  private static func errorMessages(ofClaim amounts: Amounts, _ item: Value) -> [ByteString] {
+  private static func errorMessages(ofClaim amounts: Amounts, _ item: LimitRangeItem)
+    -> [ByteString]
+  {
     guard let request = amounts.requests["storage"] else { return [] }
     var errorMessages: [ByteString] = []
-    for (list, word) in [("min", "minimum"), ("max", "maximum")] {
-      guard let bound = Quantity(item.string(list, "storage")) else { continue }
+    for (bounds, word) in [(item.min, "minimum"), (item.max, "maximum")] {
+      guard let bound = Quantity(bounds.raw.string("storage")) else { continue }
       let isKept =
-        list == "min"
+        word == "minimum"
         ? request.billionths >= bound.billionths : request.billionths <= bound.billionths
       if isKept { continue }
       errorMessages.append(

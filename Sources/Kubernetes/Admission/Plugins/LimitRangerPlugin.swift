@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -39,8 +40,9 @@ extension LimitRangerPlugin {
   func mutate(
     _ object: inout Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
   ) {
-    guard subresource == "resize", old[path: "metadata", "deletionTimestamp"] == nil else { return }
-    object = object.with("spec", LimitRanger.defaulted(object, chain.objects(.limitRanges))["spec"])
+    guard subresource == "resize", old.metadata[\.deletionTimestamp] == nil else { return }
+    let defaulted = Pod(LimitRanger.defaulted(object, chain.objects(.limitRanges)))
+    object = Pod(object).changed { $0[\.spec] = defaulted[\.spec] }.raw
   }
 
   func validate(
@@ -48,7 +50,7 @@ extension LimitRangerPlugin {
   ) throws(APIError) -> [ByteString] {
     let isExempt =
       subresource.isEmpty && chain.target.type.isA(.pods)
-      || old[path: "metadata", "deletionTimestamp"] != nil
+      || old.metadata[\.deletionTimestamp] != nil
     return isExempt ? [] : try validate(object, chain)
   }
 }

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -13,13 +14,14 @@ struct NamespaceLifecyclePlugin: AdmissionPlugin {
     // An access review must not reveal whether its namespace exists.
     guard let name = chain.target.namespace, !chain.target.type.isVirtual else { return }
     guard let namespace = chain.namespace?.object else { throw .notFound(.namespaces, name) }
-    guard namespace[path: "metadata", "deletionTimestamp"] != nil else { return }
+    guard namespace.metadata[\.deletionTimestamp] != nil else { return }
 
     var error = chain.forbidden(
       "unable to create new content in namespace \(name) because it is being terminated")
     error.details?.causes = [
       FieldError(
-        .namespaceTerminating, "metadata.namespace", "namespace \(name) is being terminated")
+        .namespaceTerminating, (\GenericObject.metadata.namespace).fieldPath,
+        "namespace \(name) is being terminated")
     ]
     throw error
   }

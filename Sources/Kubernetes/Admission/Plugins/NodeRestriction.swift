@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import Certificates
@@ -33,9 +34,9 @@ struct NodeRestriction: Sendable {
     case .pods where subresource == "eviction": try checkEviction(of: chain.currentObject())
     case .pods: try checkPod(object, chain.object(.nodes, node))
     case .serviceAccounts where subresource == "token":
-      try NodeTokenRules(node: node, chain: chain).check(object["spec"] ?? .emptyObject)
+      try NodeTokenRules(node: node, chain: chain).check(AuthenticationV1TokenRequest(object).spec)
     case .nodes:
-      if object[path: "spec", "configSource"] != nil {
+      if Node(object).spec[\.configSource] != nil {
         throw forbidden("\(title) is not allowed to create pods with a non-nil configSource")
       }
       let labels = forbiddenLabels(object, replacing: .emptyObject)
@@ -112,7 +113,7 @@ struct NodeRestriction: Sendable {
 
   // MARK: Pods
 
-  private func isOnNode(_ object: Value) -> Bool { object.string("spec", "nodeName") == node }
+  private func isOnNode(_ object: Value) -> Bool { Pod(object).spec.text(\.nodeName) == node }
 
   /// A kubelet may create only mirror pods for its own node, and they must not reference other objects.
   private func checkPod(_ pod: Value, _ owner: Value?) throws(APIError) {
@@ -123,15 +124,15 @@ struct NodeRestriction: Sendable {
     }
     let only = "\(title) can only create pods with"
     if !isOnNode(pod) { throw forbidden("\(only) spec.nodeName set to itself") }
-    let owners = pod.list("metadata", "ownerReferences")
+    let owners = pod.metadata.ownerReferences
     if owners.count > 1 { throw forbidden("\(only) a single owner reference set to itself") }
-    guard let reference = owners.first, reference.string("apiVersion") == "v1",
-      reference.string("kind") == "Node", reference.string("name") == node
+    guard let reference = owners.first, reference.apiVersion == "v1",
+      reference.kind == "Node", reference.text(\.name) == node
     else { throw forbidden("\(only) an owner reference set to itself") }
-    if reference["controller"] != true {
+    if reference.controller != true {
       throw forbidden("\(only) a controller owner reference set to itself")
     }
-    if reference["blockOwnerDeletion"] == true {
+    if reference.blockOwnerDeletion == true {
       throw forbidden("\(title) must not set blockOwnerDeletion on an owner reference")
     }
     guard let owner else {
@@ -140,9 +141,9 @@ struct NodeRestriction: Sendable {
       error.details?.kind = "node"
       throw error
     }
-    let uid = owner.string("metadata", "uid")
-    if uid != reference.string("uid") {
-      throw forbidden("node \(node) UID mismatch: expected \(reference.string("uid")) got \(uid)")
+    let uid = owner.metadata.text(\.uid)
+    if uid != reference.text(\.uid) {
+      throw forbidden("node \(node) UID mismatch: expected \(reference.text(\.uid)) got \(uid)")
     }
     if let reference = Self.reference(in: pod) {
       throw forbidden("\(title) can not create pods that reference \(reference)")
@@ -150,14 +151,14 @@ struct NodeRestriction: Sendable {
   }
 
   /// Volume types that reference objects, as errors name them. ConfigMaps and Secrets are checked separately.
-  private static let volumes: KeyValuePairs = [
-    "csi": "csidrivers (via CSI volumes)", "glusterfs": "endpoints (via glusterFS volumes)",
-    "persistentVolumeClaim": "persistentvolumeclaims",
-    "ephemeral": "persistentvolumeclaims (via ephemeral volumes)",
+  private static let volumes: KeyValuePairs<Volume.Field, ByteString> = [
+    \.csi: "csidrivers (via CSI volumes)", \.glusterfs: "endpoints (via glusterFS volumes)",
+    \.persistentVolumeClaim: "persistentvolumeclaims",
+    \.ephemeral: "persistentvolumeclaims (via ephemeral volumes)",
   ]
-  private static let sources: KeyValuePairs = [
-    "clusterTrustBundle": "clustertrustbundles", "podCertificate": "podcertificates",
-    "serviceAccountToken": "serviceaccounts (via projected volumes)",
+  private static let sources: KeyValuePairs<VolumeProjection.Field, ByteString> = [
+    \.clusterTrustBundle: "clustertrustbundles", \.podCertificate: "podcertificates",
+    \.serviceAccountToken: "serviceaccounts (via projected volumes)",
   ]
 
   /// Returns the first resource that a pod references, or nil if there is none.
@@ -166,10 +167,10 @@ struct NodeRestriction: Sendable {
     {
       return type
     }
-    if !pod.list("spec", "resourceClaims").isEmpty { return "resourceclaims" }
-    for volume in pod.list("spec", "volumes") {
+    if !Pod(pod).spec.resourceClaims.isEmpty { return "resourceclaims" }
+    for volume in Pod(pod).spec.volumes {
       if let found = volumes.first(where: { volume[$0.key] != nil }) { return found.value }
-      for source in volume.list("projected", "sources") {
+      for source in volume.projected?.sources ?? [] {
         if let found = sources.first(where: { source[$0.key] != nil }) { return found.value }
       }
     }
@@ -186,9 +187,10 @@ struct NodeRestriction: Sendable {
     }
     // These fields grant the node read access to ResourceClaims.
     for (field, name) in [
-      ("resourceClaimStatuses", "resource claim statues"),
-      ("extendedResourceClaimStatus", "extended resource claim status"),
-    ] where !Self.agree(on: field, new["status"], old["status"]) {
+      (\.resourceClaimStatuses, "resource claim statues"),
+      (\.extendedResourceClaimStatus, "extended resource claim status"),
+    ] as [(PodStatus.Field, ByteString)]
+    where !Self.agree(on: field, Pod(new).status, Pod(old).status) {
       throw forbidden("\(title) cannot update \(name)")
     }
   }
@@ -196,15 +198,15 @@ struct NodeRestriction: Sendable {
   // MARK: Nodes
 
   private func checkNode(_ new: Value, replacing old: Value) throws(APIError) {
-    if new[path: "spec", "configSource"] != nil,
-      !Self.agree(on: "configSource", new["spec"], old["spec"])
+    if Node(new).spec[\.configSource] != nil,
+      !Self.agree(on: \.spec.configSource, Node(new), Node(old))
     {
       throw forbidden(
         "\(title) is not allowed to update configSource to a new non-nil configSource")
     }
-    for (parent, field) in [("spec", "taints"), ("metadata", "ownerReferences")]
-    where !Self.agree(on: field, new[parent], old[parent]) {
-      throw forbidden("\(title) is not allowed to modify \(field)")
+    for field in [\.spec.taints, \.metadata.ownerReferences] as [Node.Field]
+    where !Self.agree(on: field, Node(new), Node(old)) {
+      throw forbidden("\(title) is not allowed to modify \(field.fieldNames[1])")
     }
     let labels = forbiddenLabels(new, replacing: old)
     if !labels.isEmpty { throw forbidden("is not allowed to modify labels: \(labels)") }
@@ -237,8 +239,7 @@ struct NodeRestriction: Sendable {
   }
 
   private static func labels(_ object: Value) -> [ByteString: ByteString] {
-    let labels = object[path: "metadata", "labels"]?.object?.members ?? []
-    return Dictionary(labels.map { ($0.name, $0.value.string ?? "") }) { $1 }
+    Dictionary(object.metadata.labels.map { ($0.key, $0.value) }) { $1 }
   }
 
   // MARK: Other objects
@@ -259,17 +260,19 @@ struct NodeRestriction: Sendable {
 
   /// Returns a PVC without the fields that a kubelet may update.
   private static func withoutKubeletFields(_ claim: Value) -> Value {
-    var status = claim["status"]?.object ?? Value.Object()
-    for field in ["allocatedResourceStatuses", "allocatedResources", "capacity", "conditions"] {
-      status[field] = nil
+    var claim = PersistentVolumeClaim(claim)
+    let status = claim.status.changed {
+      ($0.allocatedResourceStatuses, $0.allocatedResources) = ([:], [:])
+      ($0.capacity, $0.conditions) = ([:], [])
     }
-    return claim.with("status", status.isEmpty ? nil : .object(status)).withMetadata {
-      ($0["managedFields"], $0["resourceVersion"]) = (nil, nil)
-    }
+    claim[\.status] = status.isEmpty ? nil : status.raw
+    return claim.raw.changingMetadata { ($0.managedFields, $0.resourceVersion) = ([], "") }
   }
 
   /// Whether a field is equal in two objects, treating null, an empty string and an empty list as absent.
-  private static func agree(on field: ByteString, _ object: Value?, _ other: Value?) -> Bool {
+  private static func agree<View: ObjectView>(
+    on field: PartialKeyPath<View>, _ object: View, _ other: View
+  ) -> Bool {
     func plain(_ value: Value?) -> Value? {
       switch value {
       case .array(let elements)?:
@@ -284,6 +287,6 @@ struct NodeRestriction: Sendable {
       default: return value
       }
     }
-    return plain(object?[field]) == plain(other?[field])
+    return plain(object[field]) == plain(other[field])
   }
 }

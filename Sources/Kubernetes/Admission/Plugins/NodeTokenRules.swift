@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import Documents
@@ -12,67 +13,65 @@ struct NodeTokenRules {
   let node: ByteString
   let chain: AdmissionChain
 
-  func check(_ spec: Value) throws(APIError) {
-    let boundRef = spec["boundObjectRef"] ?? .emptyObject
-    let name = boundRef.string("name")
-    guard boundRef.string("apiVersion") == "v1", boundRef.string("kind") == "Pod", !name.isEmpty
+  func check(_ spec: TokenRequestSpec) throws(APIError) {
+    let boundRef = spec.boundObjectRef ?? BoundObjectReference()
+    let name = boundRef.text(\.name)
+    guard boundRef.apiVersion == "v1", boundRef.kind == "Pod", !name.isEmpty
     else {
       throw chain.forbidden("node requested token not bound to a pod")
     }
-    let uid = boundRef.string("uid")
+    let uid = boundRef.text(\.uid)
     if uid.isEmpty {
       throw chain.forbidden("node requested token with a pod binding without a uid")
     }
     guard let pod = try chain.storedObject(.pods, name) else { throw NodeRules.missingPod(name) }
-    if pod.string("metadata", "uid") != uid {
+    if pod.metadata.text(\.uid) != uid {
       throw chain.forbidden(
         "the UID in the bound object reference (\(uid)) does not match the UID in record. The object "
           + "might have been deleted and then recreated")
     }
-    if pod.string("spec", "nodeName") != node {
+    if Pod(pod).spec.text(\.nodeName) != node {
       throw chain.forbidden("node requested token bound to a pod scheduled on a different node")
     }
-    let audiences = spec.list("audiences").compactMap(\.string)
+    let audiences = spec.audiences.strings
     if audiences.count > 1 { throw chain.forbidden("node may only request 0 or 1 audiences") }
     try check(audience: audiences.first ?? "", of: pod)
   }
 
   /// The CSI drivers that in-tree volume types are migrated to.
-  private static let drivers: KeyValuePairs = [
-    "awsElasticBlockStore": "ebs.csi.aws.com", "azureDisk": "disk.csi.azure.com",
-    "azureFile": "file.csi.azure.com", "cinder": "cinder.csi.openstack.org",
-    "gcePersistentDisk": "pd.csi.storage.gke.io", "portworxVolume": "pxd.portworx.com",
-    "vsphereVolume": "csi.vsphere.vmware.com",
+  private static let drivers: KeyValuePairs<Volume.Field, ByteString> = [
+    \.awsElasticBlockStore: "ebs.csi.aws.com", \.azureDisk: "disk.csi.azure.com",
+    \.azureFile: "file.csi.azure.com", \.cinder: "cinder.csi.openstack.org",
+    \.gcePersistentDisk: "pd.csi.storage.gke.io", \.portworxVolume: "pxd.portworx.com",
+    \.vsphereVolume: "csi.vsphere.vmware.com",
   ]
 
-  private static func driver(_ source: Value) -> ByteString {
-    let name = source.string("csi", "driver")
+  private static func driver(_ source: Volume) -> ByteString {
+    let name = source.text(\.csi?.driver)
     return name.isEmpty ? drivers.first { source[$0.key] != nil }?.value ?? "" : name
   }
 
   /// Checks that a projected volume or CSI driver of the pod uses the audience, or that the authorizer allows it.
   private func check(audience: ByteString, of pod: Value) throws(APIError) {
-    for volume in pod.list("spec", "volumes") {
-      let isNamed = volume.list("projected", "sources").contains {
-        $0["serviceAccountToken"] != nil && $0.string("serviceAccountToken", "audience") == audience
+    for volume in Pod(pod).spec.volumes {
+      let isNamed = (volume.projected?.sources ?? []).contains {
+        $0[\.serviceAccountToken] != nil && $0.text(\.serviceAccountToken?.audience) == audience
       }
       if isNamed { return }
       var source = volume
-      var claim = volume.string("persistentVolumeClaim", "claimName")
-      if volume["ephemeral"] != nil {
-        claim = pod.string("metadata", "name") + "-" + volume.string("name")
+      var claim = volume.text(\.persistentVolumeClaim?.claimName)
+      if volume[\.ephemeral] != nil {
+        claim = pod.metadata.text(\.name) + "-" + volume.text(\.name)
       }
       if !claim.isEmpty {
-        let name =
-          try chain.storedObject(.persistentVolumeClaims, claim)?.string("spec", "volumeName") ?? ""
-        source =
-          try chain.storedObject(.builtIn("persistentvolumes"), name)?["spec"] ?? .emptyObject
+        let stored = try chain.storedObject(.persistentVolumeClaims, claim)
+        let name = PersistentVolumeClaim(stored ?? .null).spec.text(\.volumeName)
+        let bound = try chain.storedObject(.builtIn("persistentvolumes"), name)
+        source = PersistentVolume(bound ?? .null).spec.as(Volume.self)
       }
       let driver = try chain.storedObject(.builtIn("csidrivers"), Self.driver(source))
-      let isDriven = driver?.list("spec", "tokenRequests").contains {
-        $0.string("audience") == audience
-      }
-      if isDriven ?? false { return }
+      let requests = CSIDriver(driver ?? .null).spec.tokenRequests
+      if requests.contains(where: { $0.text(\.audience) == audience }) { return }
     }
     let right = AuthorizationAttributes(
       "request-serviceaccounts-token-audience", audience, name: chain.target.name,

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 public import APIMachinery
 public import Documents
 internal import Encoding
@@ -89,10 +91,10 @@ public struct ObjectMutation {
     var parameters: Value?
 
     var identity: ByteString {
-      let metadata = parameters?["metadata"]
+      let metadata = parameters?.metadata
       return [
-        "policy", policy.base.name, binding.name, metadata?.string("namespace") ?? "",
-        metadata?.string("name") ?? "",
+        "policy", policy.base.name, binding.name, metadata?.text(\.namespace) ?? "",
+        metadata?.text(\.name) ?? "",
       ].joined(separator: "/")
     }
   }
@@ -190,7 +192,10 @@ public struct ObjectMutation {
         throw .internalError(error.message)
       }
     }
-    object = object.with("apiVersion", .string(kind.apiVersion)).with("kind", .string(kind.kind))
+    object =
+      GenericObject(object).changed {
+        ($0[\.apiVersion], $0[\.kind]) = (kind.apiVersion.raw, kind.kind.raw)
+      }.raw
     if kind != request.kind {
       object = try request.target.converted(object, to: request.kind.apiVersion)
     }

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import Documents
@@ -19,33 +20,31 @@ struct OwnerReferencesPlugin: AdmissionPlugin {
   func validate(
     _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
   ) throws(APIError) -> [ByteString] {
-    if owners(of: object) == owners(of: old) { return [] }
+    if object.metadata.ownerReferences == old.metadata.ownerReferences { return [] }
     let target = chain.target
     let deletion = AuthorizationAttributes(
       "delete", target.type.plural, apiGroup: target.type.group, name: target.name,
       namespace: target.type.isA(.namespaces) ? target.name : target.namespace ?? "")
     try require(deletion, chain, or: "cannot set an ownerRef on a resource you can't delete")
 
-    let blocked = Set(blockedOwners(of: old).map { $0.string("uid") })
-    for owner in blockedOwners(of: object) where !blocked.contains(owner.string("uid")) {
+    let blocked = Set(blockedOwners(of: old).map { $0.text(\.uid) })
+    for owner in blockedOwners(of: object) where !blocked.contains(owner.text(\.uid)) {
       try checkBlocking(owner, chain)
     }
     return []
   }
 
-  private func owners(of object: Value) -> [Value] { object.list("metadata", "ownerReferences") }
-
-  private func blockedOwners(of object: Value) -> [Value] {
-    owners(of: object).filter { $0["blockOwnerDeletion"] == true }
+  private func blockedOwners(of object: Value) -> [OwnerReference] {
+    object.metadata.ownerReferences.filter { $0.blockOwnerDeletion == true }
   }
 
-  private func checkBlocking(_ owner: Value, _ chain: AdmissionChain) throws(APIError) {
+  private func checkBlocking(_ owner: OwnerReference, _ chain: AdmissionChain) throws(APIError) {
     // A user who may finalize everything may also name a kind that is not defined yet.
     let everything = AuthorizationAttributes(
       "update", "*", subresource: "finalizers", apiGroup: "*", name: "*")
     if chain.isAuthorized(everything) { return }
 
-    let (apiVersion, kind) = (owner.string("apiVersion"), owner.string("kind"))
+    let (apiVersion, kind) = (owner.text(\.apiVersion), owner.text(\.kind))
     guard let type = chain.target.kinds.type(apiVersion: apiVersion, kind: kind),
       type.isServed(ResourceTable.groupAndVersion(apiVersion).version)
     else {
@@ -56,7 +55,7 @@ struct OwnerReferencesPlugin: AdmissionPlugin {
     }
     let finalization = AuthorizationAttributes(
       "update", type.plural, subresource: "finalizers", apiGroup: type.group,
-      name: owner.string("name"), namespace: type.isNamespaced ? chain.target.namespace ?? "" : "")
+      name: owner.text(\.name), namespace: type.isNamespaced ? chain.target.namespace ?? "" : "")
     try require(
       finalization, chain,
       or: "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set "

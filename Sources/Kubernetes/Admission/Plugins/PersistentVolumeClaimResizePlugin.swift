@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -18,16 +20,17 @@ struct PersistentVolumeClaimResizePlugin: AdmissionPlugin {
     _ object: Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
   ) throws(APIError) -> [ByteString] {
     func size(_ claim: Value) -> Int128 {
-      Quantity(claim.string("spec", "resources", "requests", "storage"))?.billionths ?? 0
+      Quantity(PersistentVolumeClaim(claim).spec.resources.requests.raw.string("storage"))?
+        .billionths ?? 0
     }
     func storageClass(_ claim: Value) -> ByteString {
-      claim[path: "metadata", "annotations", "volume.beta.kubernetes.io/storage-class"]?.string
-        ?? claim.string("spec", "storageClassName")
+      claim.metadata[\.annotations]?["volume.beta.kubernetes.io/storage-class"]?.string
+        ?? PersistentVolumeClaim(claim).spec.text(\.storageClassName)
     }
     if size(object) <= size(old) { return [] }
     let name = storageClass(old)
     if name == storageClass(object),
-      chain.object(.storageClasses, name)?["allowVolumeExpansion"] == true
+      StorageClass(chain.object(.storageClasses, name) ?? .null).allowVolumeExpansion == true
     {
       return []
     }

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -17,20 +19,19 @@ struct PodResizePlugin: AdmissionPlugin {
   )
     throws(APIError) -> [ByteString]
   {
-    let name = pod.string("spec", "nodeName")
+    let (pod, old) = (Pod(pod), Pod(old))
+    let name = pod.spec.text(\.nodeName)
     let checksFeatures = chain.settings.enables(.nodeDeclaredFeatureValidator)
     let checksNode = chain.settings.enables(.podResizeValidator)
-    guard checksFeatures || checksNode, !name.isEmpty, pod["spec"] != old["spec"] else { return [] }
+    guard checksFeatures || checksNode, !name.isEmpty, pod[\.spec] != old[\.spec] else { return [] }
     let quoted = GoText.quoted(name)
     guard let node = try chain.storedObject(.nodes, name) else {
       throw chain.forbidden("node \(quoted) not found")
     }
-    let resizesInitContainer = zip(
-      pod.list("spec", "initContainers"), old.list("spec", "initContainers")
-    )
-    .contains { $0["restartPolicy"] != "Always" && $0["resources"] != $1["resources"] }
+    let resizesInitContainer = zip(pod.spec.initContainers, old.spec.initContainers)
+      .contains { $0.restartPolicy != "Always" && $0[\.resources] != $1[\.resources] }
     if checksFeatures, resizesInitContainer,
-      !node.list("status", "declaredFeatures").contains(.string(Self.initContainerFeature))
+      !Node(node).status.declaredFeatures.contains(Self.initContainerFeature)
     {
       throw chain.forbidden(
         "pod update requires features \(Self.initContainerFeature) which are not available on node \(quoted)"
@@ -42,15 +43,14 @@ struct PodResizePlugin: AdmissionPlugin {
       error.details?.causes = [FieldError(reason: reason, field: "", message: "")]
       return error
     }
-    if let system = node[path: "metadata", "labels", "kubernetes.io/os"]?.string, system != "linux"
-    {
+    if let system = node.metadata[\.labels]?["kubernetes.io/os"]?.string, system != "linux" {
       throw refusal(
         .unsupportedPlatform,
         "pod resize is only supported on linux nodes, node \(quoted) is \(GoText.quoted(system))")
     }
     let (requested, allocatable) = (
-      PodResources.amounts(of: pod.with("status", nil)),
-      ResourceList(node[path: "status", "allocatable"])
+      PodResources.amounts(of: pod.changed { $0[\.status] = nil }),
+      ResourceList(Node(node).status[\.allocatable])
     )
     // CPU is shown in millicores, and memory in bytes.
     let shortages = [("cpu", 1_000_000 as Int128), ("memory", 1_000_000_000)].compactMap {

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import Documents
@@ -26,7 +27,7 @@ struct PodSecurityPlugin: AdmissionPlugin {
     guard let labels = chain.namespaceLabels,
       labels.object?.members.contains(where: { $0.name.hasPrefix(PodSecurityStandard.prefix) })
         == true,
-      let pod = PodTemplates.pod(in: object)?.pod ?? object["template"]
+      let pod = PodTemplates.pod(in: object)?.pod ?? PodTemplate(object)[\.template]
     else { return [] }
     if let annotations = chain.auditAnnotations,
       let text = PodSecurityStandard(.audit, labels: labels).violation(by: pod)
@@ -55,9 +56,7 @@ struct PodSecurityPlugin: AdmissionPlugin {
     }
     // A Pod from before the standard can still get labels and lose finalizers, but cannot run anything new.
     func images(_ pod: Value) -> [[Value?]] {
-      ["initContainers", "containers", "ephemeralContainers"].map {
-        pod.list("spec", $0).map { $0["image"] }
-      }
+      Pod(pod).spec.containersByList.map { $0.map { $0[\.image] } }
     }
     return chain.target.type.isA(.pods) && images(object) == images(old)
       ? [] : try validate(object, chain)
@@ -67,7 +66,7 @@ struct PodSecurityPlugin: AdmissionPlugin {
     throws(APIError) -> [ByteString]
   {
     let (labels, oldLabels) = (
-      namespace[path: "metadata", "labels"], old?[path: "metadata", "labels"]
+      namespace.metadata[\.labels], old?.metadata[\.labels]
     )
     let errors = PodSecurityStandard.versionErrors(in: labels)
     if !errors.isEmpty, errors != PodSecurityStandard.versionErrors(in: oldLabels) {
@@ -87,7 +86,7 @@ struct PodSecurityPlugin: AdmissionPlugin {
       let controls = PodSecurityControls.findings(in: pod, standard).map(\.control).joined(
         separator: ", ")
       if !controls.isEmpty {
-        violators[controls, default: []].append(pod.string("metadata", "name"))
+        violators[controls, default: []].append(pod.metadata.text(\.name))
       }
     }
     var warnings =

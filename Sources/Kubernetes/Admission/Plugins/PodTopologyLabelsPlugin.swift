@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -18,18 +20,19 @@ struct PodTopologyLabelsPlugin: AdmissionPlugin {
 
   /// Returns the node that a Pod or a Binding names, or an empty string.
   private static func node(of object: Value) -> ByteString {
-    guard let target = object["target"] else { return object.string("spec", "nodeName") }
-    return target["kind"] == "Node" ? target.string("name") : ""
+    let binding = Binding(object)
+    if binding[\.target] == nil { return Pod(object).spec.text(\.nodeName) }
+    return binding.target.kind == "Node" ? binding.target.text(\.name) : ""
   }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
     let node = Self.node(of: object)
-    guard !node.isEmpty, let labels = chain.object(.nodes, node)?[path: "metadata", "labels"] else {
+    guard !node.isEmpty, let labels = chain.object(.nodes, node)?.metadata[\.labels] else {
       return
     }
     for label in ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"] {
       if let value = labels[label] {
-        object = object.with(path: ["metadata", "labels", label], value)
+        object.metadata.labels.object[label] = value
       }
     }
   }

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -15,43 +17,44 @@ struct PriorityPlugin: AdmissionPlugin {
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
     guard chain.target.type.isA(.pods) else { return }
     try object.withSpec { (spec) throws(APIError) in
-      let classes = chain.objects(.priorityClasses)
-      let name = spec["priorityClassName"]?.string ?? ""
-      var found: Value?
+      let classes = chain.objects(.priorityClasses).map(PriorityClass.init(raw:))
+      let name = spec.priorityClassName
+      var found: PriorityClass?
       if name.isEmpty {
-        found = classes.filter { $0["globalDefault"] == true }
-          .min { $0.number("value") < $1.number("value") }
+        found = classes.filter { $0.globalDefault }
+          .min { $0.value < $1.value }
       } else {
-        found = classes.first { $0.string("metadata", "name") == name }
+        found = classes.first { $0.metadata.text(\.name) == name }
         if found == nil { throw chain.forbidden("no PriorityClass with name \(name) was found") }
       }
-      let priority = found?.number("value") ?? 0
-      if let given = spec["priority"]?.integerValue, given != priority {
+      let priority = found?.value ?? 0
+      if let given = spec[\.priority]?.integerValue, given != priority {
         throw chain.forbidden(
           "the integer value of priority (\(given)) must not be provided in pod spec; priority "
             + "admission controller computed \(priority) from the given PriorityClass name")
       }
       let policy =
-        found?.string("preemptionPolicy", or: "PreemptLowerPriority") ?? "PreemptLowerPriority"
-      if let given = spec["preemptionPolicy"]?.string, given != policy {
+        found?.text(\.preemptionPolicy, or: "PreemptLowerPriority") ?? "PreemptLowerPriority"
+      if let given = spec[\.preemptionPolicy]?.string, given != policy {
         throw chain.forbidden(
           "the string value of PreemptionPolicy (\(given)) must not be provided in pod spec; priority "
             + "admission controller computed \(policy) from the given PriorityClass name")
       }
-      if let found { spec["priorityClassName"] = found[path: "metadata", "name"] }
-      spec["priority"] = .integer(priority)
-      spec["preemptionPolicy"] = .string(policy)
+      if let found { spec[\.priorityClassName] = found.metadata[\.name] }
+      spec.priority = priority
+      spec.preemptionPolicy = PodPreemptionPolicy(policy)
     }
   }
 
   func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
-    guard chain.target.type.isA(.priorityClasses), object["globalDefault"] == true else {
+    guard chain.target.type.isA(.priorityClasses), PriorityClass(object).globalDefault else {
       return []
     }
-    let defaults = chain.objects(.priorityClasses).filter { $0["globalDefault"] == true }
-    guard
-      let other = defaults.min(by: { $0.number("value") < $1.number("value") })?.string(
-        "metadata", "name"), other != chain.target.name
+    let defaults = chain.objects(.priorityClasses).map(PriorityClass.init(raw:)).filter {
+      $0.globalDefault
+    }
+    guard let other = defaults.min(by: { $0.value < $1.value })?.metadata.text(\.name),
+      other != chain.target.name
     else { return [] }
     throw chain.forbidden(
       "PriorityClass \(other) is already marked as default. Only one default can exist")
@@ -69,10 +72,9 @@ extension PriorityPlugin {
   func mutate(
     _ object: inout Value, replacing old: Value, _ subresource: ByteString, _ chain: AdmissionChain
   ) {
-    for field in ["priority", "preemptionPolicy"] where object[path: "spec", field] == nil {
-      if let value = old[path: "spec", field] {
-        object = object.with(path: ["spec", field], value)
-      }
+    for field in [\.spec.priority, \.spec.preemptionPolicy] as [Pod.Field]
+    where Pod(object)[field] == nil {
+      if let value = Pod(old)[field] { object = Pod(object).changed { $0[field] = value }.raw }
     }
   }
 

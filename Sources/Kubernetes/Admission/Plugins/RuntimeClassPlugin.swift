@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -10,27 +11,27 @@ struct RuntimeClassPlugin: AdmissionPlugin {
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
     if mayChange { return [ResourceType.runtimeClasses.prefix()] }
-    guard let name = object[path: "spec", "runtimeClassName"]?.string else { return [] }
+    guard let name = Pod(object).spec[\.runtimeClassName]?.string else { return [] }
     return [ResourceType.runtimeClasses.key(namespace: nil, name: name)]
   }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
-    if object[path: "spec", "runtimeClassName"] == nil { return }
+    if Pod(object).spec[\.runtimeClassName] == nil { return }
     try object.withSpec { (spec) throws(APIError) in
-      guard let name = spec["runtimeClassName"]?.string, !name.isEmpty else { return }
-      guard let runtime = chain.object(.runtimeClasses, name) else {
+      guard let name = spec.runtimeClassName, !name.isEmpty else { return }
+      guard let runtime = chain.object(.runtimeClasses, name).map(RuntimeClass.init(raw:)) else {
         throw chain.forbidden("pod rejected: RuntimeClass \"\(name)\" not found")
       }
-      if let overhead = runtime[path: "overhead", "podFixed"] {
-        if let given = spec["overhead"], given != overhead {
+      if let overhead = runtime[\.overhead?.podFixed] {
+        if let given = spec[\.overhead], given != overhead {
           throw chain.forbidden(
             "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead")
         }
-        spec["overhead"] = overhead
+        spec[\.overhead] = overhead
       }
-      let wanted = runtime[path: "scheduling", "nodeSelector"]?.object?.members ?? []
+      let wanted = runtime.scheduling?.nodeSelector.object.members ?? []
       if !wanted.isEmpty {
-        var selector = spec["nodeSelector"]?.object ?? Value.Object()
+        var selector = spec.nodeSelector.object
         for member in wanted {
           if let given = selector[member.name], given != member.value {
             throw chain.forbidden(
@@ -40,19 +41,19 @@ struct RuntimeClassPlugin: AdmissionPlugin {
           }
           selector[member.name] = member.value
         }
-        spec["nodeSelector"] = .object(selector)
+        spec[\.nodeSelector] = .object(selector)
       }
-      let tolerations = spec["tolerations"]?.elements ?? []
-      let known = Set(tolerations)
-      let added = runtime.list("scheduling", "tolerations").filter { !known.contains($0) }
-      if !added.isEmpty { spec["tolerations"] = .array(tolerations + added) }
+      let known = Set(spec.tolerations)
+      let added = (runtime.scheduling?.tolerations ?? []).filter { !known.contains($0) }
+      if !added.isEmpty { spec.tolerations += added }
     }
   }
 
   func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
-    guard let spec = object["spec"], spec["overhead"] != nil else { return [] }
-    let runtime = spec["runtimeClassName"]?.string.flatMap { chain.object(.runtimeClasses, $0) }
-    if runtime?["overhead"] != nil { return [] }
+    let spec = Pod(object).spec
+    if spec[\.overhead] == nil { return [] }
+    let runtime = spec[\.runtimeClassName]?.string.flatMap { chain.object(.runtimeClasses, $0) }
+    if RuntimeClass(runtime ?? .null)[\.overhead] != nil { return [] }
     throw chain.forbidden(
       "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead")
   }

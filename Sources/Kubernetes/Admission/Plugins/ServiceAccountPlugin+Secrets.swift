@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -7,21 +9,21 @@ extension ServiceAccountPlugin {
   var updates: [ByteString] { ["ephemeralcontainers"] }
 
   func validate(_ pod: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
-    guard let account = chain.object(.serviceAccounts, pod.string("spec", "serviceAccountName")),
+    guard let account = chain.object(.serviceAccounts, Pod(pod).spec.text(\.serviceAccountName)),
       Self.limitsSecrets(account)
     else { return [] }
-    let volumes = pod.list("spec", "volumes").compactMap { $0["secret"] }.map {
-      (user: "volume with", secret: $0.string("secretName"))
+    let volumes = Pod(pod).spec.volumes.compactMap { $0[\.secret] }.map {
+      (user: "volume with", secret: SecretVolumeSource($0).text(\.secretName))
     }
     try check(
-      volumes + Self.uses(in: pod, "initContainers", "init container")
-        + Self.uses(in: pod, "containers", "container"), account, chain)
-    let listed = Set(account.list("imagePullSecrets"))
-    for (index, secret) in pod.list("spec", "imagePullSecrets").enumerated()
+      volumes + Self.uses(in: pod, \.initContainers, "init container")
+        + Self.uses(in: pod, \.containers, "container"), account, chain)
+    let listed = Set(ServiceAccount(account).imagePullSecrets)
+    for (index, secret) in Pod(pod).spec.imagePullSecrets.enumerated()
     where !listed.contains(secret) {
       throw chain.forbidden(
-        "imagePullSecrets[\(index)].name=\"\(secret.string("name"))\" is not allowed because service account"
-          + " \(account.string("metadata", "name")) does not reference that imagePullSecret")
+        "\(\PodSpec.imagePullSecrets)[\(index)].name=\"\(secret.text(\.name))\" is not allowed because service account"
+          + " \(account.metadata.text(\.name)) does not reference that imagePullSecret")
     }
     return []
   }
@@ -32,8 +34,8 @@ extension ServiceAccountPlugin {
     throws(APIError) -> [ByteString]
   {
     let (name, uses) = (
-      pod.string("spec", "serviceAccountName"),
-      Self.uses(in: pod, "ephemeralContainers", "ephemeral container")
+      Pod(pod).spec.text(\.serviceAccountName),
+      Self.uses(in: pod, \.ephemeralContainers, "ephemeral container")
     )
     if uses.isEmpty { return [] }
     guard let account = try chain.storedObject(.serviceAccounts, name) else {
@@ -44,27 +46,28 @@ extension ServiceAccountPlugin {
   }
 
   private static func limitsSecrets(_ account: Value) -> Bool {
-    guard
-      let text = account[
-        path: "metadata", "annotations", "kubernetes.io/enforce-mountable-secrets"]?.string
-    else { return false }
+    let text = account.metadata.annotations["kubernetes.io/enforce-mountable-secrets"]
+    guard let text else { return false }
     return ["1", "t", "T", "true", "True", "TRUE"].contains(text)
   }
 
   /// Returns the Secrets in the environment of one list of containers.
-  private static func uses(in pod: Value, _ list: ByteString, _ title: ByteString) -> [(
+  private static func uses(in pod: Value, _ list: PodSpec.Field, _ title: ByteString) -> [(
     user: ByteString, secret: ByteString
   )] {
-    pod.list("spec", list).flatMap { container in
-      let user = "\(title) \(container.string("name")) with"
-      let variables = container.list("env").compactMap { variable in
-        variable[path: "valueFrom", "secretKeyRef"].map {
-          ("\(user) envVar \(variable.string("name")) referencing", $0.string("name"))
+    Pod(pod).spec.containers(in: list).flatMap { container in
+      let user = "\(title) \(container.text(\.name)) with"
+      let variables = container.env.compactMap { variable in
+        variable[\.valueFrom?.secretKeyRef].map {
+          (
+            "\(user) envVar \(variable.text(\.name)) referencing",
+            SecretKeySelector($0).text(\.name)
+          )
         }
       }
       return variables
-        + container.list("envFrom").compactMap { $0["secretRef"] }.map {
-          ("\(user) envFrom referencing", $0.string("name"))
+        + container.envFrom.compactMap { $0[\.secretRef] }.map {
+          ("\(user) envFrom referencing", SecretEnvSource($0).text(\.name))
         }
     }
   }
@@ -72,10 +75,10 @@ extension ServiceAccountPlugin {
   private func check(
     _ uses: [(user: ByteString, secret: ByteString)], _ account: Value, _ chain: AdmissionChain
   ) throws(APIError) {
-    let listed = Set(account.list("secrets").map { $0.string("name") })
+    let listed = Set(ServiceAccount(account).secrets.map { $0.text(\.name) })
     guard let use = uses.first(where: { !listed.contains($0.secret) }) else { return }
     throw chain.forbidden(
       "\(use.user) secret.secretName=\"\(use.secret)\" is not allowed because service account"
-        + " \(account.string("metadata", "name")) does not reference that secret")
+        + " \(account.metadata.text(\.name)) does not reference that secret")
   }
 }

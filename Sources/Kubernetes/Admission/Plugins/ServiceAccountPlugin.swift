@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import Documents
@@ -13,8 +14,8 @@ struct ServiceAccountPlugin: AdmissionPlugin {
   private static let tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount"
 
   private static func account(of pod: Value) -> ByteString {
-    let name = pod.string("spec", "serviceAccountName")
-    return name.isEmpty ? pod.string("spec", "serviceAccount", or: "default") : name
+    let name = Pod(pod).spec.text(\.serviceAccountName)
+    return name.isEmpty ? Pod(pod).spec.text(\.serviceAccount, or: "default") : name
   }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
@@ -27,7 +28,7 @@ struct ServiceAccountPlugin: AdmissionPlugin {
   }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
-    guard object["spec"]?.object != nil else { return }
+    guard case .object = Pod(object).spec.raw else { return }
     if PodReferences.isMirror(object) { return try checkMirror(object, chain) }
     let name = Self.account(of: object)
     try object.withSpec { (spec) throws(APIError) in
@@ -36,11 +37,14 @@ struct ServiceAccountPlugin: AdmissionPlugin {
       else {
         throw Self.missingAccount(name, chain)
       }
-      spec["serviceAccountName"] = .string(name)
-      spec["serviceAccount"] = .string(name)
-      if spec["imagePullSecrets"] == nil { spec["imagePullSecrets"] = account["imagePullSecrets"] }
+      (spec.serviceAccountName, spec.serviceAccount) = (name, name)
+      if let secrets = ServiceAccount(account)[\.imagePullSecrets], spec[\.imagePullSecrets] == nil
+      {
+        spec[\.imagePullSecrets] = secrets
+      }
       let mounts =
-        spec["automountServiceAccountToken"] ?? account["automountServiceAccountToken"] ?? true
+        spec[\.automountServiceAccountToken] ?? ServiceAccount(account)[
+          \.automountServiceAccountToken] ?? true
       if mounts == true { addToken(to: &spec, chain) }
     }
   }
@@ -57,8 +61,8 @@ struct ServiceAccountPlugin: AdmissionPlugin {
     where PodReferences.has(type, in: pod) {
       throw chain.forbidden("a mirror pod may not reference \(name)")
     }
-    let hasToken = pod.list("spec", "volumes").contains { volume in
-      volume.list("projected", "sources").contains { $0["serviceAccountToken"] != nil }
+    let hasToken = Pod(pod).spec.volumes.contains { volume in
+      (volume.projected?.sources ?? []).contains { $0[\.serviceAccountToken] != nil }
     }
     if hasToken {
       throw chain.forbidden("a mirror pod may not use ServiceAccountToken volume projections")
@@ -66,32 +70,24 @@ struct ServiceAccountPlugin: AdmissionPlugin {
   }
 
   /// Mounts the token volume in every container that has no mount at the token path.
-  private func addToken(to spec: inout Value.Object, _ chain: AdmissionChain) {
-    let volumes = spec["volumes"]?.elements ?? []
-    let known = volumes.map { $0.string("name") }.first { $0.hasPrefix("kube-api-access-") }
+  private func addToken(to spec: inout PodSpec, _ chain: AdmissionChain) {
+    let known = spec.volumes.map(\.name).first { $0.hasPrefix("kube-api-access-") }
     let name = known ?? "kube-api-access-" + chain.target.stamp.nameSuffix(1)
-    let mount = Self.tokenMount.with("name", .string(name))
+    let mount = Self.tokenMount.changed { $0.name = name }
     var isNeeded = false
-    for list in ["initContainers", "containers"] {
-      guard let containers = spec[list]?.elements else { continue }
-      spec[list] = .array(
-        containers.map { container in
-          let mounts = container.list("volumeMounts")
-          if mounts.contains(where: { $0.string("mountPath") == Self.tokenPath }) {
-            return container
-          }
-          isNeeded = true
-          return container.with("volumeMounts", .array(mounts + [mount]))
-        })
+    func addMount(to container: inout Container) {
+      if container.volumeMounts.contains(where: { $0.mountPath == Self.tokenPath }) { return }
+      isNeeded = true
+      if case .object = container.raw { container.volumeMounts.append(mount) }
     }
-    if isNeeded, known == nil {
-      spec["volumes"] = .array(volumes + [Self.tokenVolume.with("name", .string(name))])
-    }
+    if !spec.initContainers.isEmpty { spec.initContainers.updateEach(addMount) }
+    if !spec.containers.isEmpty { spec.containers.updateEach(addMount) }
+    if isNeeded, known == nil { spec.volumes.append(Self.tokenVolume.changed { $0.name = name }) }
   }
 
-  private static let tokenMount: Value = .object([
-    "mountPath": .string(tokenPath), "name": "", "readOnly": true,
-  ])
+  private static let tokenMount = VolumeMount {
+    ($0.mountPath, $0.name, $0.readOnly) = (tokenPath, "", true)
+  }
 
-  private static let tokenVolume: Value = .object(["projected": InjectedValue.token.value])
+  private static let tokenVolume = Volume { $0[\.projected] = InjectedValue.token.value }
 }

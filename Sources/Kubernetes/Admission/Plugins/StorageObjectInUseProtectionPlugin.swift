@@ -1,3 +1,4 @@
+internal import APITypes
 internal import Primitives
 internal import Requests
 internal import APIMachinery
@@ -5,7 +6,7 @@ internal import Documents
 
 /// Adds the finalizer that delays the deletion of a PVC, a PV or a VolumeAttributesClass while it is in use.
 struct StorageObjectInUseProtectionPlugin: AdmissionPlugin {
-  private static let finalizers: [(type: ResourceType, name: Value)] = [
+  private static let finalizers: [(type: ResourceType, name: ByteString)] = [
     (.persistentVolumeClaims, "kubernetes.io/pvc-protection"),
     (.builtIn("persistentvolumes"), "kubernetes.io/pv-protection"),
     (.builtIn("volumeattributesclasses"), "kubernetes.io/vac-protection"),
@@ -15,10 +16,10 @@ struct StorageObjectInUseProtectionPlugin: AdmissionPlugin {
   var resources: [ResourceType]? { Self.finalizers.map(\.type) }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) {
-    let present = object.list("metadata", "finalizers")
+    let present = object.metadata.finalizers
     for (type, name) in Self.finalizers where chain.target.type.isA(type) && !present.contains(name)
     {
-      object = object.withMetadata { $0["finalizers"] = .array(present + [name]) }
+      object.metadata.finalizers = present + [name]
     }
   }
 }

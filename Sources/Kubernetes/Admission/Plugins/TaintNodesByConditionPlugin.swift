@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -8,12 +9,9 @@ struct TaintNodesByConditionPlugin: AdmissionPlugin {
   var resources: [ResourceType]? { [.nodes] }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) {
-    let taint = Value.object(["key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"])
-    let taints = object.list("spec", "taints")
-    if taints.contains(where: { $0["key"] == taint["key"] && $0["effect"] == taint["effect"] }) {
-      return
-    }
-    object = object.with(
-      "spec", (object["spec"] ?? .emptyObject).with("taints", .array(taints + [taint])))
+    let taint = Taint { ($0.key, $0.effect) = ("node.kubernetes.io/not-ready", .noSchedule) }
+    let taints = Node(object).spec.taints
+    if taints.contains(where: { $0.key == taint.key && $0.effect == taint.effect }) { return }
+    object = Node(object).changed { $0.spec.taints.append(taint) }.raw
   }
 }

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import Documents
 internal import Primitives
 
@@ -7,9 +9,9 @@ internal import Primitives
 struct PodSecurityControls {
   typealias Finding = (control: ByteString, detail: ByteString)
 
-  private let spec: Value
+  private let spec: PodSpec
   private let annotations: Value?
-  private let containers: [Value]
+  private let containers: [Container]
   private let version: Int
   private var findings: [Finding] = []
 
@@ -17,15 +19,13 @@ struct PodSecurityControls {
   static func findings(in pod: Value, _ standard: PodSecurityStandard) -> [Finding] {
     if standard.level == .privileged { return [] }
     var controls = PodSecurityControls(
-      spec: pod["spec"] ?? .emptyObject, annotations: pod[path: "metadata", "annotations"],
-      containers: ["initContainers", "containers", "ephemeralContainers"].flatMap {
-        pod.list("spec", $0)
-      }, version: standard.version)
+      spec: Pod(pod).spec, annotations: pod.metadata[\.annotations],
+      containers: Array(Pod(pod).spec.containersByList.joined()), version: standard.version)
     // A restricted control replaces its baseline counterpart from the version that introduced it.
     let isRestricted = standard.level == .restricted
     func isReplaced(since version: Int) -> Bool { isRestricted && standard.version >= version }
-    let hasUserNamespace = standard.version >= 35 && controls.spec["hostUsers"] == false
-    let isWindows = standard.version >= 25 && controls.spec[path: "os", "name"] == "windows"
+    let hasUserNamespace = standard.version >= 35 && controls.spec[\.hostUsers] == false
+    let isWindows = standard.version >= 25 && controls.spec.os?.name == "windows"
 
     controls.checkAppArmor()
     if !isReplaced(since: 22) { controls.checkCapabilities() }
@@ -33,12 +33,12 @@ struct PodSecurityControls {
     if !isRestricted { controls.checkHostPaths() }
     controls.checkHostPorts()
     if standard.version >= 34 { controls.checkProbeHosts() }
-    controls.forbid("privileged", path: "privileged", true, onPod: false)
+    controls.forbid("privileged", path: \.privileged, true, onPod: false)
     if !isReplaced(since: 35), !hasUserNamespace { controls.checkProcMount() }
     controls.checkSELinux()
     if !isReplaced(since: 19) { controls.checkSeccomp(isRequired: false) }
     controls.checkSysctls()
-    controls.forbid("hostProcess", path: "windowsOptions.hostProcess", true)
+    controls.forbid("hostProcess", path: \.windowsOptions?.hostProcess, true)
     guard isRestricted else { return controls.findings }
 
     if standard.version >= 8, !isWindows { controls.checkPrivilegeEscalation() }
@@ -76,7 +76,7 @@ struct PodSecurityControls {
   }
 
   private mutating func checkAppArmor() {
-    let fields = violators { Self.unconfined($0["appArmorProfile"]) }
+    let fields = violators { Self.unconfined($0[\.appArmorProfile]) }
     let legacy = legacyProfiles(["", "runtime/default"]) {
       $0.hasPrefix("container.apparmor.security.beta.kubernetes.io/")
     }
@@ -97,21 +97,19 @@ struct PodSecurityControls {
   }
 
   private mutating func checkHostNamespaces() {
-    report(
-      "host namespaces",
-      ["hostNetwork", "hostPID", "hostIPC"].filter { spec[$0] == true }.map { "\($0)=true" }.joined(
-        separator: ", "))
+    let shared = [\PodSpec.hostNetwork, \.hostPID, \.hostIPC].filter { spec[keyPath: $0] }
+    report("host namespaces", shared.map { "\($0.fieldPath)=true" }.joined(separator: ", "))
   }
 
   private mutating func checkHostPaths() {
-    let names = spec.list("volumes").filter { $0["hostPath"] != nil }.map { $0.string("name") }
+    let names = spec.volumes.filter { $0[\.hostPath] != nil }.map { $0.text(\.name) }
     if !names.isEmpty { report("hostPath volumes", counted("volume", names)) }
   }
 
   private mutating func checkHostPorts() {
     guard
       let (names, ports) = offenders(
-        in: containers, { $0.list("ports").map { "\($0.number("hostPort"))" }.filter { $0 != "0" } }
+        in: containers, { $0.ports.map { "\($0.hostPort)" }.filter { $0 != "0" } }
       )
     else { return }
     report(
@@ -120,15 +118,12 @@ struct PodSecurityControls {
   }
 
   private mutating func checkProbeHosts() {
-    let handlers = [
-      ["livenessProbe"], ["readinessProbe"], ["startupProbe"], ["lifecycle", "postStart"],
-      ["lifecycle", "preStop"],
-    ]
     let found = offenders(in: containers) { container in
-      handlers.compactMap { container.value(at: $0) }.flatMap {
-        [$0.string("httpGet", "host"), $0.string("tcpSocket", "host")]
-      }
-      .filter { !$0.isEmpty }
+      let probes = [container.livenessProbe, container.readinessProbe, container.startupProbe]
+      let hooks = [container.lifecycle?.postStart, container.lifecycle?.preStop]
+      let handlers: [Probe] = (probes + hooks.map { $0?.as(Probe.self) }).compactMap(\.self)
+      return handlers.flatMap { [$0.text(\.httpGet?.host), $0.text(\.tcpSocket?.host)] }
+        .filter { !$0.isEmpty }
     }
     guard let (names, hosts) = found else { return }
     report(
@@ -139,7 +134,7 @@ struct PodSecurityControls {
   private mutating func checkProcMount() {
     guard
       let found = violators(
-        onPod: false, { [$0.string("procMount", or: "Default")].filter { $0 != "Default" } })
+        onPod: false, { [$0.text(\.procMount, or: "Default")].filter { $0 != "Default" } })
     else { return }
     report(
       "procMount",
@@ -147,11 +142,12 @@ struct PodSecurityControls {
   }
 
   private mutating func checkSELinux() {
-    func types(_ context: Value) -> [ByteString] {
-      [context.string("seLinuxOptions", "type")].filter { !isAllowed($0, by: Self.seLinuxTypes) }
+    func types(_ context: SecurityContext) -> [ByteString] {
+      [context.text(\.seLinuxOptions?.type)].filter { !isAllowed($0, by: Self.seLinuxTypes) }
     }
-    func fields(_ context: Value) -> [ByteString] {
-      ["user", "role"].filter { !context.string("seLinuxOptions", $0).isEmpty }
+    func fields(_ context: SecurityContext) -> [ByteString] {
+      let options = context.seLinuxOptions ?? SELinuxOptions()
+      return [\SELinuxOptions.user, \.role].filter { !options.text($0).isEmpty }.map(\.fieldPath)
     }
     guard let subject = violators({ types($0) + fields($0) })?.subject else { return }
     let reasons =
@@ -166,26 +162,26 @@ struct PodSecurityControls {
     if version < 19 {
       let keys =
         ["seccomp.security.alpha.kubernetes.io/pod"]
-        + containers.map { "container.seccomp.security.alpha.kubernetes.io/" + $0.string("name") }
+        + containers.map { "container.seccomp.security.alpha.kubernetes.io/" + $0.text(\.name) }
       let legacy = legacyProfiles(["runtime/default", "docker/default"], under: keys.contains)
       if !legacy.isEmpty {
         report(
           "seccompProfile",
           "forbidden \(plural("annotation", legacy)) \(legacy.joined(separator: ", "))")
       }
-    } else if let found = violators({ Self.unconfined($0["seccompProfile"]) }) {
+    } else if let found = violators({ Self.unconfined($0[\.seccompProfile]) }) {
       report(
         "seccompProfile",
         "\(found.subject) must not set securityContext.seccompProfile.type to \(quoted(found.values))"
       )
     } else if isRequired {
       require(
-        "seccompProfile", field: "seccompProfile", #".type to "RuntimeDefault" or "Localhost""#)
+        "seccompProfile", field: \.seccompProfile, #".type to "RuntimeDefault" or "Localhost""#)
     }
   }
 
   private mutating func checkSysctls() {
-    let names = spec.list("securityContext", "sysctls").map { $0.string("name") }.filter {
+    let names = (spec.securityContext?.sysctls ?? []).map { $0.text(\.name) }.filter {
       !isAllowed($0, by: Self.safeSysctls)
     }
     report("forbidden sysctls", names.joined(separator: ", "))
@@ -193,14 +189,14 @@ struct PodSecurityControls {
 
   // MARK: Restricted
 
-  private static let safeVolumeTypes = [
-    "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "image", "persistentVolumeClaim",
-    "projected", "secret",
+  private static let safeVolumeTypes: [Volume.Field] = [
+    \.configMap, \.csi, \.downwardAPI, \.emptyDir, \.ephemeral, \.image, \.persistentVolumeClaim,
+    \.projected, \.secret,
   ]
 
   private mutating func checkPrivilegeEscalation() {
     guard
-      let found = violators(onPod: false, { $0["allowPrivilegeEscalation"] == false ? [] : [""] })
+      let found = violators(onPod: false, { $0[\.allowPrivilegeEscalation] == false ? [] : [""] })
     else { return }
     report(
       "allowPrivilegeEscalation != false",
@@ -209,7 +205,7 @@ struct PodSecurityControls {
 
   private mutating func checkDroppedCapabilities() {
     let kept = violators(onPod: false) {
-      $0.list("capabilities", "drop").contains("ALL") ? [] : [""]
+      ($0.capabilities?.drop ?? []).contains("ALL") ? [] : [""]
     }
     .map { #"\#($0.subject) must set securityContext.capabilities.drop=["ALL"]"# }
     report(
@@ -219,9 +215,9 @@ struct PodSecurityControls {
   }
 
   private mutating func checkVolumeTypes() {
-    let found = offenders(in: spec.list("volumes")) { volume in
+    let found = offenders(in: spec.volumes) { volume in
       Self.safeVolumeTypes.contains { volume[$0] != nil }
-        ? [] : [volume.object?.members.first { $0.name != "name" }?.name ?? "unknown"]
+        ? [] : [volume.changed { $0[\.name] = nil }.raw.object?.members.first?.name ?? "unknown"]
     }
     guard let (names, types) = found else { return }
     report(
@@ -230,36 +226,42 @@ struct PodSecurityControls {
   }
 
   private mutating func checkUser() {
-    if !forbid("runAsNonRoot != true", path: "runAsNonRoot", false) {
-      require("runAsNonRoot != true", field: "runAsNonRoot", "=true")
+    if !forbid("runAsNonRoot != true", path: \.runAsNonRoot, false) {
+      require("runAsNonRoot != true", field: \.runAsNonRoot, "=true")
     }
-    if version >= 23, let found = violators({ $0["runAsUser"] == 0 ? [""] : [] }) {
+    if version >= 23, let found = violators({ $0[\.runAsUser] == 0 ? [""] : [] }) {
       report("runAsUser=0", "\(found.subject) must not set runAsUser=0")
     }
   }
 
   // MARK: Shared rules
 
+  /// The pod's context, for the fields that it shares with a container's.
+  private var podContext: SecurityContext { SecurityContext(spec[\.securityContext] ?? .null) }
+
   private mutating func report(_ control: ByteString, _ detail: ByteString) {
     if !detail.isEmpty { findings.append((control, detail)) }
   }
 
   /// Returns the names of the containers or volumes that have forbidden values, and those values.
-  private func offenders(in items: [Value], _ forbidden: (Value) -> [ByteString]) -> (
+  private func offenders<Item: ObjectView>(
+    in items: some Sequence<Item>, _ forbidden: (Item) -> [ByteString]
+  ) -> (
     names: [ByteString], values: [ByteString]
   )? {
-    let found = items.map { (name: $0.string("name"), values: forbidden($0)) }.filter {
-      !$0.values.isEmpty
-    }
+    let found = items.map { (name: $0.as(Container.self).text(\.name), values: forbidden($0)) }
+      .filter {
+        !$0.values.isEmpty
+      }
     return found.isEmpty ? nil : (found.map(\.name), sorted(found.flatMap(\.values)))
   }
 
   /// Returns who has forbidden values in their `securityContext`, as in `pod and container "a"`, and those values.
-  private func violators(onPod: Bool = true, _ forbidden: (Value) -> [ByteString]) -> (
+  private func violators(onPod: Bool = true, _ forbidden: (SecurityContext) -> [ByteString]) -> (
     subject: ByteString, values: [ByteString]
   )? {
-    let own = onPod ? forbidden(spec["securityContext"] ?? .emptyObject) : []
-    let others = offenders(in: containers) { forbidden($0["securityContext"] ?? .emptyObject) }
+    let own = onPod ? forbidden(podContext) : []
+    let others = offenders(in: containers) { forbidden($0.securityContext ?? SecurityContext()) }
     let subjects =
       (own.isEmpty ? [] : ["pod"]) + (others.map { [counted("container", $0.names)] } ?? [])
     return subjects.isEmpty
@@ -269,21 +271,22 @@ struct PodSecurityControls {
   /// Reports a flag in a `securityContext`. Returns whether it is set anywhere.
   @discardableResult
   private mutating func forbid(
-    _ control: ByteString, path: ByteString, _ value: Bool, onPod: Bool = true
+    _ control: ByteString, path: SecurityContext.Field, _ value: Bool, onPod: Bool = true
   )
     -> Bool
   {
-    let steps = path.split(separator: ".").map(ByteString.init)
     guard
-      let found = violators(onPod: onPod, { $0.value(at: steps)?.boolValue == value ? [""] : [] })
+      let found = violators(onPod: onPod, { $0[path]?.boolValue == value ? [""] : [] })
     else { return false }
     report(control, "\(found.subject) must not set securityContext.\(path)=\(value)")
     return true
   }
 
   /// Reports the containers that neither set a field of `securityContext` nor inherit it from the pod.
-  private mutating func require(_ control: ByteString, field: ByteString, _ setting: ByteString) {
-    guard spec[path: "securityContext", field] == nil,
+  private mutating func require(
+    _ control: ByteString, field: SecurityContext.Field, _ setting: ByteString
+  ) {
+    guard podContext[field] == nil,
       let found = violators(onPod: false, { $0[field] == nil ? [""] : [] })
     else { return }
     report(control, "pod or \(found.subject) must set securityContext.\(field)\(setting)")
@@ -291,7 +294,7 @@ struct PodSecurityControls {
 
   private func addedCapabilities(beyond allowed: Set<ByteString>) -> ByteString? {
     violators(onPod: false) {
-      $0.list("capabilities", "add").compactMap(\.string).filter { !allowed.contains($0) }
+      ($0.capabilities?.add.strings ?? []).filter { !allowed.contains($0) }
     }
     .map {
       "\($0.subject) must not include \(quoted($0.values)) in securityContext.capabilities.add"
@@ -300,7 +303,7 @@ struct PodSecurityControls {
 
   /// Returns the type of an AppArmor or seccomp profile, unless it confines the container.
   private static func unconfined(_ profile: Value?) -> [ByteString] {
-    [profile?.string("type")].compactMap(\.self).filter {
+    [profile.map { SeccompProfile($0).text(\.type) }].compactMap(\.self).filter {
       $0 != "RuntimeDefault" && $0 != "Localhost"
     }
   }

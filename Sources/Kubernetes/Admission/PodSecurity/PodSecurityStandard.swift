@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -33,7 +34,9 @@ struct PodSecurityStandard: Equatable, ByteStringConvertible {
   static func versionErrors(in labels: Value?) -> [FieldError] {
     Mode.allCases.map(versionLabel).compactMap { label in
       guard let text = labels?[label]?.string, version(text) == nil else { return nil }
-      return .invalid("metadata.labels[\(label)]", .string(text), #"must be "latest" or "v1.x""#)
+      return .invalid(
+        "\(\GenericObject.metadata.labels)[\(label)]", .string(text), #"must be "latest" or "v1.x""#
+      )
     }
   }
 

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 public import Primitives
@@ -70,29 +71,24 @@ public struct AdmissionAttributes: Sendable {
   private var options: Value {
     if operation == .connect { return .null }
     let options = target.options
-    var value: Value.Object = ["apiVersion": "meta.k8s.io/v1"]
-    if options.reportsDryRun { value["dryRun"] = .array(["All"]) }
+    var value = DeleteOptions { $0.apiVersion = "meta.k8s.io/v1" }
+    if options.reportsDryRun { value.dryRun = ["All"] }
     if operation == .delete {
-      value["kind"] = "DeleteOptions"
-      if let seconds = options.gracePeriodSeconds {
-        value["gracePeriodSeconds"] = .integer(seconds)
+      value.kind = "DeleteOptions"
+      value.gracePeriodSeconds = options.gracePeriodSeconds
+      value.propagationPolicy = options.propagationPolicy?.rawValue
+      value.orphanDependents = options.orphansDependents
+      let preconditions = Preconditions {
+        ($0.uid, $0.resourceVersion) = (options.uid, options.resourceVersion)
       }
-      if let policy = options.propagationPolicy {
-        value["propagationPolicy"] = .string(policy.rawValue)
-      }
-      value["orphanDependents"] = options.orphansDependents.map(Value.bool)
-      var preconditions = Value.Object()
-      preconditions["uid"] = options.uid.map(Value.string)
-      preconditions["resourceVersion"] = options.resourceVersion.map(Value.string)
-      if !preconditions.isEmpty { value["preconditions"] = .object(preconditions) }
-      return .object(value)
+      if !preconditions.isEmpty { value.preconditions = preconditions }
+      return value.raw
     }
-    value["kind"] = operation == .create ? "CreateOptions" : "UpdateOptions"
-    if !options.fieldManager.isEmpty { value["fieldManager"] = .string(options.fieldManager) }
-    if !options.rawFieldValidation.isEmpty {
-      value["fieldValidation"] = .string(options.rawFieldValidation)
-    }
-    return .object(value)
+    // The schema has no types for these options.
+    value.kind = operation == .create ? "CreateOptions" : "UpdateOptions"
+    value.raw.setField("fieldManager", unlessEmpty: options.fieldManager.raw)
+    value.raw.setField("fieldValidation", unlessEmpty: options.rawFieldValidation.raw)
+    return value.raw
   }
 }
 

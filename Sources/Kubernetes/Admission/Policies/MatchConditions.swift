@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import CEL
 internal import Documents
 internal import Primitives
@@ -16,9 +18,9 @@ struct MatchConditions: Sendable {
   /// The cost budget shared by all conditions.
   private static let cost = ExpressionLimits.objectCost / 4
 
-  init(_ conditions: [Value], _ names: AdmissionExpression.Names) {
+  init(_ conditions: ListView<MatchCondition>, _ names: AdmissionExpression.Names) {
     expressions = conditions.map {
-      AdmissionExpression($0.string("expression"), names, results: [.bool])
+      AdmissionExpression($0.text(\.expression), names, results: [.bool])
     }
   }
 

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import CEL
 internal import Documents
@@ -19,28 +21,31 @@ struct MutatingPolicy: Sendable {
   let allowsReinvocation: Bool
 
   init(_ policy: Value) {
-    let spec = policy["spec"] ?? .emptyObject
+    let spec = MutatingAdmissionPolicy(policy).spec
     base = PolicyBase(policy)
     var names = base.names
     names.allowsPatchTypes = true
-    mutations = spec.list("mutations").map { [names] mutation in
-      let isConfiguration = mutation["patchType"] != "JSONPatch"
-      let part = mutation[isConfiguration ? "applyConfiguration" : "jsonPatch"]
+    mutations = spec.mutations.map { [names] mutation in
+      let isConfiguration = mutation.patchType != .jsonPatch
       return Mutation(
         expression: AdmissionExpression(
-          part?.string("expression") ?? "", names,
+          mutation.text(Self.expressionField(isConfiguration)), names,
           results: [isConfiguration ? .extended("Object") : .list(.extended("JSONPatch"))]),
         isConfiguration: isConfiguration)
     }
-    allowsReinvocation = spec["reinvocationPolicy"] == "IfNeeded"
+    allowsReinvocation = spec.reinvocationPolicy == .ifNeeded
+  }
+
+  private static func expressionField(_ isConfiguration: Bool) -> APITypes.Mutation.Field {
+    isConfiguration ? \.applyConfiguration?.expression : \.jsonPatch?.expression
   }
 
   var errors: [FieldError] {
     base.errors
       + mutations.enumerated().flatMap { index, mutation in
         let field =
-          "spec.mutations[\(index)]."
-          + (mutation.isConfiguration ? "applyConfiguration" : "jsonPatch") + ".expression"
+          "\(\MutatingAdmissionPolicy.spec.mutations)[\(index)]."
+          + Self.expressionField(mutation.isConfiguration).fieldPath
         return mutation.expression.source.isEmpty
           ? [.required(field)] : mutation.expression.errors(at: field)
       }
@@ -77,7 +82,10 @@ extension MutatingPolicy.Mutation {
   private func merged(
     _ fields: Value, into object: Value, _ schema: ValueSchema
   ) throws(PolicyError) -> Value {
-    let fields = fields.with("apiVersion", object["apiVersion"]).with("kind", object["kind"])
+    var fields = fields
+    for field in [\GenericObject.apiVersion, \.kind] {
+      fields = fields.with(field.fieldPath, field.read(from: object))
+    }
     func problem(_ message: ByteString) -> PolicyError {
       PolicyError("error applying patch: \(message)")
     }

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import CEL
 internal import Documents
@@ -19,37 +21,40 @@ struct PolicyBase: Sendable {
   private static let variablesMax = 1_000
 
   init(_ policy: Value) {
-    let spec = policy["spec"] ?? .emptyObject
-    name = policy.string("metadata", "name")
-    matcher = RequestMatcher(spec["matchConstraints"])
-    ignoresFailures = spec["failurePolicy"] == "Ignore"
-    parameterKind = spec["paramKind"].map {
-      GroupVersionKind(apiVersion: $0.string("apiVersion"), kind: $0.string("kind"))
+    typealias Policy = ValidatingAdmissionPolicy
+    let spec = Policy(policy).spec
+    name = policy.metadata.text(\.name)
+    matcher = RequestMatcher(spec.matchConstraints)
+    ignoresFailures = spec.failurePolicy == .ignore
+    parameterKind = spec[\.paramKind].map(ParamKind.init(raw:)).map {
+      GroupVersionKind(apiVersion: $0.text(\.apiVersion), kind: $0.text(\.kind))
     }
     var names = AdmissionExpression.Names()
     names.hasParameters = parameterKind != nil
-    conditions = MatchConditions(spec.list("matchConditions"), names)
+    conditions = MatchConditions(spec.matchConditions, names)
     var errors = conditions.expressions.enumerated().flatMap { index, expression in
-      expression.errors(at: "spec.matchConditions[\(index)].expression")
+      expression.errors(
+        at: "\(\Policy.spec.matchConditions)[\(index)].\(\MatchCondition.expression)")
     }
     var variables: [ByteString: AdmissionExpression] = [:]
-    let written = spec.list("variables")
+    let written = spec.variables
     if written.count > Self.variablesMax {
       errors.append(
         FieldError(
-          .tooMany, "spec.variables",
+          .tooMany, "\(\Policy.spec.variables)",
           "Too many: \(written.count): must have at most \(Self.variablesMax) items"))
     }
     for (index, variable) in written.prefix(Self.variablesMax).enumerated() {
-      let name = variable.string("name")
-      let field = "spec.variables[\(index)]"
-      let expression = AdmissionExpression(variable.string("expression"), names, results: [])
-      errors += expression.errors(at: "\(field).expression")
+      let name = variable.text(\.name)
+      let field = "\(\Policy.spec.variables)[\(index)]"
+      let expression = AdmissionExpression(variable.text(\.expression), names, results: [])
+      errors += expression.errors(at: "\(field).\(\Variable.expression)")
       // The kind's own rules report a missing name or expression.
       if name.allSatisfy(\.isWhitespace) { continue }
       if !Self.isName(name) {
         errors.append(
-          .invalid("\(field).name", .string(name), "name is not a valid CEL identifier"))
+          .invalid(
+            "\(field).\(\Variable.name)", .string(name), "name is not a valid CEL identifier"))
       }
       if expression.source.allSatisfy(\.isWhitespace) { continue }
       variables[name] = expression

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Kinds
@@ -24,15 +26,15 @@ struct PolicyBinding: Sendable {
   let parameters: Parameters?
 
   init(_ binding: Value) {
-    let spec = binding["spec"] ?? .emptyObject
-    name = binding.string("metadata", "name")
-    policy = spec.string("policyName")
-    matcher = RequestMatcher(spec["matchResources"])
-    actions = Set(spec.list("validationActions").compactMap(\.string))
-    parameters = spec["paramRef"].map {
+    let spec = ValidatingAdmissionPolicyBinding(binding).spec
+    name = binding.metadata.text(\.name)
+    policy = spec.text(\.policyName)
+    matcher = RequestMatcher(spec.matchResources)
+    actions = Set(spec.validationActions.strings)
+    parameters = spec[\.paramRef].map(ParamRef.init(raw:)).map {
       Parameters(
-        name: $0.string("name"), namespace: $0.string("namespace"), selector: $0["selector"],
-        areRequired: $0["parameterNotFoundAction"] == "Deny")
+        name: $0.text(\.name), namespace: $0.text(\.namespace), selector: $0[\.selector],
+        areRequired: $0.parameterNotFoundAction == "Deny")
     }
   }
 
@@ -76,7 +78,7 @@ struct PolicyBinding: Sendable {
       for key in keys {
         guard let record = records[key] else { continue }
         let object = try object(record, type, kind, target)
-        let labels = object[path: "metadata", "labels"]
+        let labels = object.metadata[\.labels]
         if ObjectRules.selects(parameters.selector, labels) { found.append(object) }
       }
     }

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import Documents
 internal import Kinds
 internal import Primitives
@@ -17,17 +19,16 @@ struct RequestMatcher: Sendable {
     /// The rule's `resourceNames`. An empty list matches all names.
     var names: [ByteString]
 
-    init(_ rule: Value) {
-      func texts(_ field: ByteString) -> [ByteString] { rule.list(field).compactMap(\.string) }
-      operations = texts("operations")
-      groups = texts("apiGroups")
-      versions = texts("apiVersions")
-      resources = texts("resources").map { resource in
+    init(_ rule: NamedRuleWithOperations) {
+      operations = rule.operations.strings
+      groups = rule.apiGroups.strings
+      versions = rule.apiVersions.strings
+      resources = rule.resources.strings.map { resource in
         let parts = resource.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
         return (parts[0], parts.count > 1 ? parts[1] : "")
       }
-      scope = rule.string("scope", or: "*")
-      names = texts("resourceNames")
+      scope = rule.text(\.scope, or: "*")
+      names = rule.resourceNames.strings
     }
 
     func matches(_ matched: MatchedResource, _ subresource: ByteString, isNamespaced: Bool) -> Bool
@@ -57,22 +58,19 @@ struct RequestMatcher: Sendable {
   /// Whether an empty rule list matches every request, as it does in bindings.
   private let matchesAllWithoutRules: Bool
 
-  /// Reads a policy's `matchConstraints`, a binding's `matchResources`, or a webhook. `field` names the rule list.
-  init(_ constraints: Value?, rules field: ByteString = "resourceRules") {
-    rules = (constraints?.list(field) ?? []).map(Rule.init)
-    exclusions = (constraints?.list("excludeResourceRules") ?? []).map(Rule.init)
-    namespaceSelector = Self.selector(constraints?["namespaceSelector"])
-    objectSelector = Self.selector(constraints?["objectSelector"])
-    matchesEquivalents = constraints?["matchPolicy"] != "Exact"
-    matchesAllWithoutRules = field == "resourceRules"
+  /// Reads a policy's `matchConstraints`, a binding's `matchResources`, or a webhook.
+  init(_ constraints: MatchResources?, webhookRules: ListView<NamedRuleWithOperations>? = nil) {
+    rules = (webhookRules ?? constraints?.resourceRules ?? []).map(Rule.init)
+    exclusions = (constraints?.excludeResourceRules ?? []).map(Rule.init)
+    namespaceSelector = Self.selector(constraints?.namespaceSelector)
+    objectSelector = Self.selector(constraints?.objectSelector)
+    matchesEquivalents = constraints?.matchPolicy != .exact
+    matchesAllWithoutRules = webhookRules == nil
   }
 
   /// Returns the label selector, or nil if it is empty and so matches everything.
-  private static func selector(_ value: Value?) -> Value? {
-    let isEmpty =
-      value?.list("matchExpressions").isEmpty != false
-      && value?["matchLabels"]?.object?.isEmpty != false
-    return isEmpty ? nil : value
+  private static func selector(_ selector: MetaV1LabelSelector?) -> Value? {
+    selector.flatMap { $0.matchExpressions.isEmpty && $0.matchLabels.isEmpty ? nil : $0.raw }
   }
 
   /// Whether a request may match as any of `operations`, without examining the request's objects.
@@ -120,13 +118,13 @@ struct RequestMatcher: Sendable {
     // A namespace selector never excludes cluster-scoped objects other than Namespaces.
     guard let namespaceSelector, !request.namespace.isEmpty else { return true }
     let object = request.isNamespace ? request.object ?? request.old : namespace
-    return ObjectRules.selects(namespaceSelector, object?[path: "metadata", "labels"])
+    return ObjectRules.selects(namespaceSelector, object?.metadata[\.labels])
   }
 
   private func matchesObjects(of request: AdmissionAttributes) -> Bool {
     guard let objectSelector else { return true }
     return [request.object, request.old].contains { object in
-      object.map { ObjectRules.selects(objectSelector, $0[path: "metadata", "labels"]) } ?? false
+      object.map { ObjectRules.selects(objectSelector, $0.metadata[\.labels]) } ?? false
     }
   }
 }

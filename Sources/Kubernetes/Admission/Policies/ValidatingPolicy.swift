@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import CEL
@@ -30,25 +31,25 @@ struct ValidatingPolicy: Sendable {
   private static let messageBytesMax = 5 * 1024
 
   init(_ policy: Value) {
-    let spec = policy["spec"] ?? .emptyObject
+    let spec = ValidatingAdmissionPolicy(policy).spec
     base = PolicyBase(policy)
     let names = base.names
     var plain = names
     plain.hasAuthorizer = false
-    validations = spec.list("validations").map { validation in
-      let message = validation.string("messageExpression")
+    validations = spec.validations.map { validation in
+      let message = validation.text(\.messageExpression)
       return Validation(
         expression: AdmissionExpression(
-          validation.string("expression"), names, results: [.bool]),
-        message: validation.string("message"),
+          validation.text(\.expression), names, results: [.bool]),
+        message: validation.text(\.message),
         messageExpression: message.isEmpty
           ? nil : AdmissionExpression(message, plain, results: [.string]),
-        reason: validation.string("reason", or: "Invalid"))
+        reason: validation.text(\.reason, or: "Invalid"))
     }
-    annotations = spec.list("auditAnnotations").map {
+    annotations = spec.auditAnnotations.map {
       (
-        "\(policy.string("metadata", "name"))/\($0.string("key"))",
-        AdmissionExpression($0.string("valueExpression"), names, results: [.string, .null])
+        "\(policy.metadata.text(\.name))/\($0.text(\.key))",
+        AdmissionExpression($0.text(\.valueExpression), names, results: [.string, .null])
       )
     }
   }
@@ -56,12 +57,15 @@ struct ValidatingPolicy: Sendable {
   var errors: [FieldError] {
     var errors = base.errors
     for (index, validation) in validations.enumerated() {
-      let field = "spec.validations[\(index)]"
-      errors += validation.expression.errors(at: "\(field).expression")
-      errors += validation.messageExpression?.errors(at: "\(field).messageExpression") ?? []
+      let field = "\(\ValidatingAdmissionPolicy.spec.validations)[\(index)]"
+      errors += validation.expression.errors(at: "\(field).\(\APITypes.Validation.expression)")
+      errors +=
+        validation.messageExpression?.errors(
+          at: "\(field).\(\APITypes.Validation.messageExpression)") ?? []
     }
     for (index, annotation) in annotations.enumerated() {
-      errors += annotation.expression.errors(at: "spec.auditAnnotations[\(index)].valueExpression")
+      let field = "\(\ValidatingAdmissionPolicy.spec.auditAnnotations)[\(index)]"
+      errors += annotation.expression.errors(at: "\(field).\(\AuditAnnotation.valueExpression)")
     }
     return errors
   }

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 public import Documents
 internal import Primitives
@@ -20,10 +22,10 @@ public struct CountedObject: Equatable, Sendable {
   init(_ object: Value, _ type: ResourceType) {
     self.init(some: 1, of: type)
     switch type {
-    case .pods: read(pod: object)
-    case .persistentVolumeClaims: read(claim: object)
-    case .services: read(service: object)
-    case .resourceClaims: read(devices: object)
+    case .pods: read(pod: Pod(object))
+    case .persistentVolumeClaims: read(claim: PersistentVolumeClaim(object))
+    case .services: read(service: Service(object))
+    case .resourceClaims: read(devices: ResourceClaim(object))
     default: break
     }
   }
@@ -55,72 +57,74 @@ public struct CountedObject: Equatable, Sendable {
   /// The maximum number of devices in one allocation.
   private static let devicesMax = 32
 
-  private mutating func read(devices claim: Value) {
-    for request in claim.list("spec", "devices", "requests") {
+  private mutating func read(devices claim: ResourceClaim) {
+    for request in claim.spec.devices.requests {
       // The device alternative is not chosen yet, so charge the largest. Older API versions have no `exactly`.
-      let alternatives = request.list("firstAvailable")
+      let alternatives = request.firstAvailable
       var most = ResourceList()
-      for item in alternatives.isEmpty ? [request["exactly"] ?? request] : alternatives {
+      for item in alternatives.isEmpty
+        ? [DeviceSubRequest(request[\.exactly] ?? request.raw)] : alternatives
+      {
         let count =
-          switch item.string("allocationMode") {
-          case "All": Self.devicesMax
-          case "ExactCount": Int(item.number("count"))
+          switch item.allocationMode {
+          case .all: Self.devicesMax
+          case .exactCount: Int(item.count)
           default: 0
           }
-        let name = item.string("deviceClassName") + ResourceType.deviceClassSuffix
+        let name = item.text(\.deviceClassName) + ResourceType.deviceClassSuffix
         most.raise(to: ResourceList(name, Quantity(count)))
       }
       permanentUsage.add(most)
     }
   }
 
-  private mutating func read(service: Value) {
-    let ports = service.list("spec", "ports")
-    let type = service.string("spec", "type")
-    if type == "LoadBalancer" { permanentUsage["services.loadbalancers"] = Quantity(1) }
+  private mutating func read(service: Service) {
+    let ports = service.spec.ports
+    let type = service.spec.type
+    if type == .loadBalancer { permanentUsage["services.loadbalancers"] = Quantity(1) }
     let hasChosenPorts =
-      type == "LoadBalancer" && service[path: "spec", "allocateLoadBalancerNodePorts"] == false
-    if hasChosenPorts || type == "LoadBalancer" || type == "NodePort" {
-      let count = hasChosenPorts ? ports.count { $0.number("nodePort") != 0 } : ports.count
+      type == .loadBalancer && service.spec[\.allocateLoadBalancerNodePorts] == false
+    if hasChosenPorts || type == .loadBalancer || type == .nodePort {
+      let count = hasChosenPorts ? ports.count { $0.nodePort != 0 } : ports.count
       permanentUsage["services.nodeports"] = Quantity(count)
     }
   }
 
-  private mutating func read(claim: Value) {
-    let requested = Quantity(claim.string("spec", "resources", "requests", "storage"))
+  private mutating func read(claim: PersistentVolumeClaim) {
+    let requested = Quantity(claim.spec.resources.requests.raw.string("storage"))
     var storage = requested?.roundedUp
-    if let granted = Quantity(claim.string("status", "allocatedResources", "storage")),
+    if let granted = Quantity(claim.status.allocatedResources.raw.string("storage")),
       let known = storage, granted.billionths > known.billionths
     {
       storage = granted.roundedUp
     }
     permanentUsage["requests.storage"] = storage
-    let name = claim.string(
-      "metadata", "annotations", "volume.beta.kubernetes.io/storage-class",
-      or: claim.string("spec", "storageClassName"))
+    let name = claim.metadata.annotations.raw.string(
+      "volume.beta.kubernetes.io/storage-class",
+      or: claim.spec.text(\.storageClassName))
     if !name.isEmpty {
       let start = name + ResourceType.storageClassInfix
       permanentUsage[start + "persistentvolumeclaims"] = Quantity(1)
       permanentUsage[start + "requests.storage"] = storage
     }
     let names = [
-      claim.string("spec", "volumeAttributesClassName"),
-      claim.string("status", "currentVolumeAttributesClassName"),
-      claim.string("status", "modifyVolumeStatus", "targetVolumeAttributesClassName"),
+      claim.spec.text(\.volumeAttributesClassName),
+      claim.status.text(\.currentVolumeAttributesClassName),
+      claim.status.text(\.modifyVolumeStatus?.targetVolumeAttributesClassName),
     ]
     classes["VolumeAttributesClass"] = names.filter { !$0.isEmpty }
   }
 
-  private mutating func read(pod: Value) {
-    scopes.insert(Self.hasDeadline(pod) ? "Terminating" : "NotTerminating")
-    let isBestEffort = pod.string("status", "qosClass") == "BestEffort"
+  private mutating func read(pod: Pod) {
+    scopes.insert(Self.hasDeadline(pod.raw) ? "Terminating" : "NotTerminating")
+    let isBestEffort = pod.status.qosClass == .bestEffort
     scopes.insert(isBestEffort ? "BestEffort" : "NotBestEffort")
     if Self.hasCrossNamespaceAffinity(pod) { scopes.insert("CrossNamespacePodAffinity") }
-    let name = pod.string("spec", "priorityClassName")
+    let name = pod.spec.text(\.priorityClassName)
     classes["PriorityClass"] = name.isEmpty ? [] : [name]
-    if ["Failed", "Succeeded"].contains(pod.string("status", "phase")) { return }
-    if let end = Timestamp.seconds(pod.string("metadata", "deletionTimestamp")),
-      let grace = pod[path: "metadata", "deletionGracePeriodSeconds"]?.integerValue
+    if [.failed, .succeeded].contains(pod.status.phase) { return }
+    if let end = Timestamp.seconds(pod.metadata.text(\.deletionTimestamp)),
+      let grace = pod.metadata[\.deletionGracePeriodSeconds]?.integerValue
     {
       // Stop charging a deleted pod after its grace period, because a lost node never reports its termination.
       let (seconds, isNever) = end.addingReportingOverflow(grace)
@@ -130,17 +134,17 @@ public struct CountedObject: Equatable, Sendable {
   }
 
   public static func hasDeadline(_ pod: Value) -> Bool {
-    pod.number("spec", "activeDeadlineSeconds", or: -1) >= 0
+    Pod(pod).spec[\.activeDeadlineSeconds]?.integerValue ?? -1 >= 0
   }
 
-  private static func hasCrossNamespaceAffinity(_ pod: Value) -> Bool {
-    ["podAffinity", "podAntiAffinity"].contains { kind in
-      let affinity = pod[path: "spec", "affinity", kind]
-      let preferred = affinity?.list("preferredDuringSchedulingIgnoredDuringExecution") ?? []
+  private static func hasCrossNamespaceAffinity(_ pod: Pod) -> Bool {
+    guard let all = pod.spec.affinity else { return false }
+    return [all.podAffinity, all.podAntiAffinity?.as(PodAffinity.self)].contains { affinity in
+      guard let affinity else { return false }
       let terms =
-        (affinity?.list("requiredDuringSchedulingIgnoredDuringExecution") ?? [])
-        + preferred.compactMap { $0["podAffinityTerm"] }
-      return terms.contains { !$0.list("namespaces").isEmpty || $0["namespaceSelector"] != nil }
+        affinity.requiredDuringSchedulingIgnoredDuringExecution
+        + affinity.preferredDuringSchedulingIgnoredDuringExecution.map(\.podAffinityTerm)
+      return terms.contains { !$0.namespaces.isEmpty || $0[\.namespaceSelector] != nil }
     }
   }
 }

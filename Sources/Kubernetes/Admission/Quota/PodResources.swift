@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import Documents
 internal import Primitives
 
@@ -10,15 +12,15 @@ enum PodResources {
     "cpu", "limits.cpu", "limits.memory", "memory", "requests.cpu", "requests.memory",
   ]
 
-  static func amounts(of pod: Value) -> ResourceList {
+  static func amounts(of pod: Pod) -> ResourceList {
     var amounts = ResourceList()
     amounts["pods"] = Quantity(1)
-    let requests = total("requests", of: pod)
+    let requests = total(\.requests, of: pod)
     for name in requests.names {
       if standard.contains(name) || name.hasPrefix("hugepages-") { amounts[name] = requests[name] }
       amounts["requests.\(name)"] = requests[name]
     }
-    let limits = total("limits", of: pod)
+    let limits = total(\.limits, of: pod)
     for name in standard { amounts["limits.\(name)"] = limits[name] }
     return amounts
   }
@@ -26,15 +28,17 @@ enum PodResources {
   /// Returns an error message naming the limited resources that containers omit, or nil if there are none.
   static func missing(in pod: Value, where isLimited: (ByteString) -> Bool) -> ByteString? {
     // Pod-level resources replace the per-container requirement.
-    let own = pod[path: "spec", "resources"]
-    let ownNames = ["requests", "limits"].flatMap { ResourceList(own?[$0]).names }
+    let pod = Pod(pod)
+    let ownNames = [\ResourceRequirements.requests, \.limits].flatMap {
+      ResourceList(pod.spec.resources?[$0]).names
+    }
     if ownNames.contains(where: isPodLevel) { return nil }
-    let containers = pod.list("spec", "containers") + pod.list("spec", "initContainers")
+    let containers = pod.spec.containers + pod.spec.initContainers
     let errorMessages = required.filter(isLimited).compactMap { name -> ByteString? in
-      let list = name.hasPrefix("limits.") ? "limits" : "requests"
+      let list: ResourceRequirements.Field = name.hasPrefix("limits.") ? \.limits : \.requests
       let resource = ByteString(name.split(separator: ".").last ?? "")
-      let silent = containers.filter { $0[path: "resources", list, resource] == nil }
-        .map { $0.string("name") }.sorted()
+      let silent = containers.filter { $0.resources[list]?[resource] == nil }
+        .map { $0.text(\.name) }.sorted()
       return silent.isEmpty ? nil : "\(name) for: \(silent.joined(separator: ","))"
     }
     return errorMessages.isEmpty ? nil : "must specify " + errorMessages.joined(separator: "; ")
@@ -46,28 +50,31 @@ enum PodResources {
 
   /// Returns a pod's effective `requests` or `limits`: the sum over its containers, or the init peak if that is
   /// greater.
-  private static func total(_ list: ByteString, of pod: Value) -> ResourceList {
-    let all = pod.list("status", "containerStatuses") + pod.list("status", "initContainerStatuses")
-    let statuses = Dictionary(all.map { ($0["name"], $0) }) { first, _ in first }
-    let isInfeasible = pod.list("status", "conditions").contains {
-      $0["type"] == "PodResizePending" && $0["reason"] == "Infeasible"
+  private static func total(_ list: PartialKeyPath<ResourceRequirements>, of pod: Pod)
+    -> ResourceList
+  {
+    let isLimit = list.fieldPath == (\ResourceRequirements.limits).fieldPath
+    let all = pod.status.containerStatuses + pod.status.initContainerStatuses
+    let statuses = Dictionary(all.map { ($0[\.name], $0) }) { first, _ in first }
+    let isInfeasible = pod.status.conditions.contains {
+      $0.type == "PodResizePending" && $0.reason == "Infeasible"
     }
-    func share(of container: Value) -> ResourceList {
-      let wanted = ResourceList(container[path: "resources", list])
-      guard let status = statuses[container["name"]],
-        status["resources"] != nil
+    func share(of container: Container) -> ResourceList {
+      let wanted = ResourceList(container.resources[list])
+      guard let status = statuses[container[\.name]],
+        status[\.resources] != nil
       else { return wanted }
       // During a resize, the old resources count until the node has released them.
       var amounts = isInfeasible ? ResourceList() : wanted
-      amounts.raise(to: ResourceList(status[path: "resources", list]))
-      if list == "requests" { amounts.raise(to: ResourceList(status["allocatedResources"])) }
+      amounts.raise(to: ResourceList(status.resources?[list]))
+      if !isLimit { amounts.raise(to: ResourceList(status[\.allocatedResources])) }
       return amounts
     }
     var total = ResourceList()
-    for container in pod.list("spec", "containers") { total.add(share(of: container)) }
+    for container in pod.spec.containers { total.add(share(of: container)) }
     var initPeak = ResourceList()
     var sidecars = ResourceList()
-    for container in pod.list("spec", "initContainers") {
+    for container in pod.spec.initContainers {
       let own = share(of: container)
       // Only the container's own resources can reach a new peak.
       var running = own
@@ -75,17 +82,17 @@ enum PodResources {
         if let amount = sidecars[name] { running.add(ResourceList(name, amount)) }
       }
       initPeak.raise(to: running)
-      if container["restartPolicy"] == "Always" {
+      if container.restartPolicy == "Always" {
         total.add(own)
         sidecars.add(own)
       }
     }
     total.raise(to: initPeak)
-    let own = ResourceList(pod[path: "spec", "resources", list])
+    let own = ResourceList(pod.spec.resources?[list])
     for name in own.names where isPodLevel(name) { total[name] = own[name] }
-    var overhead = ResourceList(pod[path: "spec", "overhead"])
+    var overhead = ResourceList(pod.spec[\.overhead])
     // Overhead is added only to limits that are set.
-    if list == "limits" { overhead = overhead.filter { (total[$0]?.billionths ?? 0) > 0 } }
+    if isLimit { overhead = overhead.filter { (total[$0]?.billionths ?? 0) > 0 } }
     total.add(overhead)
     return total
   }

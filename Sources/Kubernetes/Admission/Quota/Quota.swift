@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 public import APIMachinery
 public import Documents
 internal import Primitives
@@ -18,19 +20,20 @@ public struct Quota: Sendable {
     guard let object = try? record.object(.resourceQuotas, in: "v1") else { return nil }
     self.record = record
     self.object = object
-    specHard = ResourceList(object[path: "spec", "hard"])
-    hard = ResourceList(object[path: "status", "hard"])
-    used = ResourceList(object[path: "status", "used"])
+    let quota = ResourceQuota(object)
+    specHard = ResourceList(quota.spec[\.hard])
+    hard = ResourceList(quota.status[\.hard])
+    used = ResourceList(quota.status[\.used])
     selectors =
-      object.list("spec", "scopes").map { QuotaSelector(scope: $0.string ?? "") }
-      + object.list("spec", "scopeSelector", "matchExpressions").map { expression in
+      quota.spec.scopes.map { QuotaSelector(scope: $0) }
+      + (quota.spec.scopeSelector?.matchExpressions ?? []).map { expression in
         QuotaSelector(
-          scope: expression.string("scopeName"), comparison: expression.string("operator"),
-          classes: Set(expression.list("values").compactMap(\.string)))
+          scope: expression.text(\.scopeName), comparison: expression.text(\.operator),
+          classes: Set(expression.values.strings))
       }
   }
 
-  var name: ByteString { object.string("metadata", "name") }
+  var name: ByteString { object.metadata.text(\.name) }
 
   /// Whether the status is up to date with the spec.
   public var isCounted: Bool {
@@ -74,6 +77,7 @@ public struct Quota: Sendable {
   mutating func add(_ amounts: ResourceList) { used.add(amounts) }
 
   public var objectWithStatus: Value {
-    object.with("status", .object(["hard": hard.value, "used": used.value]))
+    let status = ResourceQuotaStatus { ($0[\.hard], $0[\.used]) = (hard.value, used.value) }
+    return ResourceQuota(object).changed { $0.status = status }.raw
   }
 }

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -21,31 +23,34 @@ struct Webhook: Sendable {
   private let matcher: RequestMatcher
   private let conditions: MatchConditions
 
-  init(_ webhook: Value, in configuration: Value) {
-    name = webhook.string("name")
+  init(_ webhook: MutatingWebhook, in configuration: MutatingWebhookConfiguration) {
+    name = webhook.text(\.name)
     identity =
-      "\(configuration.string("kind"))/\(configuration.string("metadata", "name"))/\(name)"
-    isMutating = configuration["kind"] == "MutatingWebhookConfiguration"
-    address = WebhookAddress(webhook["clientConfig"] ?? .emptyObject)
-    timeoutSeconds = webhook["timeoutSeconds"]?.integerValue ?? 10
-    reviewVersion = webhook.list("admissionReviewVersions").compactMap(\.string)
+      "\(configuration.text(\.kind))/\(configuration.metadata.text(\.name))/\(name)"
+    isMutating = configuration.kind == "MutatingWebhookConfiguration"
+    address = WebhookAddress(webhook[\.clientConfig] ?? .emptyObject)
+    timeoutSeconds = webhook[\.timeoutSeconds]?.integerValue ?? 10
+    reviewVersion = webhook.admissionReviewVersions.strings
       .first { ["v1", "v1beta1"].contains($0) }
-    ignoresFailures = webhook["failurePolicy"] == "Ignore"
-    supportsDryRun = ["None", "NoneOnDryRun"].contains(webhook.string("sideEffects"))
-    allowsReinvocation = webhook["reinvocationPolicy"] == "IfNeeded"
-    matcher = RequestMatcher(webhook, rules: "rules")
+    ignoresFailures = webhook.failurePolicy == .ignore
+    supportsDryRun = ["None", "NoneOnDryRun"].contains(webhook.text(\.sideEffects))
+    allowsReinvocation = webhook.reinvocationPolicy == .ifNeeded
+    matcher = RequestMatcher(
+      webhook.as(MatchResources.self), webhookRules: ListView(raw: webhook.rules.raw))
     conditions = MatchConditions(
-      webhook.list("matchConditions"), AdmissionExpression.Names())
+      webhook.matchConditions, AdmissionExpression.Names())
   }
 
   static func all(in configuration: Value) -> [Webhook] {
-    configuration.list("webhooks").map { Webhook($0, in: configuration) }
+    let configuration = MutatingWebhookConfiguration(configuration)
+    return configuration.webhooks.map { Webhook($0, in: configuration) }
   }
 
   /// Returns the validation errors of the match conditions. `field` is the webhook's path in its configuration.
   func errors(at field: ByteString) -> [FieldError] {
     conditions.expressions.enumerated().flatMap { index, expression in
-      expression.errors(at: "\(field).matchConditions[\(index)].expression")
+      expression.errors(
+        at: "\(field).\(\MutatingWebhook.matchConditions)[\(index)].\(\MatchCondition.expression)")
     }
   }
 
