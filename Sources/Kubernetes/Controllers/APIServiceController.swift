@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Kinds
@@ -68,7 +69,7 @@ struct APIServiceController: ObjectController {
       return
     }
     guard let object = try? record.object(Self.type, in: Self.type.storageVersion) else { return }
-    if object[path: "spec", "service"] != nil {
+    if APIService(object).spec[\.service] != nil {
       var state = ExtensionAvailability.notProxied
       if let extensions = pass.extensions {
         pass.requeue(after: 1)
@@ -81,7 +82,7 @@ struct APIServiceController: ObjectController {
       conditions.set("Available", state == .passed, state.reason, state.message)
       let described = conditions.applied(to: object)
       if described != object { pass.replace("status", Self.type, described) }
-    } else if !isServed, object[path: "metadata", "labels", Self.label] != nil {
+    } else if !isServed, object.metadata[\.labels]?[Self.label] != nil {
       pass.delete(record, Self.type, .background)
     }
   }
@@ -89,19 +90,13 @@ struct APIServiceController: ObjectController {
   private static func local(_ group: ByteString, _ version: ByteString) -> Value {
     let name = "\(version).\(group)"
     let isBuiltIn = !ResourceTable.kubernetes.served(group: group, version: version).isEmpty
-    var spec: Value.Object = [
-      "groupPriorityMinimum": .integer(
-        isBuiltIn ? ResourceTable.groupPriorities[group] ?? 1_000 : 1_000),
-      "version": .string(version),
-      "versionPriority": .integer(isBuiltIn ? versionPriorities[name] ?? 15 : 100),
-    ]
-    if !group.isEmpty { spec["group"] = .string(group) }
-    let object: Value.Object = [
-      "apiVersion": .string(type.storageVersion), "kind": .string(type.kind), "spec": .object(spec),
-    ]
-    return Value.object(object).withMetadata {
-      $0["name"] = .string(name)
-      $0["labels"] = .object([label: isBuiltIn ? "onstart" : "true"])
-    }
+    return APIService {
+      ($0.apiVersion, $0.kind, $0.metadata.name) = (type.storageVersion, type.kind, name)
+      $0.metadata.labels = [label: isBuiltIn ? "onstart" : "true"]
+      ($0.spec.group, $0.spec.version) = (group, version)
+      $0.spec.groupPriorityMinimum =
+        isBuiltIn ? ResourceTable.groupPriorities[group] ?? 1_000 : 1_000
+      $0.spec.versionPriority = isBuiltIn ? versionPriorities[name] ?? 15 : 100
+    }.raw
   }
 }

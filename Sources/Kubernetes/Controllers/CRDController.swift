@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Kinds
@@ -8,6 +10,8 @@ internal import Serialization
 struct CRDController: ObjectController {
   static let names = ["customresourcedefinitions"]
   static let isPartOfAPIServer = true
+
+  private typealias Names = CustomResourceDefinitionNames
 
   private static let type = ResourceType.builtIn("customresourcedefinitions")
 
@@ -35,23 +39,22 @@ struct CRDController: ObjectController {
     // Ignore an invalid CRD, so that it cannot claim the names of a valid one.
     let isValid = StoredCRDs.problem(with: crd, at: object.key) == nil
     let names = Self.names(
-      isValid ? crd[path: "status", "acceptedNames"] : nil,
-      in: crd.string("spec", "group"))
+      isValid ? CustomResourceDefinition(crd).status.acceptedNames : Names(),
+      in: CustomResourceDefinition(crd).spec.text(\.group))
     let unblocked = givenNames.set(
-      names, since: crd.string("metadata", "creationTimestamp"), of: object.key)
+      names, since: crd.metadata.text(\.creationTimestamp), of: object.key)
     for key in unblocked { queue.add(key) }
   }
 
-  private static func names(_ names: Value?, in group: ByteString) -> [CRDNames.Name] {
+  private static func names(_ names: Names, in group: ByteString) -> [CRDNames.Name] {
     func all(_ texts: [ByteString], isKind: Bool) -> [CRDNames.Name] {
       texts.filter { !$0.isEmpty }.map { .init(group: group, text: $0, isKind: isKind) }
     }
-    guard let names else { return [] }
     let resources =
-      [names.string("plural"), names.string("singular")]
-      + names.list("shortNames").compactMap(\.string)
+      [names.text(\.plural), names.text(\.singular)]
+      + names.shortNames.strings
     return all(resources, isKind: false)
-      + all([names.string("kind"), names.string("listKind")], isKind: true)
+      + all([names.text(\.kind), names.text(\.listKind)], isKind: true)
   }
 
   mutating func reconcile(
@@ -68,11 +71,13 @@ struct CRDController: ObjectController {
       removals[key] = nil
       return
     }
-    if crd[path: "metadata", "deletionTimestamp"] != nil {
+    if crd.metadata[\.deletionTimestamp] != nil {
       return try remove(crd, record, in: view, &pass)
     }
     let accepted = accepted(crd, key, pass.time)
-    if accepted["status"] != crd["status"] { pass.replace("status", Self.type, accepted) }
+    if CustomResourceDefinition(accepted)[\.status] != CustomResourceDefinition(crd)[\.status] {
+      pass.replace("status", Self.type, accepted)
+    }
   }
 
   /// Returns the CRD with its `acceptedNames` and conditions updated.
@@ -83,20 +88,20 @@ struct CRDController: ObjectController {
       conditions.set("Established", false, "NotAccepted", "not all names are accepted")
       return conditions.applied(to: crd)
     }
-    let group = crd.string("spec", "group")
-    let wanted = crd[path: "spec", "names"]?.object ?? Value.Object()
-    let given = crd[path: "status", "acceptedNames"]
-    var names = Value.Object()
-    names["categories"] = wanted["categories"]
+    let group = CustomResourceDefinition(crd).spec.text(\.group)
+    let wanted = CustomResourceDefinition(crd).spec.names
+    let given = CustomResourceDefinition(crd).status.acceptedNames
+    var names = Names()
+    names[\.categories] = wanted[\.categories]
     var conflict: (reason: ByteString, message: ByteString)?
     // Whether an older CRD has one of this CRD's accepted names, which this CRD then loses.
     var isContested = false
     for (field, reason) in [
-      ("plural", "PluralConflict"), ("singular", "SingularConflict"),
-      ("shortNames", "ShortNamesConflict"), ("kind", "KindConflict"),
-      ("listKind", "ListKindConflict"),
-    ] {
-      let fields = wanted[field].map { Value.object([field: $0]) }
+      (\.plural, "PluralConflict"), (\.singular, "SingularConflict"),
+      (\.shortNames, "ShortNamesConflict"), (\.kind, "KindConflict"),
+      (\.listKind, "ListKindConflict"),
+    ] as [(Names.Field, ByteString)] {
+      let fields = Names { $0[field] = wanted[field] }
       let taken = Self.names(fields, in: group).filter { givenNames.isTaken($0, for: key) }
       if taken.isEmpty {
         names[field] = wanted[field]
@@ -105,11 +110,11 @@ struct CRDController: ObjectController {
       givenNames.wait(for: taken, key)
       let texts = taken.map { "\"\($0.text)\" is already in use" }
       conflict = (reason, texts.count == 1 ? texts[0] : "[\(texts.joined(separator: ", "))]")
-      let isOwn = given?[field] == wanted[field]
+      let isOwn = given[field] == wanted[field]
       isContested = isContested || isOwn
-      names[field] = isOwn ? nil : given?[field]
+      names[field] = isOwn ? nil : given[field]
     }
-    for field in ["plural", "kind"] where names[field] == nil { names[field] = "" }
+    names.setDefaults([\.plural: "", \.kind: ""])
     var conditions = StatusConditions(of: crd, time: time)
     if let conflict {
       conditions.set("NamesAccepted", false, conflict.reason, conflict.message)
@@ -131,21 +136,17 @@ struct CRDController: ObjectController {
         "NonStructuralSchema", true, "Violations",
         errors.count == 1 ? errors[0] : "[\(errors.joined(separator: ", "))]")
     }
-    return conditions.applied(to: crd)
-      .with(path: ["status", "acceptedNames"], .object(names))
+    return CustomResourceDefinition(conditions.applied(to: crd))
+      .changed { $0.status.acceptedNames = names }.raw
   }
 
   private mutating func remove(
     _ crd: Value, _ record: StoredRecord, in view: some StoreView,
     _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    let finalizers = crd.list("metadata", "finalizers")
-    guard finalizers.contains(.string(CRDFinalizer.finalizer)) else { return }
+    guard crd.metadata.finalizers.contains(CRDFinalizer.finalizer) else { return }
     var conditions = StatusConditions(of: crd, time: pass.time)
-    let isFinished = crd.list("status", "conditions").contains {
-      $0["type"] == "Terminating" && $0["status"] == "False"
-    }
-    if isFinished {
+    if GenericObject(crd).hasCondition("Terminating", "False") {
       return pass.release(record, Self.type, from: CRDFinalizer.finalizer)
     }
     let isAtEnd = try removals[record.key, default: ContentDeleter()].advance(

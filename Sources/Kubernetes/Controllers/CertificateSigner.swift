@@ -1,3 +1,4 @@
+internal import APITypes
 public import Primitives
 internal import APIMachinery
 internal import Authorization
@@ -61,7 +62,7 @@ struct CertificateSigner: ObjectController {
     do throws(CertificateError) { request = try csr.request() } catch {
       return fail("\(error)")
     }
-    let usages = object.list("spec", "usages").compactMap(\.string)
+    let usages = CertificateSigningRequest(object).spec.usages.strings
     if let errorMessage = signer.errorMessage(about: request, usages: usages) {
       return fail(errorMessage)
     }
@@ -71,7 +72,8 @@ struct CertificateSigner: ObjectController {
     do throws(CertificateError) {
       // The new certificate must start after any revocation of the user's earlier ones.
       let begin = revocations?.minNotBefore(of: request.commonName.map(ByteString.init) ?? "") ?? 0
-      let seconds = object.number("spec", "expirationSeconds", or: Self.defaultSeconds)
+      let requested = CertificateSigningRequest(object).spec[\.expirationSeconds]
+      let seconds = requested?.integerValue ?? Self.defaultSeconds
       let certificate = try CertificateIssuer.issue(
         request, for: signer.usage,
         keyUsages: BuiltInSigner.keyUsages.filter { usages.contains($0.key) }.map {
@@ -80,9 +82,9 @@ struct CertificateSigner: ObjectController {
         validSeconds: min(max(seconds, Self.secondsMin), Self.defaultSeconds), beginning: begin,
         at: pass.stamp.seconds, by: ca)
       guard audit(certificate) else { return pass.requeue(after: Self.auditRetrySeconds) }
-      let status = (object["status"] ?? .emptyObject)
-        .with("certificate", .string(ByteString(Base64.encoded(certificate))))
-      pass.replace("status", type, object.with("status", status))
+      var signed = CertificateSigningRequest(object)
+      signed.status.certificate = ByteString(Base64.encoded(certificate))
+      pass.replace("status", type, signed.raw)
     } catch {
       // The CA has expired, or the clock is wrong.
       pass.requeue(after: Self.retrySeconds)
@@ -105,13 +107,13 @@ struct SigningRequestExpiry: ExpiryController {
       Timestamp.seconds(text).map { $0 &+ seconds }
     }
     if request.conditions.isEmpty {
-      return time(object.string("metadata", "creationTimestamp"), pendingSeconds)
+      return time(object.metadata.text(\.creationTimestamp), pendingSeconds)
     }
     let certificate = request.certificate
-    var ends = request.conditions.filter {
-      let type = $0.string("type")
+    var ends = CertificateSigningRequest(object).status.conditions.filter {
+      let type = $0.type
       return ["Denied", "Failed"].contains(type) || type == "Approved" && !certificate.isEmpty
-    }.map { time($0.string("lastUpdateTime"), doneSeconds) }
+    }.map { time($0.text(\.lastUpdateTime), doneSeconds) }
     if request.has("Approved"), !certificate.isEmpty {
       ends.append(CertificateIssuer.end(of: certificate))
     }

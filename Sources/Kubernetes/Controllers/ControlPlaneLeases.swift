@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -46,14 +48,13 @@ public struct ControlPlaneLeases: Sendable {
   private mutating func isHeld(
     _ record: StoredRecord, _ former: Renewal?, at seconds: Int64
   ) -> Bool {
-    guard let spec = StoredValue(record.value).object?["spec"],
-      !spec.string("holderIdentity").isEmpty
-    else { return false }
-    let text = spec.string("renewTime")
+    let spec = Lease(StoredValue(record.value).object ?? .null).spec
+    if spec.text(\.holderIdentity).isEmpty { return false }
+    let text = spec.text(\.renewTime)
     guard let written = Timestamp.seconds(text) else { return false }
     var renewal = former ?? Renewal(text: text, seconds: min(written, seconds))
     if renewal.text != text { renewal = Renewal(text: text, seconds: seconds) }
     renewals[record.key] = renewal
-    return renewal.seconds &+ spec.number("leaseDurationSeconds") > seconds
+    return renewal.seconds &+ spec.number(\.leaseDurationSeconds) > seconds
   }
 }

@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -10,14 +12,16 @@ extension ControllerPass {
       metadata.finalizers.contains(finalizer)
     else { return }
     let others = metadata.finalizers.filter { $0 != finalizer }
-    set("finalizers", to: others.map(Value.string), of: record, type)
+    set(\.finalizers, to: others.map(Value.string), of: record, type)
   }
 
   /// Replaces a list in an object's metadata if the record is unchanged. The rest stays as it is stored.
   mutating func set(
-    _ field: ByteString, to list: [Value], of record: StoredRecord, _ type: ResourceType
+    _ field: ObjectMeta.Field, to list: [Value], of record: StoredRecord, _ type: ResourceType
   ) {
-    let change = Value.emptyObject.withMetadata { $0[field] = list.isEmpty ? .null : .array(list) }
+    let change = Value.emptyObject.changingMetadata {
+      $0[field] = list.isEmpty ? .null : .array(list)
+    }
     patch(record, type, change, isMetadataOnly: true)
   }
 }

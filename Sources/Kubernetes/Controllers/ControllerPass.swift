@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Admission
 internal import Documents
@@ -74,7 +76,7 @@ struct ControllerPass: ReadBudget {
 
   /// Updates a subresource, conditional on the `resourceVersion` of `object`, which is the whole object.
   mutating func replace(_ part: ByteString, _ type: ResourceType, _ object: Value) {
-    let identity = (object.string("metadata", "namespace"), object.string("metadata", "name"))
+    let identity = (object.metadata.text(\.namespace), object.metadata.text(\.name))
     add(.update, type, identity, part, body: object)
   }
 
@@ -82,7 +84,7 @@ struct ControllerPass: ReadBudget {
   mutating func count(_ quota: StoredRecord, by counter: QuotaCounter) {
     let type = ResourceType.resourceQuotas
     guard let identity = type.identity(ofKey: quota.key) else { return }
-    let body = Value.emptyObject.withMetadata { $0["name"] = .string(identity.name) }
+    let body = GenericObject { $0.metadata.name = identity.name }.raw
     let write = try? write(
       .update, type, identity, "status", body: body, options: WriteOptions())
     guard var write else { return }
@@ -95,9 +97,7 @@ struct ControllerPass: ReadBudget {
     _ record: StoredRecord, _ type: ResourceType, _ change: Value, isMetadataOnly: Bool = false
   ) {
     guard let identity = type.identity(ofKey: record.key) else { return }
-    let body = change.withMetadata {
-      $0["resourceVersion"] = .string("\(record.modRevision)")
-    }
+    let body = change.changingMetadata { $0.resourceVersion = "\(record.modRevision)" }
     guard let patch = try? ObjectPatch(.merge, body) else { return }
     let write = try? write(.patch, type, identity, patch: patch, options: WriteOptions())
     guard var write else { return }

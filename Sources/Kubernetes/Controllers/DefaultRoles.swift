@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import Documents
@@ -48,47 +49,49 @@ struct DefaultRoles: ObjectController {
       return pass.create(item.type, in: item.namespace, item.object)
     }
     guard let old = try? record.object(item.type, in: "\(BootstrapPolicy.group)/v1"),
-      old[path: "metadata", "annotations", BootstrapPolicy.automatic] != "false"
+      old.metadata[\.annotations]?[BootstrapPolicy.automatic] != "false"
     else { return }
-    if let role = item.object["roleRef"], old["roleRef"] != role {
+    if let role = ClusterRoleBinding(item.object)[\.roleRef],
+      ClusterRoleBinding(old)[\.roleRef] != role
+    {
       // `roleRef` is immutable, so the binding must be recreated.
       return pass.delete(record, item.type, .background)
     }
-    let change = Self.change(from: old, to: item.object)
-    if !change.isEmpty { pass.patch(record, item.type, .object(change)) }
+    let change = Self.change(from: ClusterRole(old), to: ClusterRole(item.object))
+    if !change.isEmpty { pass.patch(record, item.type, change.raw) }
   }
 
   /// Returns a merge patch that adds what the object lacks. Lists include their existing elements.
-  private static func change(from old: Value, to wanted: Value) -> Value.Object {
-    var change = Value.Object()
-    var metadata = Value.Object()
-    for field in ["annotations", "labels"] {
-      let present = old[path: "metadata", field]
-      let missing = (wanted[path: "metadata", field]?.object?.members ?? [])
+  private static func change(from old: ClusterRole, to wanted: ClusterRole) -> ClusterRole {
+    var change = ClusterRole()
+    for field in [\ObjectMeta.annotations, \.labels] {
+      let present = old.metadata[field]
+      let missing = (wanted.metadata[field]?.object?.members ?? [])
         .filter { present?[$0.name] == nil }
-      if !missing.isEmpty { metadata[field] = .object(Value.Object(ordered: missing)) }
+      if !missing.isEmpty { change.metadata[field] = .object(Value.Object(ordered: missing)) }
     }
-    if !metadata.isEmpty { change["metadata"] = .object(metadata) }
-    if wanted["roleRef"] != nil {
-      let missing = wanted.list("subjects").filter { subject in
-        !old.list("subjects").contains { found in
-          ["kind", "name", "namespace"].allSatisfy { found.string($0) == subject.string($0) }
+    if case let wanted = wanted.as(ClusterRoleBinding.self), wanted.roleRef.isPresent {
+      let subjects = old.as(ClusterRoleBinding.self).subjects
+      let missing = wanted.subjects.filter { subject in
+        !subjects.contains { found in
+          [\Subject.kind, \.name, \.namespace].allSatisfy { found.text($0) == subject.text($0) }
         }
       }
-      if !missing.isEmpty { change["subjects"] = .array(old.list("subjects") + missing) }
-      return change
+      if missing.isEmpty { return change }
+      return change.as(ClusterRoleBinding.self).changed { $0.subjects = subjects + missing }.as(
+        ClusterRole.self)
     }
-    let missing = PolicyRule.missing(PolicyRule.all(of: wanted), in: PolicyRule.all(of: old))
+    let missing = PolicyRule.missing(
+      PolicyRule.all(of: wanted.raw), in: PolicyRule.all(of: old.raw))
     if !missing.isEmpty {
-      change["rules"] = .array(old.list("rules") + PolicyRule.compact(missing).map(\.value))
+      change.rules.values = old.rules.values + PolicyRule.compact(missing).map(\.value)
     }
-    let selectors = old.list("aggregationRule", "clusterRoleSelectors")
-    let lacking = wanted.list("aggregationRule", "clusterRoleSelectors")
-      .filter { !selectors.contains($0) }
-    if !lacking.isEmpty {
-      change["aggregationRule"] = .object(["clusterRoleSelectors": .array(selectors + lacking)])
-    } else if wanted["aggregationRule"] == nil, old["aggregationRule"] != nil {
-      change["aggregationRule"] = .null
+    let selectors = old.aggregationRule?.clusterRoleSelectors ?? []
+    let lacking = wanted.aggregationRule?.clusterRoleSelectors.filter { !selectors.contains($0) }
+    if let lacking, !lacking.isEmpty {
+      change.aggregationRule = AggregationRule { $0.clusterRoleSelectors = selectors + lacking }
+    } else if wanted[\.aggregationRule] == nil, old[\.aggregationRule] != nil {
+      change[\.aggregationRule] = .null
     }
     return change
   }

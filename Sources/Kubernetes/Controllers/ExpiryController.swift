@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -31,7 +32,7 @@ extension ExpiryController {
   ) throws(StoreFailure) {
     // The object may have been updated since it was queued, and expire later.
     guard let record = try view.record(key), let object = StoredValue(record.value).object,
-      object[path: "metadata", "deletionTimestamp"] == nil, let end = Self.expiry(of: object)
+      object.metadata[\.deletionTimestamp] == nil, let end = Self.expiry(of: object)
     else { return }
     if end > pass.stamp.seconds {
       pass.requeue(after: end - pass.stamp.seconds)
@@ -60,14 +61,14 @@ struct EventExpiry: ExpiryController {
   }
 
   static func expiry(of event: Value) -> Int64? {
-    let metadata = event["metadata"] ?? .emptyObject
+    let event = Event(event)
     var times = [
-      metadata["creationTimestamp"], event["firstTimestamp"], event["lastTimestamp"],
-      event["eventTime"], event[path: "series", "lastObservedTime"],
+      event.metadata.creationTimestamp, event.firstTimestamp, event.lastTimestamp,
+      event.eventTime, event.series?.lastObservedTime,
     ]
     // Include the times in `managedFields`, which record any other update.
-    times += metadata.list("managedFields").map { $0["time"] }
-    return times.compactMap { $0?.string.flatMap(Timestamp.seconds) }.max()
+    times += event.metadata.managedFields.map(\.time)
+    return times.compactMap { $0.flatMap(Timestamp.seconds) }.max()
       .map { $0 &+ lifetimeSeconds }
   }
 }
@@ -79,14 +80,14 @@ struct FinishedJobExpiry: ExpiryController {
   static let policy = WriteOptions.PropagationPolicy.foreground
 
   static func expiry(of job: Value) -> Int64? {
-    guard let lifetime = job[path: "spec", "ttlSecondsAfterFinished"]?.integerValue else {
+    guard let lifetime = Job(job).spec[\.ttlSecondsAfterFinished]?.integerValue else {
       return nil
     }
-    let end = job.list("status", "conditions").first {
-      ["Complete", "Failed"].contains($0["type"]) && $0["status"] == "True"
+    let end = Job(job).status.conditions.first {
+      ["Complete", "Failed"].contains($0.type) && $0.status == "True"
     }
     // A stored JSON value can exceed the field's 32 bits, which would overflow the expiry time.
-    return end?["lastTransitionTime"]?.string.flatMap(Timestamp.seconds)
+    return end?.lastTransitionTime.flatMap(Timestamp.seconds)
       .map { $0 + Int64(Int32(clamping: lifetime)) }
   }
 }

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Kinds
@@ -175,7 +176,11 @@ struct GarbageCollector: ObjectController {
     guard pass.storedKinds.isDefined(object.type) else { return }
     if states.contains(.foregroundDeleting), index.isInCycle(key) {
       // Break the cycle by making this object's references non-blocking.
-      return change(object, &pass) { $0.map { $0.with("blockOwnerDeletion", false) } }
+      return change(object, &pass) {
+        $0.map {
+          OwnerReference($0).changed { if $0.isPresent { $0[\.blockOwnerDeletion] = false } }.raw
+        }
+      }
     }
     if object.metadata.isDeleted { return }
     if states.contains(.present) {
@@ -227,7 +232,7 @@ struct GarbageCollector: ObjectController {
     _ object: Dependent, _ pass: inout ControllerPass, _ body: ([Value]) -> [Value]
   ) {
     guard let value = StoredValue(object.record.value).object else { return }
-    let owners = body(value.list("metadata", "ownerReferences"))
-    pass.set("ownerReferences", to: owners, of: object.record, object.type)
+    let owners = body(value.metadata.ownerReferences.values)
+    pass.set(\.ownerReferences, to: owners, of: object.record, object.type)
   }
 }

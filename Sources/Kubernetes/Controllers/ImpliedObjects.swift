@@ -1,3 +1,4 @@
+internal import APITypes
 internal import Registry
 internal import Authorization
 internal import APIMachinery
@@ -49,9 +50,9 @@ public enum ImpliedObjects {
   /// The system Namespaces and PriorityClasses.
   private static let systemObjects: [(key: Bytes, object: Bytes)] = SystemObjects.always.map {
     item in
-    let object = item.object.with("kind", .string(item.type.kind))
-      .with("apiVersion", .string(item.type.apiVersion(item.type.versions[0])))
-    var members = object.object ?? Value.Object()
+    var object = GenericObject(item.object)
+    (object.apiVersion, object.kind) = (item.type.apiVersion(item.type.versions[0]), item.type.kind)
+    var members = object.raw.object ?? Value.Object()
     item.type.strategy.prepareForCreate(&members, now: .null)
     return (item.key, Value.object(members).json)
   }
@@ -64,10 +65,10 @@ public enum ImpliedObjects {
     let namespace = ByteString(decoding: rest.prefix { $0 != UInt8(ascii: "/") })
     let key = accounts.key(namespace: namespace, name: "default")
     guard !namespace.isEmpty, key.starts(with: requiredKey) else { return nil }
-    let account = Value.object([
-      "apiVersion": "v1", "kind": "ServiceAccount",
-      "metadata": .object(["name": "default", "namespace": .string(namespace)]),
-    ])
-    return (key, account.json)
+    let account = ServiceAccount {
+      ($0.apiVersion, $0.kind) = ("v1", "ServiceAccount")
+      ($0.metadata.name, $0.metadata.namespace) = ("default", namespace)
+    }
+    return (key, account.raw.json)
   }
 }

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -52,8 +53,7 @@ struct ServiceAccountController: NamespaceContent {
 
   func complete(_ namespace: ByteString, _ record: StoredRecord?, _ pass: inout ControllerPass) {
     if record != nil { return }
-    pass.create(
-      Self.type, in: namespace, Value.emptyObject.withMetadata { $0["name"] = .string(Self.name) })
+    pass.create(Self.type, in: namespace, ServiceAccount { $0.metadata.name = Self.name }.raw)
   }
 }
 
@@ -73,25 +73,23 @@ struct RootCertificatePublisher: NamespaceContent {
 
   func complete(_ namespace: ByteString, _ record: StoredRecord?, _ pass: inout ControllerPass) {
     if certificates.isEmpty { return }
-    let data = Value.object(["ca.crt": .string(certificates)])
-    let body = Value.object(["data": data]).withMetadata {
-      $0["name"] = .string(Self.name)
-      $0["annotations"] = .object([
-        Self.annotation:
-          .string(
-            "Contains a CA bundle that can be used to verify the kube-apiserver when using "
-              + "internal endpoints such as the internal service IP or kubernetes.default.svc. No "
-              + "other usage is guaranteed across distributions of Kubernetes clusters.")
-      ])
+    var body = ConfigMap {
+      $0.data = ["ca.crt": certificates]
+      $0.metadata.name = Self.name
+      $0.metadata.annotations[Self.annotation] =
+        "Contains a CA bundle that can be used to verify the kube-apiserver when using "
+        + "internal endpoints such as the internal service IP or kubernetes.default.svc. No "
+        + "other usage is guaranteed across distributions of Kubernetes clusters."
     }
-    guard let record else { return pass.create(Self.type, in: namespace, body) }
+    guard let record else { return pass.create(Self.type, in: namespace, body.raw) }
     guard let map = StoredValue(record.value).object else { return }
-    let isExplained = !map.string("metadata", "annotations", Self.annotation).isEmpty
-    if map["data"] == data, isExplained { return }
+    let isExplained = !map.metadata.annotations.raw.string(Self.annotation).isEmpty
+    if ConfigMap(map).data == body.data, isExplained { return }
     // A merge patch keeps the keys that it does not mention, so remove the others explicitly.
     var all = Value.Object()
-    for member in map["data"]?.object?.members ?? [] { all[member.name] = .null }
+    for key in ConfigMap(map).data.keys { all[key] = .null }
     all["ca.crt"] = .string(certificates)
-    pass.patch(record, Self.type, body.with("data", .object(all)))
+    body.data.object = all
+    pass.patch(record, Self.type, body.raw)
   }
 }

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Kinds
@@ -8,7 +9,7 @@ internal import Serialization
 struct NamespaceController: ObjectController {
   static let names = ["namespace", "namespace-controller"]
 
-  private static let finalizer: Value = "kubernetes"
+  private static let finalizer = "kubernetes"
 
   /// The deletion progress, by Namespace key.
   private var removals: [Bytes: ContentDeleter] = [:]
@@ -37,8 +38,8 @@ struct NamespaceController: ObjectController {
       let name = ResourceType.namespaces.identity(ofKey: key)?.name, !name.isEmpty,
       let metadata = ObjectMetadata(record.value),
       let namespace = try? record.object(.namespaces, in: "v1"),
-      namespace[path: "metadata", "deletionTimestamp"] != nil,
-      namespace.list("spec", "finalizers").contains(Self.finalizer)
+      namespace.metadata[\.deletionTimestamp] != nil,
+      Namespace(namespace).spec.finalizers.contains(Self.finalizer)
     else {
       removals[key] = nil
       barrier.update(key, nil)
@@ -66,15 +67,13 @@ struct NamespaceController: ObjectController {
   ) {
     var conditions = StatusConditions(of: namespace, time: pass.time)
     removal.describe(with: sweep, in: &conditions)
-    if conditions.conditions != namespace.list("status", "conditions") {
+    if conditions.conditions != Namespace(namespace).status.conditions.values {
       // The status update triggers another reconciliation.
       pass.replace("status", .namespaces, conditions.applied(to: namespace))
     } else if removal.isEmpty, sweep == ExtensionSweep() {
-      let finalizers = namespace.list("spec", "finalizers").filter { $0 != Self.finalizer }
-      pass.replace(
-        "finalize", .namespaces,
-        namespace.with(
-          path: ["spec", "finalizers"], finalizers.isEmpty ? nil : .array(finalizers)))
+      var namespace = Namespace(namespace)
+      namespace.spec.finalizers.values.removeAll { $0 == Self.finalizer.raw }
+      pass.replace("finalize", .namespaces, namespace.raw)
     }
   }
 }

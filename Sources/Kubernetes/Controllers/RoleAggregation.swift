@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import Documents
@@ -23,8 +24,8 @@ struct RoleAggregation: ObjectController {
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     let role = object.record.flatMap { StoredValue($0.value).object }
     let former = labels[object.key]
-    labels[object.key] = role?[path: "metadata", "labels"]
-    if role?["aggregationRule"] != nil {
+    labels[object.key] = role?.metadata[\.labels]
+    if ClusterRole(role ?? .null)[\.aggregationRule] != nil {
       aggregated.insert(object.key)
       queue.add(object.key)
     } else {
@@ -38,14 +39,15 @@ struct RoleAggregation: ObjectController {
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
     guard let record = try view.record(key), let role = StoredValue(record.value).object,
-      role["aggregationRule"] != nil
+      ClusterRole(role)[\.aggregationRule] != nil
     else { return }
     // Aggregating before the scan has seen all ClusterRoles would briefly remove rules.
     guard pass.scan.hasSeen(Self.type) else { return pass.requeue(after: 0) }
     var rules: [PolicyRule] = []
     var (seenRoles, seenRules) = (Set<Bytes>(), Set<PolicyRule>())
-    for selector in role.list("aggregationRule", "clusterRoleSelectors") {
-      let others = labels.filter { $0.key != key && ObjectRules.selects(selector, $0.value) }.keys
+    for selector in ClusterRole(role).aggregationRule?.clusterRoleSelectors ?? [] {
+      let others = labels.filter { $0.key != key && ObjectRules.selects(selector.raw, $0.value) }
+        .keys
       for other in others.sorted(by: { isOrdered($0, before: $1) })
       where seenRoles.insert(other).inserted {
         pass.spend(1)
@@ -58,6 +60,6 @@ struct RoleAggregation: ObjectController {
       }
     }
     if rules == PolicyRule.all(of: role) { return }
-    pass.patch(record, Self.type, .object(["rules": .array(rules.map(\.value))]))
+    pass.patch(record, Self.type, ClusterRole { $0[\.rules] = .array(rules.map(\.value)) }.raw)
   }
 }

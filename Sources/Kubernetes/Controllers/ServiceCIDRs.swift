@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Kinds
@@ -24,17 +26,17 @@ struct DefaultServiceCIDR: ObjectController {
     throws(StoreFailure)
   {
     func object(_ cidrs: [ByteString]) -> Value {
-      .object(["spec": .object(["cidrs": .array(cidrs.map(Value.string))])])
+      ServiceCIDR { $0.spec[\.cidrs] = .array(cidrs.map(Value.string)) }.raw
     }
     let type = ServiceRanges.type
     guard let record = try view.record(key) else {
       let cidrs = try ServiceRanges(in: view, flags).defaults
-      return pass.create(type, in: nil, object(cidrs).withMetadata { $0["name"] = "kubernetes" })
+      return pass.create(type, in: nil, object(cidrs).changingMetadata { $0.name = "kubernetes" })
     }
     guard let stored = try? record.object(type, in: type.storageVersion) else { return }
     if flags.cidrs.count == 2, ServiceRanges.cidrs(of: stored) == [flags.cidrs[0]] {
       pass.patch(record, type, object(flags.cidrs))
-    } else if stored.list("status", "conditions").isEmpty {
+    } else if ServiceCIDR(stored).status.conditions.isEmpty {
       var conditions = StatusConditions(of: stored, time: pass.time)
       conditions.set("Ready", true, "", "Kubernetes default Service CIDR is ready")
       pass.replace("status", type, conditions.applied(to: stored))
@@ -66,11 +68,11 @@ struct ServiceCIDRProtection: ObjectController {
       let stored = try? record.object(type, in: type.storageVersion)
     else { return }
     // `DefaultServiceCIDR` writes first, so that the two do not conflict.
-    if key == ServiceRanges.defaultKey, stored.list("status", "conditions").isEmpty { return }
-    let finalizers = stored.list("metadata", "finalizers")
+    if key == ServiceRanges.defaultKey, ServiceCIDR(stored).status.conditions.isEmpty { return }
+    let finalizers = stored.metadata.finalizers.values
     let isProtected = finalizers.contains(.string(Self.finalizer))
     var conditions = StatusConditions(of: stored, time: pass.time)
-    if let deleted = Timestamp.seconds(stored.string("metadata", "deletionTimestamp")) {
+    if let deleted = Timestamp.seconds(stored.metadata.text(\.deletionTimestamp)) {
       guard isProtected else { return }
       pass.requeue(after: Self.checkSeconds)
       guard try isNeeded(stored, in: view) else {
@@ -84,7 +86,7 @@ struct ServiceCIDRProtection: ObjectController {
         "There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR"
       )
     } else if !isProtected {
-      return pass.set("finalizers", to: finalizers + [.string(Self.finalizer)], of: record, type)
+      return pass.set(\.finalizers, to: finalizers + [.string(Self.finalizer)], of: record, type)
     } else if !conditions.isTrue("Ready") {
       conditions.set("Ready", true, "", "Kubernetes Service CIDR is ready")
     }

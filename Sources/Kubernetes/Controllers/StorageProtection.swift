@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Primitives
@@ -57,9 +59,9 @@ struct PVCProtection: ObjectController {
   }
 
   private static let storedPod = StoredForm(pods)
-  private static let node = MessageLookup(["spec", "nodeName"], of: pods)
-  private static let volumes = ["persistentVolumeClaim", "ephemeral"].map {
-    MessageLookup.numbers(["spec", "volumes", $0], of: pods)
+  private static let node = MessageLookup((\Pod.spec.nodeName).fieldNames, of: pods)
+  private static let volumes = ([\.persistentVolumeClaim, \.ephemeral] as [Volume.Field]).map {
+    MessageLookup.numbers((\Pod.spec.volumes).fieldNames + $0.fieldNames, of: pods)
   }
 
   /// A cheap filter that avoids decoding pods without PVCs, since every pod change is observed.
@@ -78,18 +80,18 @@ struct PVCProtection: ObjectController {
   /// Returns the keys of the PVCs that a pod uses. An unscheduled pod uses none, because it cannot start with a
   /// terminating PVC.
   private static func claims(of pod: Value) -> [Bytes] {
-    if pod.string("spec", "nodeName").isEmpty { return [] }
+    if Pod(pod).spec.text(\.nodeName).isEmpty { return [] }
     // A stopped pod may be waiting for the deletion of its ephemeral PVCs, so it must not block them.
     let isStopped =
-      pod[path: "metadata", "deletionTimestamp"] != nil
-      && pod[path: "metadata", "deletionGracePeriodSeconds"]?.integerValue == 0
+      pod.metadata[\.deletionTimestamp] != nil
+      && pod.metadata[\.deletionGracePeriodSeconds]?.integerValue == 0
     var keys: [Bytes] = []
-    for volume in pod.list("spec", "volumes") {
-      var name = volume.string("persistentVolumeClaim", "claimName")
-      if volume["ephemeral"] != nil, !isStopped {
-        name = pod.string("metadata", "name") + "-" + volume.string("name")
+    for volume in Pod(pod).spec.volumes {
+      var name = volume.text(\.persistentVolumeClaim?.claimName)
+      if volume[\.ephemeral] != nil, !isStopped {
+        name = pod.metadata.text(\.name) + "-" + volume.text(\.name)
       }
-      let key = claims.key(namespace: pod.string("metadata", "namespace"), name: name)
+      let key = claims.key(namespace: pod.metadata.text(\.namespace), name: name)
       if !name.isEmpty, !keys.contains(key) { keys.append(key) }
     }
     return keys
@@ -122,7 +124,7 @@ struct PVProtection: ObjectController {
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
     guard let record = try view.record(key), let volume = StoredValue(record.value).object,
-      volume.string("status", "phase") != "Bound"
+      PersistentVolume(volume).status.phase != .bound
     else { return }
     pass.release(record, Self.type, from: Self.finalizer)
   }
@@ -137,9 +139,9 @@ struct VACProtection: ObjectController {
   private static let users = ["persistentvolumes", "persistentvolumeclaims"].map {
     ResourceType.builtIn($0)
   }
-  private static let references = [
-    ["spec", "volumeAttributesClassName"], ["status", "currentVolumeAttributesClassName"],
-    ["status", "modifyVolumeStatus", "targetVolumeAttributesClassName"],
+  private static let references: [PersistentVolumeClaim.Field] = [
+    \.spec.volumeAttributesClassName, \.status.currentVolumeAttributesClassName,
+    \.status.modifyVolumeStatus?.targetVolumeAttributesClassName,
   ]
 
   private var usage = Usage()
@@ -155,8 +157,9 @@ struct VACProtection: ObjectController {
       }
       return
     }
-    let user = object.record.flatMap { StoredValue($0.value).object }
-    let names = Self.references.compactMap { user?.value(at: $0)?.string }.filter { !$0.isEmpty }
+    let user = PersistentVolumeClaim(
+      object.record.flatMap { StoredValue($0.value).object } ?? .null)
+    let names = Self.references.compactMap { user[$0]?.string }.filter { !$0.isEmpty }
     usage.set(object.key, using: names.map { Self.classes.key(namespace: nil, name: $0) }, &queue)
   }
 

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Documents
 internal import Kinds
@@ -61,8 +62,9 @@ struct StoredKinds: Sendable {
 
   /// Returns a CRD's type with all of its versions, because objects can exist even if no version is served.
   static func type(of crd: Value) -> ResourceType? {
-    let versions = crd.list("spec", "versions").map { $0.with("served", true) }
-    return ResourceType(crd: crd.with(path: ["spec", "versions"], .array(versions)))
+    var crd = CustomResourceDefinition(crd)
+    crd.spec.versions.updateEach { if case .object = $0.raw { $0.served = true } }
+    return ResourceType(crd: crd.raw)
   }
 
   /// Returns the type of an owner; nil if its kind is unknown, or is claimed by several CRDs.
@@ -115,11 +117,11 @@ struct StoredKinds: Sendable {
   private static func placeholder(
     _ group: ByteString, _ plural: ByteString, isNamespaced: Bool
   ) -> ResourceType? {
-    let spec: Value.Object = [
-      "group": .string(group), "names": .object(["plural": .string(plural), "kind": "Unknown"]),
-      "scope": isNamespaced ? "Namespaced" : "Cluster",
-      "versions": .array([.object(["name": "v1"])]),
-    ]
-    return ResourceType(crd: .object(["spec": .object(spec)]))
+    let crd = CustomResourceDefinition {
+      ($0.spec.group, $0.spec.names.plural, $0.spec.names.kind) = (group, plural, "Unknown")
+      $0.spec.scope = isNamespaced ? "Namespaced" : "Cluster"
+      $0.spec.versions = [CustomResourceDefinitionVersion { $0.name = "v1" }]
+    }
+    return ResourceType(crd: crd.raw)
   }
 }

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import Documents
@@ -85,11 +86,11 @@ struct StoredTokenController: ObjectController {
       data["token"] = Self.encoded(token)
     }
     if data.members.isEmpty, wanted.accountUID == uid { return }
-    pass.patch(
-      record, StoredToken.type,
-      Value.object(["data": .object(data)]).withMetadata {
-        $0["annotations"] = .object([StoredToken.uidAnnotation: .string(uid)])
-      })
+    let change = Secret {
+      $0[\.data] = .object(data)
+      $0.metadata.annotations = [StoredToken.uidAnnotation: uid]
+    }
+    pass.patch(record, StoredToken.type, change.raw)
   }
 
   private static func encoded(_ text: ByteString) -> Value {

@@ -1,3 +1,4 @@
+internal import APITypes
 internal import APIMachinery
 internal import Authorization
 internal import Certificates
@@ -13,12 +14,12 @@ extension SystemObjects {
   /// Returns the ConfigMap that tells extensions and components how to authenticate their clients.
   static func authentication(_ cluster: ClusterDescription, _ record: StoredRecord?) -> [Item] {
     if cluster.rootCertificates.isEmpty { return [] }
-    let stored = record.flatMap { StoredValue($0.value).object?["data"] } ?? .emptyObject
+    let stored = ConfigMap(record.flatMap { StoredValue($0.value).object } ?? .null).data.raw
     var data = cluster.proxyCertificates.isEmpty ? [:] : frontProxy(cluster, merging: stored)
     data["client-ca-file"] = .string(cluster.clientCAs ?? cluster.rootCertificates)
 
-    let enforced = Value.object(["data": .object(data)])
-    let object = enforced.withMetadata { $0["name"] = .string(authenticationName) }
+    let enforced = ConfigMap { $0.data.object = data }.raw
+    let object = enforced.changingMetadata { $0.name = authenticationName }
     return [Item(type: .configMaps, namespace: "kube-system", object: object, enforced: enforced)]
   }
 

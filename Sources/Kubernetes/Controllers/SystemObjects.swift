@@ -1,3 +1,5 @@
+internal import Authorization
+internal import APITypes
 internal import Registry
 internal import APIMachinery
 internal import Documents
@@ -16,7 +18,7 @@ struct SystemObjects: ObjectController {
     /// The fields that are restored if a client changes them.
     var enforced: Value?
 
-    var key: Bytes { type.key(namespace: namespace, name: object.string("metadata", "name")) }
+    var key: Bytes { type.key(namespace: namespace, name: object.metadata.text(\.name)) }
   }
 
   static let endpointKeys = ["endpoints", "endpointslices"].map(serviceKey)
@@ -90,10 +92,9 @@ struct SystemObjects: ObjectController {
   private static var priorityClasses: [Item] {
     let type = ResourceType.builtIn("priorityclasses")
     func item(_ name: ByteString, _ value: Int64, _ description: ByteString) -> Item {
-      var object = named(name).object ?? Value.Object()
-      object["value"] = .integer(value)
-      object["description"] = .string(description)
-      return Item(type: type, object: .object(object))
+      var object = PriorityClass(named(name))
+      (object.value, object.description) = (value, description)
+      return Item(type: type, object: object.raw)
     }
     return [
       item(
@@ -109,31 +110,27 @@ struct SystemObjects: ObjectController {
   /// Returns the `kubernetes` Service with its Endpoints and EndpointSlice.
   private func service(in view: some StoreView) throws(StoreFailure) -> [Item] {
     let serviceAddress = try ServiceRanges(in: view, cluster.serviceRanges).kubernetesAddress
-    func item(_ name: ByteString, labels: Value.Object, _ enforced: Value, _ made: Value.Object)
-      -> Item
-    {
-      var object = enforced.object ?? Value.Object()
-      for member in made.members { object[member.name] = member.value }
-      let complete = Value.object(object).withMetadata {
-        $0["name"] = "kubernetes"
-        $0["labels"] = .object(labels)
-      }
-      return Item(type: .builtIn(name), namespace: "default", object: complete, enforced: enforced)
+    func item<View: ObjectView>(
+      _ name: ByteString, labels: MapView<ByteString>, _ enforced: View,
+      initially: (inout View) -> Void = { _ in }
+    ) -> Item {
+      var object = enforced.changed(initially).raw
+      (object.metadata.name, object.metadata.labels) = ("kubernetes", labels)
+      return Item(
+        type: .builtIn(name), namespace: "default", object: object, enforced: enforced.raw)
     }
-    let port: Value.Object = [
-      "name": "https", "port": .integer(cluster.serverPort), "protocol": "TCP",
-    ]
-    var listened = port
-    listened["port"] = 443
-    listened["targetPort"] = .integer(cluster.serverPort)
-    let spec: Value.Object = ["type": "ClusterIP", "ports": .array([.object(listened)])]
-    var complete = spec
-    complete["clusterIP"] = .string(serviceAddress)
-    complete["ipFamilyPolicy"] = "SingleStack"
-    complete["sessionAffinity"] = "None"
+    let port = EndpointPort {
+      ($0.name, $0.port, $0.protocol) = ("https", cluster.serverPort, .tcp)
+    }
+    var listened = port.as(ServicePort.self)
+    (listened.port, listened.targetPort) = (443, .integer(cluster.serverPort))
     let service = item(
       "services", labels: ["component": "apiserver", "provider": "kubernetes"],
-      .object(["spec": .object(spec)]), ["spec": .object(complete)])
+      Service { ($0.spec.type, $0.spec.ports) = (.clusterIP, [listened]) }
+    ) {
+      $0.spec.clusterIP = serviceAddress
+      ($0.spec.ipFamilyPolicy, $0.spec.sessionAffinity) = (.singleStack, .noneValue)
+    }
     let isVersion6 = serviceAddress.contains(":")
     // A Service has one target port for all its endpoints.
     let members = try view.records(below: ServerRecord.prefix).compactMap { ServerRecord($0.value) }
@@ -141,28 +138,26 @@ struct SystemObjects: ObjectController {
     let addresses = Set(cluster.serverAddresses + members.map(\.address))
       .filter { $0.contains(":") == isVersion6 }.sorted()
     if addresses.isEmpty { return [service] }
-    let subset: Value.Object = [
-      "addresses": .array(addresses.map { .object(["ip": .string($0)]) }),
-      "ports": .array([.object(port)]),
-    ]
+    let subset = EndpointSubset {
+      $0.addresses = ListView(addresses.map { address in EndpointAddress { $0.ip = address } })
+      $0.ports = [port]
+    }
     let endpoints = addresses.map { address in
-      Value.object([
-        "addresses": .array([.string(address)]), "conditions": .object(["ready": true]),
-      ])
+      Endpoint { ($0.addresses, $0.conditions.ready) = ([address], true) }
     }
     return [
       service,
       item(
         "endpoints", labels: ["endpointslice.kubernetes.io/skip-mirror": "true"],
-        .object(["subsets": .array([.object(subset)])]), [:]),
+        Endpoints { $0.subsets = [subset] }),
       item(
         "endpointslices", labels: ["kubernetes.io/service-name": "kubernetes"],
-        .object(["endpoints": .array(endpoints), "ports": .array([.object(port)])]),
-        ["addressType": isVersion6 ? "IPv6" : "IPv4"]),
+        EndpointSlice { ($0.endpoints, $0.ports.values) = (ListView(endpoints), [port.raw]) },
+        initially: { $0.addressType = isVersion6 ? .ipv6 : .ipv4 }),
     ]
   }
 
   private static func named(_ name: ByteString) -> Value {
-    Value.emptyObject.withMetadata { $0["name"] = .string(name) }
+    GenericObject { $0.metadata.name = name }.raw
   }
 }
