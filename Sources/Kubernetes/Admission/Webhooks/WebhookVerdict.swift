@@ -1,3 +1,5 @@
+internal import APITypes
+internal import Authorization
 internal import APIMachinery
 internal import Documents
 internal import FieldManager
@@ -44,7 +46,7 @@ struct WebhookVerdict: Sendable {
     annotations = (response["auditAnnotations"]?.object?.members ?? [])
       .compactMap { member in member.value.string.map { (member.name, $0) } }
     if response["allowed"] != true {
-      rejection = Self.rejection(response["status"], by: call.webhook.name)
+      rejection = Self.rejection(Status(response["status"] ?? .null), by: call.webhook.name)
     } else if call.webhook.isMutating, !patch.isEmpty {
       self.patch = try Self.steps(patch)
     }
@@ -78,24 +80,23 @@ struct WebhookVerdict: Sendable {
   }
 
   /// Builds the client's error from the `status` in a webhook's denial.
-  private static func rejection(_ status: Value?, by webhook: ByteString) -> APIError {
+  private static func rejection(_ status: Status, by webhook: ByteString) -> APIError {
     let title = "admission webhook \(GoText.quoted(webhook)) denied the request"
-    let reason = status?.string("reason") ?? ""
-    let text = status?.string("message", or: reason) ?? reason
-    let code = status?["code"]?.integerValue ?? 0
-    let found = status?["details"]
+    let reason = status.text(\.reason)
+    let text = status.text(\.message, or: reason)
+    let code = status.code
     var details: APIError.Details?
-    if let found, found != .null {
+    if let found = status.details {
       var given = APIError.Details()
-      given.name = found.string("name")
-      given.group = found.string("group")
-      given.kind = found.string("kind")
-      given.uid = found.string("uid")
-      given.retryAfterSeconds = found.number("retryAfterSeconds")
-      given.causes = found.list("causes").map { cause in
+      given.name = found.text(\.name)
+      given.group = found.text(\.group)
+      given.kind = found.text(\.kind)
+      given.uid = found.text(\.uid)
+      given.retryAfterSeconds = found.retryAfterSeconds
+      given.causes = found.causes.map { cause in
         FieldError(
-          FieldError.Reason(rawValue: cause.string("reason")) ?? .unexpected, cause.string("field"),
-          cause.string("message"))
+          FieldError.Reason(rawValue: cause.text(\.reason)) ?? .unexpected, cause.text(\.field),
+          cause.text(\.message))
       }
       details = given
     }

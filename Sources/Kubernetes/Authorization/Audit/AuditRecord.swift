@@ -1,3 +1,4 @@
+internal import APITypes
 public import APIMachinery
 public import Documents
 public import Primitives
@@ -113,13 +114,13 @@ public struct AuditRecord: Sendable {
   package mutating func setRequestName(_ name: ByteString) { object.name = name }
 
   public mutating func setRequestObject(_ sent: Value) {
-    func complete(_ known: inout ByteString, _ field: ByteString) {
-      if known.isEmpty { known = sent.string("metadata", field) }
+    func complete(_ known: inout ByteString, _ field: ObjectMeta.Field) {
+      if known.isEmpty { known = sent.metadata.text(field) }
     }
-    complete(&object.name, "name")
-    complete(&object.namespace, "namespace")
-    complete(&object.uid, "uid")
-    complete(&object.resourceVersion, "resourceVersion")
+    complete(&object.name, \.name)
+    complete(&object.namespace, \.namespace)
+    complete(&object.uid, \.uid)
+    complete(&object.resourceVersion, \.resourceVersion)
     if level.includesRequest { setRequestBody(logged(sent)) }
   }
 
@@ -152,8 +153,8 @@ public struct AuditRecord: Sendable {
     if let items = object["items"]?.elements {
       return object.with("items", .array(items.map(logged)))
     }
-    return object[path: "metadata", "managedFields"] == nil
-      ? object : object.withMetadata { $0["managedFields"] = nil }
+    return object.metadata[\.managedFields] == nil
+      ? object : object.changingMetadata { $0.managedFields = [] }
   }
 
   public mutating func setError(_ error: APIError) { failure = error }
