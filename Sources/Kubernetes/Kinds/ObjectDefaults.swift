@@ -1,4 +1,5 @@
 public import APIMachinery
+internal import APITypes
 public import Documents
 internal import Primitives
 
@@ -223,9 +224,10 @@ public struct ObjectDefaults {
       defaults.roundsResources = !Self.keepsPrecision[index]
       return .object(defaults.defaulted(object, index))
     }
-    guard let metadata = object["metadata"] else { return value }
+    guard let metadata = GenericObject(value)[\.metadata] else { return value }
     return value.with(
-      "metadata", metadata.isNull ? nil : defaulted(metadata, as: EmbeddedResources.metadataType))
+      (\GenericObject.metadata).fieldPath,
+      metadata.isNull ? nil : defaulted(metadata, as: EmbeddedResources.metadataType))
   }
 }
 

@@ -40,7 +40,7 @@ struct KubernetesStructureTests {
     let root = ImportDirectionTests.root.appending(path: "Sources")
     return try FileManager.default.subpathsOfDirectory(atPath: root.path).sorted().filter {
       ($0.hasPrefix("Kubernetes/") || $0.hasPrefix("Edges/KubernetesAPI/"))
-        && $0.hasSuffix(".swift") && !$0.hasSuffix("+Data.swift")
+        && $0.hasSuffix(".swift") && !$0.hasSuffix("+Data.swift") && !$0.contains("/Generated/")
     }.map { path in
       let parts = path.dropLast(".swift".count).split(separator: "/").map(String.init)
       let lines = try String(contentsOf: root.appending(path: path), encoding: .utf8)
@@ -106,6 +106,54 @@ struct KubernetesStructureTests {
     }
     #expect(try Self.cycles(in: files) == ["A uses B", "B uses C", "C uses A"])
   }
+
+  // MARK: Fields
+
+  /// Files of the typed modules that read documents without a view, by the kind of document.
+  private static let untypedDocuments = [
+    "JSON Schemas, whose keywords are handled as data":
+      "CRDSchemaValidator DefaultValidator RuleCompilation SchemaErrors+Keywords SchemaErrors+Rules SchemaErrors+Structure SchemaNode",
+    "custom resources":
+      "BackupScheduleRules CustomObjectRules EmbeddedResources EmbeddedResources+Normalization",
+    "types outside the schema":
+      "AuditRecord HPAConversion ServiceAccountClaims StorageVersion WebhookCall WebhookVerdict",
+    "configuration files": "AuditPolicy AuditRule AuthenticationConfiguration ConfigurationField",
+    "Keelson's own records": "IssuedCertificate ServerRecord StoredCA",
+  ]
+
+  /// Returns the first name of each string that an accessor or an error takes as a field.
+  private static func fieldStrings(in code: String) throws -> [String] {
+    let accessor =
+      #"[\w)\]?]\[(?:path: )?|[\w)\]?]\.(?:string|list|number)\(\s*|\.(?:with|field)\(\s*(?:path: \[)?"#
+    let error =
+      #"\b(?:required|invalid|forbidden\w*|duplicate|unsupported|notFound|immutable|too\w+)\(\s*|\bat: \[?"#
+    // These are keys of resource lists and of a Secret's data, or paths that only errors have.
+    let others = #"(?:storage|pods|token|username|tls\.\w+|(?:requests|limits)\.[^"]*)""#
+    return try captures(
+      #"(?:\#(accessor)|\#(error))(?<!data\[)"(?!\#(others)|namespace", namespace)([\w-]+)(?:"|\.[a-z\\][^"/ ]*"|\[)"#,
+      in: code)
+  }
+
+  @Test("rules reach the fields of built-in kinds through views")
+  func typedFields() throws {
+    let table = ImportDirectionTests.root.appending(path: "scripts/tables/kubernetes-schema.tsv")
+    let fields = Set(
+      try Self.captures(#"^\S+\t(\S+)"#, in: String(contentsOf: table, encoding: .utf8)))
+    let files = try Self.sources().filter {
+      try ["Kinds", "Admission", "Authorization", "Controllers"].contains($0.module)
+        && !fields.isDisjoint(with: Self.fieldStrings(in: $0.code))
+    }
+    let allowed = Self.untypedDocuments.values.flatMap { $0.split(separator: " ") }.map(String.init)
+    #expect(files.map(\.name).sorted() == allowed.sorted())
+  }
+
+  @Test(
+    "fields that a string names are found",
+    arguments: [
+      #"pod["spec"]"#, #"pod.string("spec", "os")"#, #"required("spec.os")"#,
+      #"pod?[path: "spec", "os"]"#,
+    ])
+  func plantedField(code: String) throws { #expect(try Self.fieldStrings(in: code) == ["spec"]) }
 
   // MARK: Kinds
 

@@ -37,7 +37,8 @@ struct LibraryTests {
       return texts.joined(separator: " ")
     }
     func status(_ body: () async throws -> Void) async -> Int? {
-      await #expect(throws: KubernetesError.self, performing: body)?.status
+      do { try await body() } catch { return (error as? KubernetesError)?.status }
+      return 200
     }
 
     var first = try await maps.create(Self.map("a"))

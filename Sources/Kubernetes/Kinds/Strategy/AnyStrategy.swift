@@ -104,7 +104,6 @@ package final class AnyStrategy: Sendable {
   ].map { (field: PartialKeyPath<GenericObject>) in field.fieldNames }
 
   package func resetFields(for subresource: ByteString) -> [[ByteString]]? {
-    if let old = base as? any UntypedStrategy { return old.resetFields(for: subresource) }  // UNTYPED
     func call(_ kind: some SubresourceStrategy) -> [[ByteString]]? {
       kind.resetFields(for: subresource)?.map { $0.fieldNames }
     }

@@ -17,8 +17,6 @@ public struct CellContext: Sendable {
     self.isWide = isWide
   }
 
-  func age(_ time: Value?) -> ByteString { age(time?.string) }  // UNTYPED
-
   /// Formats the time since a timestamp; `<unknown>` if it is missing.
   func age(_ time: ByteString?) -> ByteString {
     guard let time, let seconds = Timestamp.seconds(time) else { return "<unknown>" }

@@ -15,11 +15,6 @@ package struct ImmutableField<Object: ObjectView>: Sendable {
     (path, self.reason, self.canBeSet) = (field.fieldNames, reason, canBeSet)
   }
 
-  init(_ field: ByteString, _ reason: FieldError.Reason = .invalid, canBeSet: Bool = false)
-  where Object == Value {  // UNTYPED
-    (path, self.reason, self.canBeSet) = (field.parts(separatedBy: "."), reason, canBeSet)
-  }
-
   init(_ other: ImmutableField<some ObjectView>) {
     (path, reason, canBeSet) = (other.path, other.reason, other.canBeSet)
   }
