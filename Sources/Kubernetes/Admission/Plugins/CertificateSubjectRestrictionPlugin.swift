@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import APITypes
 internal import Documents
 internal import Kinds
 internal import Primitives
@@ -10,10 +11,12 @@ struct CertificateSubjectRestrictionPlugin: AdmissionPlugin {
   var resources: [ResourceType]? { [.certificateSigningRequests] }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
-    let user = chain.target.options.requester.value
-    try object.withSpec { (spec) throws(APIError) in
-      for field in ["username", "uid", "groups", "extra"] { spec[field] = user[field] }
+    let user = CertificateSigningRequestSpec(chain.target.options.requester.value)
+    var request = CertificateSigningRequest(object)
+    for field: CertificateSigningRequestSpec.Field in [\.username, \.uid, \.groups, \.extra] {
+      request.spec[field] = user[field]
     }
+    object = request.raw
   }
 
   func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
