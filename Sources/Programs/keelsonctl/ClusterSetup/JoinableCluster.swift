@@ -9,6 +9,7 @@ struct JoinableCluster {
 
   private static let secrets = "/api/v1/namespaces/kube-system/secrets"
   private static let clusterInfo = "/api/v1/namespaces/kube-public/configmaps/cluster-info"
+  private static let configuration = "/api/v1/namespaces/kube-system/configmaps/kubeadm-config"
   private static let tokenLabel = "keelson.dev/join-token"
   private static let tokenSeconds: Int64 = 86_400
   /// A token that expires sooner is not printed again.
@@ -19,7 +20,7 @@ struct JoinableCluster {
     administrator = APIClient(access, timeoutSeconds: 30)
   }
 
-  func network(pods: String) async throws -> JoinObjects.Network {
+  func network(pods: String?) async throws -> JoinObjects.Network {
     let ranges = try await send("GET", "/apis/networking.k8s.io/v1/servicecidrs/kubernetes")
       .list("spec", "cidrs").compactMap(\.string)
     guard var dns = ranges.first.flatMap({ IPRange($0) })?.network else {
@@ -27,8 +28,22 @@ struct JoinableCluster {
     }
     // kubeadm's add-on gives CoreDNS the tenth address.
     dns.bits &+= 10
+    let pods = if let pods { pods } else { try await podRange() }
     return .init(
       pods: pods, services: String(ranges.joined(separator: ",")), dnsAddress: String(dns.text))
+  }
+
+  /// The controller managers of all machines must allocate from the range of the first run.
+  private func podRange() async throws -> String {
+    let stored = try await administrator.send("GET", Self.configuration)
+    if stored.status != 404 { try Self.check(stored, Self.configuration) }
+    var reader = DocumentReader(Bytes(stored.body.string("data", "ClusterConfiguration").utf8))
+    let text = (try? reader.next())?.value.string("networking", "podSubnet") ?? ""
+    if text.isEmpty { return "10.244.0.0/16" }
+    guard text.split(separator: ",").allSatisfy({ IPRange(ByteString($0)) != nil }) else {
+      throw Failure(.error, "podSubnet in kubeadm-config is not a CIDR: give --pod-network-cidr")
+    }
+    return String(text)
   }
 
   /// Creates the objects that are missing, and updates `cluster-info`.
@@ -95,10 +110,7 @@ struct JoinableCluster {
     var missing: [String] = []
     for (flag, authorization, path) in [
       ("--anonymous-auth", nil, Self.clusterInfo),
-      (
-        "--enable-bootstrap-token-auth", "Bearer \(token)",
-        "/api/v1/namespaces/kube-system/configmaps/kubeadm-config"
-      ),
+      ("--enable-bootstrap-token-auth", "Bearer \(token)", Self.configuration),
     ] {
       var node = access
       (node.credentials.authorization, node.credentials.identity) = (authorization, nil)

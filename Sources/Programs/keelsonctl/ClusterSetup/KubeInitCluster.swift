@@ -41,8 +41,9 @@ struct KubeInitCluster: AsyncParsableCommand {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "The range from which each node gets its pods' addresses.", valueName: "cidr"))
-  var podNetworkCidr = "10.244.0.0/16"
+      "The range of the pods' addresses (default: as in the first run, or 10.244.0.0/16).",
+      valueName: "cidr"))
+  var podNetworkCidr: String?
 
   @Flag(help: "Enable and start the units with systemctl.")
   var start = false
@@ -52,8 +53,8 @@ struct KubeInitCluster: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    let ranges = podNetworkCidr.split(separator: ",", omittingEmptySubsequences: false)
-    guard ranges.allSatisfy({ IPRange(ByteString($0)) != nil }) else {
+    let ranges = podNetworkCidr?.split(separator: ",", omittingEmptySubsequences: false) ?? []
+    if let podNetworkCidr, ranges.contains(where: { IPRange(ByteString($0)) == nil }) {
       throw Failure.badArguments("--pod-network-cidr is \"\(podNetworkCidr)\"; a CIDR is expected")
     }
     let store = try encryption.store(Session(global).client)
@@ -65,6 +66,7 @@ struct KubeInitCluster: AsyncParsableCommand {
       + issuer.authorities.clientCAs
 
     let folder = try SetupFolder(out)
+    try await folder.checkServer(url, authorities)
     try folder.write("ca.crt", String(decoding: authorities, as: UTF8.self), replacing: true)
     let users =
       [("admin", StoredCA.administrator, [UserInfo.administrators])]

@@ -46,6 +46,15 @@ struct SetupFolder {
     try KubernetesAccess(kubeconfig: "\(path)/\(name)", context: nil)
   }
 
+  /// Throws if there are kubeconfigs, and the server that they would name cannot be verified.
+  func checkServer(_ url: String, _ authorities: Bytes) async throws {
+    guard var access = try? access("admin.kubeconfig"), let server = HTTPAddress(url) else {
+      return
+    }
+    (access.server, access.authorities, access.credentials.identity) = (server, authorities, nil)
+    _ = try await APIClient(access, timeoutSeconds: 30).send("GET", "/version")
+  }
+
   /// Returns whether a kubeconfig is current, and the server accepts it.
   func hasUsableKubeconfig(
     _ name: String, url: String, _ authorities: Bytes, by signer: CertifiedKey

@@ -3,15 +3,13 @@
 import subprocess
 import unittest
 
-from backends import ADDRESS, create_network
-from harness import PROGRAMS, Case, Member, run
+from backends import ADDRESS, TIMEOUTS, Backend, create_network
+from harness import PROGRAMS, Case, Member, Pair, run
 
 
 class InitCluster(Case):
     def kube(self, *words: str) -> subprocess.CompletedProcess[str]:
-        return run(
-            PROGRAMS / "keelsonctl", "--endpoints", self.member.endpoint, "--command-timeout=60s", "--dial-timeout=30s", "kube", *words
-        )
+        return run(PROGRAMS / "keelsonctl", "--endpoints", self.member.endpoint, *TIMEOUTS, "kube", *words)
 
     def init(self, *flags: str) -> subprocess.CompletedProcess[str]:
         return self.kube("init-cluster", f"--out={self.folder}/out", *flags)
@@ -22,7 +20,7 @@ class InitCluster(Case):
 
     def test_reruns(self) -> None:
         self.member = Member(self, f"--advertise-address={ADDRESS}", host="0.0.0.0").start()
-        refused = self.init()
+        refused = self.init("--pod-network-cidr=10.77.0.0/16")
         self.assertEqual((refused.returncode, refused.stdout), (1, ""))
         self.assertIn("with --anonymous-auth and --enable-bootstrap-token-auth", refused.stderr)
 
@@ -30,11 +28,15 @@ class InitCluster(Case):
         line = self.init().stdout
         self.assertRegex(line, rf"^kubeadm join {ADDRESS}:{self.member.port} --token \w{{6}}\.\w{{16}} \S+ sha256:\w{{64}}\n$")
         self.assertEqual((self.folder / "out/admin.kubeconfig").stat().st_mode & 0o777, 0o600)
+        self.assertIn("--cluster-cidr=10.77.0.0/16", (self.folder / "out/kube-controller-manager.env").read_text())
         (self.folder / "out/kube-scheduler.env").write_text("edited")
         before, again = self.state(), self.init()
         self.assertEqual((again.stdout, self.state()), (line, before))
         self.assertNotRegex(again.stderr, "created|wrote|replaced")
         self.assertIn("kube-scheduler.env, which has other settings", again.stderr)
+
+        stranger = Backend(self, Pair(self.folder / "stranger"))
+        self.assertEqual((self.init(f"--server=https://{ADDRESS}:{stranger.server_port}").returncode, self.state()), (2, before))
 
         self.assertEqual(self.kube("revoke", "system:kube-scheduler").returncode, 0)
         self.assertEqual(self.init().stdout, line)
