@@ -9,8 +9,8 @@ public enum ProxyLimits {
   public static let proxiedBodyBytesPerStream = 16_384
   /// The interval at which the credentials and permissions of an open stream are checked.
   public static let streamRecheckSeconds = 5
-  /// How long an extension may be silent in a request that is no watch or other stream.
-  public static let extensionSilenceSeconds = 60
+  /// How long a backend may be silent, except in an open stream or a long poll.
+  public static let backendSilenceSeconds = 60
   /// The maximum size of an extension's response to a member's own request.
   public static let extensionDocumentBytes = 16_777_216
   /// The maximum number of namespaces whose objects are being deleted from extensions. More wait.

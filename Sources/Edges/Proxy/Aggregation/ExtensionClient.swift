@@ -9,6 +9,9 @@ struct ExtensionClient: Sendable {
   struct Failure: Error {
     var message: ByteString
     var status: Int?
+
+    /// Discovery may list verbs that the server lacks, which kube-controller-manager tolerates.
+    var isUnsupported: Bool { status == 404 || status == 405 }
   }
 
   let service: APIService
@@ -46,21 +49,33 @@ struct ExtensionClient: Sendable {
       "\(service.path)/namespaces/\(escaped(namespace))/\(escaped(resource.string("name")))"
     let verbs = resource.list("verbs")
     func list() async throws(Failure) -> [Value] {
-      verbs.contains("list") ? try await get("\(path)?limit=\(Self.pageObjects)").list("items") : []
+      guard verbs.contains("list") else { return [] }
+      do throws(Failure) {
+        return try await get("\(path)?limit=\(Self.pageObjects)").list("items")
+      } catch {
+        if error.isUnsupported { return [] }
+        throw error
+      }
     }
 
-    var targets = [path]
-    if !verbs.contains("deletecollection") {
-      targets = try await list().map { "\(path)/\(escaped($0.string("metadata", "name")))" }
-    }
-    for target in targets {
-      do throws(Failure) {
-        _ = try await send("DELETE", target + "?propagationPolicy=Background")
-      } catch {
-        if error.status != 404 { throw error }
+    let isDeleted = verbs.contains("deletecollection") ? try await delete(path) : false
+    if !isDeleted {
+      for object in try await list() {
+        _ = try await delete("\(path)/\(escaped(object.string("metadata", "name")))")
       }
     }
     return try await list().count
+  }
+
+  /// Returns false if the target is missing, or cannot be deleted.
+  private func delete(_ target: ByteString) async throws(Failure) -> Bool {
+    do throws(Failure) {
+      _ = try await send("DELETE", target + "?propagationPolicy=Background")
+      return true
+    } catch {
+      if error.isUnsupported { return false }
+      throw error
+    }
   }
 
   private func get(_ target: ByteString, seconds: Double = 60) async throws(Failure) -> Value {

@@ -21,7 +21,7 @@ extension HTTPRequest {
       [":", "impersonate-", "x-remote-", "x-forwarded-"]
       + proxy.extraPrefixes.map { $0.lowercased() }
     let names =
-      ["host", "authorization", "expect", "sec-websocket-protocol"]
+      ["host", "authorization", "cookie", "expect", "sec-websocket-protocol"]
       + (proxy.usernameHeaders + proxy.uidHeaders + proxy.groupHeaders).map { $0.lowercased() }
     var result = headers.endToEnd(keepingUpgrade: isUpgrade) { name in
       // CGI and WSGI servers take an underscore for a hyphen.
@@ -29,6 +29,10 @@ extension HTTPRequest {
         names.contains($0) || prefixes.contains(where: $0.hasPrefix)
       }
     }
+
+    // HTTP/2 clients split this header, but HTTP/1.1 allows only one (RFC 9113, section 8.2.3).
+    let cookies = headers.all(named: "cookie")
+    if !cookies.isEmpty { result.append("cookie", cookies.joined(separator: "; ")) }
 
     let offered = headers.items(of: "sec-websocket-protocol").filter {
       !$0.utf8.starts(with: WebSocket.tokenPrefix.utf8)

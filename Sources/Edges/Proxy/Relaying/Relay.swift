@@ -204,14 +204,25 @@ package final class Relay: @unchecked Sendable {
 
   // MARK: Ending
 
-  private func scheduleCheck() {
-    var limit = proxy.options.idleSeconds
-    if !client.isLongRunning { limit = min(limit, Double(ProxyLimits.extensionSilenceSeconds)) }
-    let interval = min(limit, Double(ProxyLimits.streamRecheckSeconds))
+  private var silenceLimit: Double {
+    // A kubelet sends its head at once. Others may be polled, but not with a large body, whose
+    // memory other requests wait for.
+    let mayDelayHead =
+      switch route.purpose {
+      case .log, .session: false
+      case .proxy, .extensionAPI: weight == 1
+      }
+    let idle = proxy.options.idleSeconds
+    return client.isLongRunning && (responder.hasBegun || mayDelayHead)
+      ? idle : min(idle, Double(ProxyLimits.backendSilenceSeconds))
+  }
 
-    responder.schedule(afterSeconds: interval) { [weak self, limit] in
+  private func scheduleCheck() {
+    let interval = min(proxy.options.idleSeconds, Double(ProxyLimits.streamRecheckSeconds))
+
+    responder.schedule(afterSeconds: interval) { [weak self] in
       guard let self, !hasEnded else { return }
-      if silentSeconds >= limit {
+      if silentSeconds >= silenceLimit {
         return fail(APIError(504, "Timeout", "\(route.backend.authority) did not respond in time"))
       }
       silentSeconds += interval

@@ -10,6 +10,7 @@ from backends import (
     API_SERVICES,
     AUTHENTICATION,
     HEADER_FLAGS,
+    TIMEOUTS,
     UPGRADE,
     Backend,
     Exchange,
@@ -40,7 +41,8 @@ class Extension(Case):
     def serve(self, exchange: Exchange) -> None:
         if "/pears" not in exchange.path:
             resources = [
-                {"name": name, "kind": "Pear", "namespaced": True, "verbs": ["list", "delete"]} for name in ("pears", "pears/status")
+                {"name": name, "kind": "Pear", "namespaced": True, "verbs": ["list", "delete", "deletecollection"]}
+                for name in ("pears", "pears/status")
             ]
             # Simple servers end a body by closing the socket.
             exchange.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps({"resources": resources}).encode())
@@ -123,6 +125,9 @@ class Extension(Case):
         pears, recovered = {"a", "b"}, threading.Event()
 
         def store(exchange: Exchange) -> None:
+            if exchange.command == "DELETE" and "/pears?" in exchange.path:
+                exchange.respond(405)
+                return
             if exchange.command == "DELETE":
                 pears.discard(exchange.path.split("?")[0].removeprefix(f"{VERSION}/namespaces/shop/pears/"))
             exchange.respond(200, {"items": [named(name) for name in pears]})
@@ -180,7 +185,7 @@ class FrontProxy(Case):
         own = published()
         member.must("PATCH", AUTHENTICATION, {"data": {"requestheader-client-ca-file": other}})
         until(lambda: published() == own + other, "the merged CAs")
-        rotate = [PROGRAMS / "keelsonctl", "--endpoints", member.endpoint, "kube", "rotate-ca"]
+        rotate = [PROGRAMS / "keelsonctl", "--endpoints", member.endpoint, *TIMEOUTS, "kube", "rotate-ca"]
         must_run(*rotate)
         until(lambda: published().count("BEGIN") == 3, "the next CA")
         remaining = published().removeprefix(own)

@@ -10,7 +10,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 import websocket
-from backends import ADDRESS, STREAMED, SWITCHED, UPGRADE, Backend, Exchange, Stream, add_node, chunk, create_network, grant
+from backends import ADDRESS, STREAMED, SWITCHED, TIMEOUTS, UPGRADE, Backend, Exchange, Stream, add_node, chunk, create_network, grant
 from harness import PORTS, PROGRAMS, RBAC, SERVICES, TIMEOUT_SECONDS, Case, Client, Member, Pair, must_run, named, run, service, until
 
 
@@ -120,7 +120,7 @@ class Streams(NodeCase):
         administrators.socket.sendall(b"open")
         self.assertEqual(administrators.file.read(4), b"open")
 
-        must_run(PROGRAMS / "keelsonctl", "--endpoints", self.member.endpoint, "kube", "revoke", "kubernetes-admin")
+        must_run(PROGRAMS / "keelsonctl", "--endpoints", self.member.endpoint, *TIMEOUTS, "kube", "revoke", "kubernetes-admin")
         self.assertEqual(administrators.file.read(), b"")
         until(lambda: self.member.token not in self.member.kubeconfig.read_text(), "the new token")
         self.member.wait()
@@ -162,6 +162,8 @@ class Streams(NodeCase):
             request = server.requests[-1]
             self.assertEqual((request.command, request.path, request.body.decode()), (method, "/a%2Fb/?x=1;2", body))
         self.assertEqual(Stream(self, self.member, f"{prefix}?x").headers["Location"], f"{prefix}/?x")
+        Stream(self, self.member, f"{prefix}/", {"Cookie": "a=1", "cookie": "b=2"})
+        self.assertEqual(server.requests[-1].headers.get_all("Cookie"), ["a=1; b=2"])
 
         server.script = lambda exchange: exchange.respond(302, Location="/login")
         secrets = {
