@@ -72,8 +72,7 @@ public final class Informer<Object: KubernetesObject>: AsyncSequence, Sendable {
 
     fileprivate init(informer: Informer) { self.informer = informer }
 
-    @concurrent
-    public mutating func next() async -> Event? {
+    public mutating func next(isolation: isolated (any Actor)?) async -> Event? {
       while !Task.isCancelled {
         do { if let event = try await step() { return event } } catch {
           watch = nil

@@ -25,7 +25,7 @@ struct LibraryTests {
     var events = informer.makeAsyncIterator()
     func next(_ count: Int) async -> String {
       var texts: [String] = []
-      while texts.count < count, let event = await events.next() {
+      while texts.count < count, let event = await events.next(isolation: #isolation) {
         switch event {
         case .added(let map): texts.append("+\(map.metadata.name)")
         case .modified(let map, let old):
