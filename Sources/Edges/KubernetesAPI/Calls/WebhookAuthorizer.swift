@@ -16,6 +16,8 @@ final class WebhookAuthorizer: Authorizer {
     var responses: [Value: Result<Value, APIError>] = [:]
     var missing: Set<Value> = []
     var failure: APIError?
+    /// From then on, further reviews count as denied without being sent.
+    var deadline: ContinuousClock.Instant?
     var mayBlock = false
     var rounds = 0
   }
@@ -23,6 +25,8 @@ final class WebhookAuthorizer: Authorizer {
   /// Each impersonated group can need a round of its own.
   private static let roundsMax = 128
   private static let reviewsPerRound = 32
+  /// Keeps an apply of many objects from waiting for a timeout for each.
+  private static let timeAfterFailure = Duration.seconds(10)
 
   let restart: @Sendable (KubernetesCall) -> Void
   private let chain: WebhookChain
@@ -61,7 +65,9 @@ final class WebhookAuthorizer: Authorizer {
       chain.webhook.review(spec) { result in
         self.state.withLock { state in
           state.responses[spec] = result
-          if case .failure(let error) = result { state.failure = error }
+          guard case .failure(let error) = result else { return }
+          state.failure = error
+          state.deadline = state.deadline ?? .now + Self.timeAfterFailure
         }
         group.leave()
       }
@@ -74,8 +80,9 @@ final class WebhookAuthorizer: Authorizer {
       if state.responses[spec] == nil, let cached = chain.webhook.cached(spec), cached.isFresh {
         state.responses[spec] = .success(cached.status)
       }
-      // After one failure, a request does not wait for further ones.
-      let known = state.responses[spec] ?? state.failure.map { .failure($0) }
+      // One failed review says nothing about the others, which the webhook may deny.
+      let known = state.responses[spec]
+      if let deadline = state.deadline, deadline < .now { return (known, false) }
       if known == nil, !state.mayBlock, state.missing.count < Self.reviewsPerRound {
         state.missing.insert(spec)
       }

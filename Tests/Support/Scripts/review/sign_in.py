@@ -222,6 +222,12 @@ class SignIn(Case):
         self.configure([issuer])
         until(lambda: self.user(server, staff)["username"] == "new:ann@example.test" and not self.user(server, robot), "the reload", 0.5)
 
+    def check_denial_after_failure(self, member):
+        member.create(rbac("roles", "default"), named("writer", rules=[rule("*", "configmaps")]))
+        member.create(rbac("rolebindings", "default"), binding("writer", "writer", "hook", kind="Role"))
+        both = manifest("List", {"items": [manifest("ConfigMap", named(name)) for name in ("broken-first", "denied-second")]})
+        self.assertEqual(Client(member.port, "good").status("/apis/keelson.dev/v1/apply?namespace=default", "POST", both), 403)
+
     def make_keys(self):
         for name in ["staff", "robots"]:
             must_run("openssl", "genrsa", "-out", self.folder / name, "2048")
@@ -246,6 +252,7 @@ class SignIn(Case):
             return [certified, *self.observe_users(server), *self.observe_decisions(server), self.observe_reload(server)]
 
         ours = observe(member)
+        self.check_denial_after_failure(member)
         self.configure([{"isuer": {}}])
         until(lambda: "authentication_not_applied" in json.dumps(member.get("/apis/keelson.dev/v1/health")), "the problem")
         self.assertTrue(self.user(member, self.token("staff", STAFF)))
