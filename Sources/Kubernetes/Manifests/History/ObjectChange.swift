@@ -35,7 +35,9 @@ package struct ObjectChange {
     let content = ObjectDifference.content(of: object)
     guard isSecret else { return content }
 
-    func masked(_ map: Value?) -> Value? { map?.object.map(ObjectDifference.masked) }
+    func masked(_ map: Value?) -> Value? {
+      map?.object.map { ObjectDifference.masked($0, of: object) }
+    }
     let account = "kubernetes.io/service-account.name"
     return content.with("data", masked(content["data"])).with("stringData", nil).withMetadata {
       $0["annotations"] = masked($0["annotations"])?.with(account, $0["annotations"]?[account])

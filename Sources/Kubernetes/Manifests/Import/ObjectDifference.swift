@@ -19,7 +19,7 @@ enum ObjectDifference {
     guard object["kind"] == "Secret", let data = object["data"]?.object else {
       return content(of: object)
     }
-    return content(of: object).with("data", masked(data))
+    return content(of: object).with("data", masked(data, of: object))
   }
 
   /// Removes the last-applied annotation, `managedFields` and `resourceVersion`.
@@ -37,17 +37,24 @@ enum ObjectDifference {
   }
 
   /// Replaces each value with a short digest, which shows a change without revealing the secret.
-  static func masked(_ data: Value.Object) -> Value {
+  ///
+  /// The digest depends on the value's place, so that nobody can test guesses in a Secret of their own.
+  static func masked(_ data: Value.Object, of secret: Value) -> Value {
+    let place = [secret.string("metadata", "namespace"), secret.string("metadata", "name")]
     let members = data.members.map { member in
-      Value.Object.Member(member.name, .string("*** (\(fingerprint(member.value.string ?? "")))"))
+      let digest = fingerprint(place + [member.name, member.value.string ?? ""])
+      return Value.Object.Member(member.name, .string("*** (\(digest))"))
     }
     return Value.Object(unordered: members).map(Value.object) ?? .emptyObject
   }
 
   /// Returns a 32-bit hash with a per-process seed.
-  private static func fingerprint(_ text: ByteString) -> ByteString {
+  private static func fingerprint(_ parts: [ByteString]) -> ByteString {
     var hasher = Hasher()
-    hasher.combine(text)
+    for part in parts {
+      hasher.combine(part.utf8.count)
+      hasher.combine(part)
+    }
     return ByteString(UInt32(truncatingIfNeeded: hasher.finalize()), radix: 16)
   }
 }

@@ -59,6 +59,10 @@ class History(Case):
         new, old = (version["revision"] for version in cluster.get(secret)["items"])
         for path in [f"{secret}&revision={new}", f"{secret}&revision={old}", HISTORY + "resource=secrets&at=2200-01-01T00:00:00Z"]:
             self.assert_masked(cluster.get(path))
+        cluster.create(core("secrets", "kube-public"), named("db", stringData={"password": "other"}))
+        listed = cluster.get(HISTORY + "resource=secrets&at=2200-01-01T00:00:00Z")["items"]
+        masks = {item["data"]["password"] for item in listed if item["metadata"]["name"] == "db"}
+        self.assertEqual(len(masks), 2, "a mask confirms a guess")
         self.check_rights(cluster, secret)
         for query in [
             "before=x",
