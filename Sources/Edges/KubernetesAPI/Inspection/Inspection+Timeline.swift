@@ -23,8 +23,8 @@ extension Inspection {
     let (newest, compacted) = (try newestRevision(), context.member.store.compactedRevision)
     let floor = max(try revision("after") ?? .zero, compacted)
 
-    var (items, last) = ([Value](), newest)
-    while last > floor,
+    var (items, last, changes) = ([Value](), newest, 0)
+    while last > floor, changes < KubernetesLimits.timelineChanges,
       last == newest || hasTimeLeft && items.count < KubernetesLimits.inspectionItems
     {
       var found = try events(last...last)
@@ -33,7 +33,10 @@ extension Inspection {
       if first < last { found = try events(first...last) }
 
       if let found {
-        if let entry = entry(found, applied) { items.append(entry) }
+        if let entry = entry(found, applied) {
+          items.append(entry)
+          changes += entry.list("changes").count
+        }
       } else {
         items.append(stamp(last).with("changes", .array([])).with("tooLarge", true))
       }

@@ -61,6 +61,8 @@ public enum KubernetesLimits {
   public static let inspectionItems = 100
   /// The time after which it ends with fewer.
   public static let inspectionMilliseconds = 200
+  /// The number of changes, over all its transactions, at which a page of the timeline ends.
+  public static let timelineChanges = 1_000
   /// The maximum size of a transaction whose changes the timeline lists.
   public static let inspectedChanges = 20_000
   /// The timeout of the store check in `/readyz` and `/healthz`, as in kube-apiserver.
