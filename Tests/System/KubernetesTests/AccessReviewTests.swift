@@ -18,7 +18,8 @@ struct AccessReviewTests {
       replay: TestSettings.replay(seed: seed, filter: "AccessReviewTests/whoCan"))
   }
 
-  @Test("on a member of its own", arguments: ["reports", "escalation", "history", "sign_in"])
+  @Test(
+    "on a member of its own", arguments: ["reports", "escalation", "history", "sign_in", "formats"])
   func script(_ name: String) async throws { try await runPythonTests("review/" + name) }
 
   @Test("the tutorial's controller needs exactly its suggested role", .release)

@@ -25,8 +25,9 @@ struct KubeRevoke: AsyncParsableCommand {
       that, the exit code is 1. That member enforces it as soon as it has caught up.
 
       The time of the revocation comes from the clock of this machine. If this clock is more than \
-      five minutes slow, certificates that were issued just before stay valid. If it is fast, new \
-      ones are valid only when the other clocks have caught up.
+      five minutes slow, certificates that were issued just before stay valid; the command fails \
+      if 'kube users' lists one. If it is fast, new ones are valid only when the other clocks have \
+      caught up.
 
       Example:
         keelsonctl kube revoke ann
@@ -47,15 +48,17 @@ struct KubeRevoke: AsyncParsableCommand {
       try await session.client.members().members
     )
     var revision: Revision?
+    var replacesToken = false
     // Retry after a conflict with a concurrent write.
     while revision == nil {
       let transaction = try await change(for: name, in: store)
+      replacesToken = transaction.writes.contains { $0.0 == StoredCA.key }
       let outcome = try await mappingFailure { () async throws(StoreFailure) in
         try await store.commit(transaction)
       }
       if case .written(let written) = outcome { revision = written }
     }
-    await Self.warnIfUnknown(name, in: store)
+    try await Self.checkRecords(of: name, in: store)
     let silent = await session.members(members, notReaching: revision ?? .zero)
     guard silent.isEmpty else {
       throw Failure(
@@ -63,17 +66,38 @@ struct KubeRevoke: AsyncParsableCommand {
         "the revocation is stored, but not confirmed by \(silent.joined(separator: ", ")). A member that runs but is cut off"
           + " from the leader accepts the credentials until it has caught up")
     }
+    let isAdministrator = ByteString(name) == StoredCA.administrator
     Output.write(
-      ByteString(name) == StoredCA.administrator
-        ? "The certificates and the token of \(name) are revoked. The members write new files"
-          + " admin.kubeconfig.\n"
-        : "The certificates of \(name) are revoked.\n")
+      "The certificates\(isAdministrator ? " and the token" : "") of \(name) are revoked.\n")
+    if replacesToken, let revision { await Self.confirmFiles(of: revision, in: session) }
   }
 
-  /// The name is revoked all the same, because not every certificate has a record.
-  private static func warnIfUnknown(_ name: String, in store: KeelsonStore) async {
+  /// Waits for the new admin.kubeconfig files. The revocation holds without them.
+  private static func confirmFiles(of revision: Revision, in session: Session) async {
+    let members = try? await session.credentials {
+      !$0.servesKubernetes || $0.caRevision ?? .max >= revision.rawValue
+    }
+    let silent = members?.filter { $0.credentials?.caRevision == nil }.map(\.name) ?? ["any member"]
+    if silent.isEmpty {
+      return Output.write("Each member that serves the API has a new admin.kubeconfig.\n")
+    }
+    Output.writeError(
+      "Warning: a new admin.kubeconfig is not confirmed by \(silent.joined(separator: ", "))\n")
+  }
+
+  /// Fails if a recorded certificate is still valid. An unknown name gets only a warning, because
+  /// not every certificate has a record.
+  private static func checkRecords(of name: String, in store: KeelsonStore) async throws {
     guard let target = try? await ReviewTarget(store), let issued = try? await target.certificates()
-    else { return }
+    else { return Output.writeError("Warning: the recorded certificates could not be checked\n") }
+    for item in issued.items
+    where item.string("user") == ByteString(name) && item.string("status") == "valid" {
+      throw Failure(
+        .error,
+        "the revocation is stored, but the certificate \(item.string("id")) has a later date and"
+          + " stays valid. Check this machine's clock, and run the command again")
+    }
+
     var known = issued.items.map { $0.string("user") } + [StoredCA.administrator]
     if known.contains(ByteString(name)) { return }
     known += (try? await target.access().userNames) ?? []

@@ -115,6 +115,8 @@ class Reports(Case):
         self.assertIn('did you mean "carol"?', cluster.attempt("kube", "revoke", "carl").stderr)
         self.assertEqual(cluster.attempt("kube", "revoke", "carol").stderr, "")
         self.assertRegex(cluster.ctl("kube", "users"), "carol +devs +revoked")
+        self.assertIn("has a new admin.kubeconfig", cluster.ctl("kube", "revoke", "kubernetes-admin"))
+        self.assertNotIn(cluster.token, cluster.kubeconfig.read_text())
 
 
 unittest.main()
