@@ -40,6 +40,24 @@ public struct PrunePlan: Sendable {
       starts += ([start] + [expired.dropFirst(due.count).first]).compactMap { $0?.position }
     }
     guard let oldest = starts.map(\.revision).min() else { return }
+    // The changes that one schedule keeps may need an expired backup of another.
+    var rest = catalog
+    for backup in backups where backup.position.revision >= oldest {
+      if rest.isOnlyBase(backup) {
+        backups.removeAll { $0 == backup }
+      } else {
+        rest.backups.removeAll { $0 == backup }
+      }
+    }
+
+    // A damaged backup may be repaired. Its changes stay until a usable backup leaves the window too.
+    let marked = catalog.markedFloor ?? .zero
+    func isLeaving(_ revision: Revision) -> Bool { marked <= revision && revision < oldest }
+    if catalog.damaged.contains(where: { isLeaving($0.revision) }),
+      !groups.values.joined().contains(where: { isLeaving($0.position.revision) })
+    {
+      return
+    }
     segments = (catalog.segments + catalog.badSegments).filter { segment in
       starts.allSatisfy { $0.covers(segment.end) }
     }
@@ -47,7 +65,7 @@ public struct PrunePlan: Sendable {
       floor = max(oldest, catalog.floor ?? oldest)
     }
 
-    // A damaged backup may be repaired, so it stays as long as an older one of its schedule does.
+    // A damaged backup stays as long as an older one of its schedule does.
     let expired = Set(backups.map(\.id))
     damaged = catalog.damaged.compactMap(\.manifest).filter { backup in
       let kept = catalog.backups.first {

@@ -92,6 +92,34 @@ struct RetentionTests {
     #expect(try sample.restore().records.count == 61)
   }
 
+  @Test(
+    "keeps the changes after damaged backups until a usable one expires",
+    arguments: [(0, 0), (2, 0), (1, 59)])
+  func damagedBackups(count: Int, expiredSegments: Int) throws {
+    for backup in try sample.archive.catalogs()[0].backups.dropLast(2) {
+      sample.target.delete(backup.dataName)
+    }
+    var policy = RetentionPolicy()
+    policy.count = count
+    let plan = PrunePlan(
+      try sample.archive.catalogs()[0], policies: ["": policy], fallback: "", isGradual: false)
+    #expect(plan.segments.count == expiredSegments)
+  }
+
+  @Test("keeps an expired backup that the changes of another schedule need")
+  func onlyBase() throws {
+    for revision in Int64(62)...64 {
+      try sample.backup(at: revision, schedule: "often")
+      try sample.segment(revision + 1...revision + 1)
+    }
+    var often = RetentionPolicy()
+    often.count = 1
+    let plan = PrunePlan(
+      try sample.archive.catalogs()[0], policies: ["default": RetentionPolicy(), "often": often],
+      fallback: "default", isGradual: false)
+    #expect(plan.backups.map(\.position.revision) == [Revision(63)])
+  }
+
   @Test("tells the loss of the oldest backup from its deletion", arguments: [false, true])
   func oldest(isPruned: Bool) throws {
     _ = try prune { $0.count = 3 }

@@ -90,6 +90,10 @@ struct BackupPrune: AsyncParsableCommand {
         )
       }
       plan = PrunePlan(backup: backup, in: catalog)
+      if plan.backups.contains(where: catalog.isOnlyBase) {
+        Output.writeError(
+          "warning: the changes up to the next full backup cannot be restored without \(backup)\n")
+      }
     }
     for id in plan.backupIDs { Output.write("- \(id)\n") }
     let summary =

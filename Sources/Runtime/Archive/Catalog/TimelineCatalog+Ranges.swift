@@ -84,6 +84,14 @@ extension TimelineCatalog {
     return rest.ranges.last?.end.covers(end) ?? false
   }
 
+  /// Returns whether the changes after a full backup cannot be reached from the one before it. That happens after a
+  /// gap, and when a new leader has continued from the backup instead of from a segment.
+  package func isOnlyBase(_ backup: BackupManifest) -> Bool {
+    guard let index = backups.firstIndex(of: backup), index > 0 else { return false }
+    let end = interval(from: index).end.revision
+    return end > backup.position.revision && chain(from: backups[index - 1]).end.revision < end
+  }
+
   /// The furthest position of any object, even of one that no range reaches.
   var furthest: ArchivePosition? {
     (backups.map(\.position) + (segments + badSegments).map(\.end)).max {
