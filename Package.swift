@@ -603,7 +603,8 @@ let package = Package(
       exclude: ["Released"]),
     tests(
       "Runtime/Archive",
-      ["Archive", "Primitives", "Environment", "ReplicaCore", "SnapshotFile", "ProcessHarness"]),
+      ["Archive", "Primitives", "Environment", "ReplicaCore", "SnapshotFile", "ProcessHarness"],
+      exclude: ["Released"]),
     tests(
       "Edges/Encryption",
       [

@@ -43,7 +43,7 @@ struct MergeTests {
     #expect(try sample.restore().records.count == 3)
   }
 
-  @Test("reads the names of mark format 1")
+  @Test("reads and writes the names of mark format 1")
   func markNames() {
     let marks: [String: ArchiveMark?] = [
       "floor_12": .floor(Revision(12)), "deleted_a-1": .deleted("a-1"),
@@ -53,6 +53,8 @@ struct MergeTests {
     ]
     for (name, mark) in marks {
       #expect(ArchiveMark(TargetObject(name: name, byteCount: 0)) == mark)
+      guard let mark else { continue }
+      #expect(mark.name(in: SampleArchive.timeline) == "\(SampleArchive.timeline)/marks/\(name)")
     }
   }
 
