@@ -117,7 +117,7 @@ extension ArchiveJob {
     let position = member.store.position(at: revision, index: unsafe pinned.state.consistentIndex)
     session.resume(after: position)
     flush(through: revision, session)
-    let manifest = try Self.inBackground {
+    let manifest = try inBackground {
       try archive.writeFullBackup(
         of: session.timeline, at: revision, time: time, origin: origin, state: unsafe pinned.state,
         checkCancelled: session.checkCancelled
@@ -167,9 +167,10 @@ extension ArchiveJob {
   /// Runs `body` on a new thread with a low priority, which a thread cannot raise again, and waits for it.
   ///
   /// Beside a busy thread it gets a tenth of a processor. At the lowest priority it would get a seventieth.
-  static func inBackground<Output: Sendable>(_ body: @escaping @Sendable () throws -> Output) throws
+  func inBackground<Output: Sendable>(_ body: @escaping @Sendable () throws -> Output) throws
     -> Output
   {
+    if environment.isSingleThreaded { return try body() }
     let outcome = Mutex<Result<Output, any Error>>(.failure(CancellationError()))
     try MemberThread("keelson-backup") {
       _ = setpriority(Int32(PRIO_PROCESS.rawValue), 0, 10)

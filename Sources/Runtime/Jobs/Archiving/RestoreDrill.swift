@@ -77,7 +77,7 @@ struct RestoreDrill {
     _ plan: RestorePlan, _ body: @escaping @Sendable (ArchiveReader) throws -> Output
   ) throws -> Output {
     let archive = try session.job.archive()
-    let (result, last) = try ArchiveJob.inBackground { [session] in
+    let (result, last) = try session.job.inBackground { [session] in
       let reader = ArchiveReader(plan, in: archive)
       reader.progress = { _ in try session.checkCancelled() }
       return (Result { try body(reader) }, reader.fileName)

@@ -12,11 +12,14 @@ struct ArchiveModelTests {
 
   @Test("reports only what restores, and raises an alert for every loss")
   func faults() {
-    let days = Int64(TestSettings.size(3, long: 365))
+    // A copied disk replays all writes of its store, so the year has a new store for each month.
+    let (runs, days) = (TestSettings.size(1, long: 12), Int64(TestSettings.size(3, long: 31)))
     #expect(throws: Never.self, "\(random.replay("ArchiveModelTests/faults"))") {
-      let simulation = try ArchiveSimulation(seed: random.seed)
-      let steps = try simulation.run(days: days)
-      print("\(days) days with \(steps) faults and \(simulation.restoreCount) restores")
+      for run in 0..<runs {
+        let simulation = try ArchiveSimulation(seed: random.seed &+ UInt64(run))
+        let steps = try simulation.run(days: days)
+        print("\(days) days with \(steps) faults and \(simulation.restoreCount) restores")
+      }
     }
   }
 
