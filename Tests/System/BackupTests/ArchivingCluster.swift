@@ -9,6 +9,8 @@ import TestSupport
 final class ArchivingCluster {
   /// Full backups and drills have a low priority, and get a few percent of a busy processor.
   static let backupSeconds = 400.0
+  /// The time between a leader's first check of the target and its second. Until then, only its tasks find a loss.
+  static let checkInterval = Duration.seconds(60)
 
   let folder: TemporaryDirectory
   let client: StoreClient

@@ -38,10 +38,12 @@ struct JobObjectTests {
       "BackupSchedule", "often", "{schedule: '@every 1s', drill: false, retention: {count: 2}}",
       to: cluster)
     try await cluster.waitForLog("expired backups were deleted")
+    let nextCheck = ContinuousClock.now + ArchivingCluster.checkInterval
     cluster.kill(try await cluster.leader())
     try await cluster.waitForLog("expired backups were deleted")
     try await cluster.kubectl(
       #"patch backupschedule often --type=merge -p {"spec":{"suspend":true}}"#)
+    let leaders = cluster.count("this member archives the store")
     try await apply("RestoreDrill", "now", to: cluster)
     try await cluster.waitFor("Passed", in: "get restoredrill now")
     let listed = try await ListedTimeline.all(flags).flatMap(\.backups)
@@ -59,6 +61,11 @@ struct JobObjectTests {
     try FileManager.default.moveItem(atPath: data, toPath: folder.path + "/away")
     try await apply("RestoreDrill", "broken", to: cluster)
     try await cluster.waitFor("\(listed[3].id).data does not exist", in: "get events")
+    if ContinuousClock.now < nextCheck, cluster.count("this member archives the store") == leaders {
+      try await cluster.waitFor(
+        "\(listed[3].id).data does not exist", in: "get restoredrill broken")
+      try await cluster.waitFor("DrillFailed", in: "get events")
+    }
     try FileManager.default.moveItem(atPath: folder.path + "/away", toPath: data)
     try await waitUntil("a new full backup", seconds: ArchivingCluster.backupSeconds) {
       try await ListedTimeline.all(flags).first?.backups.count == listed.count + 1
