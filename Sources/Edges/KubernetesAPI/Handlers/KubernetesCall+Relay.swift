@@ -11,7 +11,10 @@ extension KubernetesCall {
       let client = RelayedCall(
         call: self, user: requester, isLongRunning: attributes.isLongRunning || request.isUpgrade,
         warnings: warnings)
-      guard let relay = Relay(route, for: client, through: context.proxy) else {
+      // A hung backend must not make other large requests queue.
+      guard responder.yieldRequestBudget(),
+        let relay = Relay(route, for: client, through: context.proxy)
+      else {
         return reject(.tooManyRequests)
       }
       rejectingErrors { () throws(APIError) in

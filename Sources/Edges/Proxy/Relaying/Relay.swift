@@ -206,7 +206,7 @@ package final class Relay: @unchecked Sendable {
 
   private var silenceLimit: Double {
     // A kubelet sends its head at once. Others may be polled, but not with a large body, whose
-    // memory other requests wait for.
+    // memory is limited.
     let mayDelayHead =
       switch route.purpose {
       case .log, .session: false

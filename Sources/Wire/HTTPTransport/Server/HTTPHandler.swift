@@ -95,6 +95,13 @@ public final class HTTPResponder: @unchecked Sendable {
     if let room = call.responseAllowance.withLock({ $0.take() }) { sink?.keep(room) }
   }
 
+  /// Moves the request's memory reservation to the budget of requests that wait for others.
+  /// - Returns: false if that budget is exhausted.
+  package func yieldRequestBudget() -> Bool {
+    mailbox.assertInEventLoop()
+    return allowance?.setAside() ?? true
+  }
+
   /// Starts a streamed response.
   public func begin(status: Int, headers: Headers = []) {
     mailbox.assertInEventLoop()
