@@ -215,7 +215,7 @@ struct AdmissionPolicyTests {
     var server = try Self.server(
       #"""
       "paramKind": {"apiVersion": "a.example/v1", "kind": "Box"}, "failurePolicy": "Ignore",
-      "validations": [{"expression": "params.allows"}],
+      "validations": [{"expression": "params.allows == true"}],
       """#, binding: #""paramRef": {"name": "b", "parameterNotFoundAction": "Deny"},"#)
     #expect(server.post(Self.map("m")).status == 201)
     server.kinds.skippedGroups = ["a.example"]

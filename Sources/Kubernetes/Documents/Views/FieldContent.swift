@@ -20,10 +20,7 @@ extension FieldContent {
 
 extension Value: FieldContent {
   @inlinable public init(raw: Value) { self = raw }
-  @inlinable public var raw: Value {
-    get { self }
-    set { self = newValue }  // UNTYPED
-  }
+  @inlinable public var raw: Value { self }
 }
 
 extension ByteString: FieldContent {
