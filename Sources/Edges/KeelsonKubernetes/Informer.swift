@@ -79,7 +79,7 @@ public final class Informer<Object: KubernetesObject>: AsyncSequence, Sendable {
           failures += 1
           // 504 means that the server is behind the version, as it can be after a restore.
           if error.status == 410 || error.status == 504 { resourceVersion = nil }
-          return .failed(error)
+          return Task.isCancelled ? nil : .failed(error)
         }
       }
       return nil

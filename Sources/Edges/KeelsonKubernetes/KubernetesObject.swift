@@ -4,7 +4,7 @@ internal import FoundationEssentials
 public import Primitives
 
 /// A kind that the API serves. The built-in kinds conform, and so can a `Codable` type for a custom
-/// resource. It needs no properties for `apiVersion` and `kind`.
+/// resource. It needs no properties for `apiVersion` and `kind`. A `Date` is coded as RFC 3339 text.
 public protocol KubernetesObject: Codable, Sendable {
   static var resource: ResourceDescription { get }
 
@@ -35,20 +35,26 @@ extension KubernetesObject {
     }
   }
 
+  private static func withKind(_ value: Value) -> Value {
+    value.with("apiVersion", resource.apiVersion.raw).with("kind", resource.kind.raw)
+  }
+
   static func decoded(_ value: Value) throws(KubernetesError) -> Self {
+    // The items of a built-in kind's list lack `apiVersion` and `kind`.
+    let value = withKind(value)
     if let view = (self as? any ObjectView.Type)?.init(raw: value) as? Self { return view }
-    do { return try JSONDecoder().decode(self, from: Data(value.json)) } catch {
+    let decoder = JSONDecoder()
+    decoder.dateDecodingStrategy = .iso8601
+    do { return try decoder.decode(self, from: Data(value.json)) } catch {
       throw KubernetesError("\(resource.kind) \(value.metadata.name) cannot be decoded: \(error)")
     }
   }
 
   func encoded() throws(KubernetesError) -> Value {
-    do {
-      let value =
-        try (self as? any ObjectView)?.raw ?? Value(json: Bytes(JSONEncoder().encode(self)))
-      return value.with("apiVersion", Self.resource.apiVersion.raw).with(
-        "kind", Self.resource.kind.raw)
-    } catch {
+    if let view = self as? any ObjectView { return Self.withKind(view.raw) }
+    let encoder = JSONEncoder()
+    encoder.dateEncodingStrategy = .iso8601
+    do { return try Self.withKind(Value(json: Bytes(encoder.encode(self)))) } catch {
       throw KubernetesError("\(Self.resource.kind) \(metadata.name) cannot be encoded: \(error)")
     }
   }

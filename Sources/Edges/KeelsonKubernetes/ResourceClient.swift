@@ -38,6 +38,7 @@ public struct ResourceClient<Object: KubernetesObject>: Sendable {
   }
 
   /// Replaces an object. It fails with 409 if the object has changed since it was read.
+  /// A custom resource loses the fields that its `Codable` type lacks.
   @discardableResult
   public func update(_ object: Object, subresource: ByteString? = nil) async throws(KubernetesError)
     -> Object
@@ -120,6 +121,9 @@ public struct ResourceClient<Object: KubernetesObject>: Sendable {
 }
 
 /// A change of some fields. Write its body as a `Value`, or take the `raw` value of a partial object.
+///
+/// An object omits most non-optional properties that are false, 0 or empty, so only a `Value` can
+/// reset such a field, as in `.object(["spec": .object(["paused": false])])`.
 public struct Patch: Sendable {
   let type: String
   let body: Value

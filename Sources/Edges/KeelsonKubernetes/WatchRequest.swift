@@ -22,7 +22,10 @@ final class WatchRequest {
     }
   }
 
-  deinit { body.close() }
+  deinit {
+    body.close()
+    outcome.cancel()
+  }
 
   /// Returns the next event, or nil if the server has ended the watch or the task is cancelled.
   func next() async throws(KubernetesError) -> WatchEvent? {

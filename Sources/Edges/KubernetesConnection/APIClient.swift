@@ -97,6 +97,7 @@ package actor APIClient {
   }
 
   private func exchange(_ request: HTTP1Request) async throws(ConnectionError) -> HTTPResponse {
+    if Task.isCancelled { throw ConnectionError(.other, "the request was cancelled") }
     var (authorization, trust) = try logIn()
     if let file = access.tokenFile {
       authorization = try KubernetesAccess.authorization(fromFile: file)
@@ -105,11 +106,16 @@ package actor APIClient {
     if let authorization { request.headers.append("authorization", ByteString(authorization)) }
     // The pool may deliver a request twice.
     let pool = request.method == "GET" && request.responseBody == nil ? connections : nil
-    let result = await withCheckedContinuation { continuation in
-      request.send(
-        to: access.server.endpoint, trusting: trust, seconds: timeoutSeconds,
-        limit: Self.responseBytesMax, over: pool
-      ) { continuation.resume(returning: $0) }
+    // Unlike a continuation, a stream stops waiting when the task is cancelled.
+    let (results, sink) = AsyncStream<Result<HTTPResponse, TransportError>>.makeStream()
+    request.send(
+      to: access.server.endpoint, trusting: trust, seconds: timeoutSeconds,
+      limit: Self.responseBytesMax, over: pool
+    ) { sink.yield($0) }
+    var result = Result<HTTPResponse, TransportError>.failure(TransportError(.closed, "cancelled"))
+    for await first in results {
+      result = first
+      break
     }
     do throws(TransportError) { return try result.get() } catch {
       let isUncertain = request.method != "GET" && (error.code == .timeout || error.code == .closed)

@@ -43,6 +43,7 @@ struct LibraryTests {
 
     var first = try await maps.create(Self.map("a"))
     #expect(await next(2) == "+a synced")
+    #expect(informer.object(named: "a")?.kind == "ConfigMap")
     first.data["key"] = "2"
     try await maps.update(first)
     #expect(await status { try await maps.update(first) } == 409)
@@ -65,6 +66,12 @@ struct LibraryTests {
     #expect(await next(2) == "-a +b")
     try await client.applyAtomically([Self.map("c")], replacing: "set")
     #expect(try await maps.list(labels: "app=test").map(\.metadata.name) == ["c"])
+
+    let cancelled = Task {
+      withUnsafeCurrentTask { $0?.cancel() }
+      return try? await maps.delete("c")
+    }
+    #expect(await cancelled.value == nil)
 
     let idle = maps.informer()
     let task = Task { for await _ in idle {} }
