@@ -44,63 +44,58 @@ struct RequestPipeline: Sendable {
   }
 
   private let call: KubernetesCall
-  /// The request's target, as set by `resolve`.
+  /// The request's route, as set by `resolve`.
   private var route = Route.nonResource
   /// The write of one object, as set by `decode`.
   private var write: WriteHandler?
-
-  /// How often a request is restarted because its CRD keeps changing.
-  private static let rerunsMax = 8
+  private var object: ReadObject?
 
   /// Serves a request, immediately or later.
   static func start(
     _ request: HTTPRequest, _ responder: HTTPResponder, in context: KubernetesContext
   ) {
-    let call = KubernetesCall(context, request, responder, finish: finish)
+    let call = KubernetesCall(context, request, responder, restart: restart, finish: finish)
     call.assertOnLoop()
-    if let chain = context.webhookChain {
-      call.webhookAuthorizer = WebhookAuthorizer(chain, for: call, restart: restart)
-    }
+    call.webhookAuthorizer = context.webhookChain.map { WebhookAuthorizer($0, for: call) }
     var pipeline = RequestPipeline(call: call)
     pipeline.run(from: .checkTimeout)
     call.logIfLoopWasBlocked(since: call.arrival)
   }
 
-  /// Serves an authenticated request again, because the CRDs with which it was resolved may be outdated.
-  private static func rerun(_ call: KubernetesCall) {
-    call.rerunCount += 1
-    restart(call)
-  }
-
   private static func restart(_ call: KubernetesCall) {
     call.assertOnLoop()
-    (call.subject, call.crd, call.rerun, call.deprecation, call.object) = (nil, nil, nil, nil, nil)
+    call.target = nil
     var pipeline = RequestPipeline(call: call)
     pipeline.run(from: .syncCRDs)
   }
 
-  private mutating func run(from first: Stage?) {
-    var next = first
-    while let stage = next {
+  /// Takes the outcome of the previous stage, and runs the stages from `first` until one waits or ends the request.
+  private mutating func run(from first: Stage?, after previous: StageOutcome = .proceed) {
+    var (next, outcome) = (first, previous)
+    while true {
+      switch outcome {
+      case .proceed: break
+      case .selected(let kinds): call.served = kinds
+      case .resolved(let target): call.target = target
+      case .authorized: call.target?.isAuthorized = true
+      case .read(let read): object = read
+      case .finished: return
+      case .suspend(let wait): return wait(call) { [self, next] in resume(from: next) }
+      case .deferred(let wait): return wait(call) { [self, next] in resume(from: next, after: $0) }
+      }
+      guard let stage = next else { return }
       next = Stage(rawValue: stage.rawValue + 1)
-      let outcome: StageOutcome
       do throws(APIError) { outcome = try perform(stage) } catch {
         guard error == .needsReader else { return call.reject(error) }
         return call.onReaderThread { [self] in resume(from: stage) }
       }
-      switch outcome {
-      case .proceed: continue
-      case .finished: return
-      case .suspend(let wait):
-        return wait(call) { [self, next] in resume(from: next) }
-      }
     }
   }
 
-  private func resume(from stage: Stage?) {
+  private func resume(from stage: Stage?, after outcome: StageOutcome = .proceed) {
     let startTime = RequestTimes.now
     var pipeline = self
-    pipeline.run(from: stage)
+    pipeline.run(from: stage, after: outcome)
     call.logIfLoopWasBlocked(since: startTime)
   }
 
@@ -173,17 +168,13 @@ struct RequestPipeline: Sendable {
   /// Selects the request's resource table. Suspends if the path may name a custom resource and CRDs have changed.
   private func syncCRDs() -> StageOutcome {
     let cache = call.context.kinds
-    if let kinds = call.rerunCount == 0
-      ? cache.version(for: call.request.path) : cache.cache.current
-    {
-      call.served = kinds
-      return .proceed
-    }
-    return .suspend { call, resume in
+    let kinds = call.rerunCount == 0 ? cache.version(for: call.request.path) : cache.cache.current
+    if let kinds { return .selected(kinds) }
+    return .deferred { call, resume in
       call.onReaderThread {
         call.rejectingErrors { () throws(APIError) in
-          call.served = try call.context.kinds.refresh()
-          call.responder.execute(resume)
+          let kinds = try call.context.kinds.refresh()
+          call.responder.execute { resume(.selected(kinds)) }
         }
       }
     }
@@ -220,12 +211,9 @@ struct RequestPipeline: Sendable {
     case .objects(let path):
       let isWatch = call.query.flag("watch") ?? false
       let verb = try path.verb(method: call.request.method, isWatch: isWatch)
-      call.subject = RequestSubject(verb, path)
       route = .resource(verb, path)
-      if let type = path.resource.type, type.isCustom {
-        call.crd = call.served.crd(of: type)
-        if call.rerunCount < Self.rerunsMax { call.rerun = Self.rerun }
-      }
+      let crd = path.resource.type.flatMap { $0.isCustom ? call.served.crd(of: $0) : nil }
+      return .resolved(RequestTarget(subject: RequestSubject(verb, path), crd: crd))
     case .document(let document): route = .document(document)
     case .other: if mayLackCRD { return .suspend(Self.rerunAfterReadBarrier) }
     }
@@ -240,7 +228,7 @@ struct RequestPipeline: Sendable {
   }
 
   private static func rerunAfterReadBarrier(_ call: KubernetesCall, _: @Sendable () -> Void) {
-    call.afterReadBarrier { rerun(call) }
+    call.afterReadBarrier { call.rerun() }
   }
 
   /// Suspends a kubelet's request that the Node authorizer might deny only because this member lags.
@@ -253,8 +241,7 @@ struct RequestPipeline: Sendable {
   private func authorize() throws(APIError) -> StageOutcome {
     if case .document(.version) = route, call.request.method == "GET" { return .proceed }
     try call.authorize(attributes)
-    call.deprecation = call.subject?.resource.deprecation
-    return .proceed
+    return .authorized
   }
 
   /// Moves a write with a large body to a reader thread, because decoding it would stall the event loop.
@@ -277,7 +264,7 @@ struct RequestPipeline: Sendable {
         try WriteHandler(call, verb, path, type)
       }
     } catch {
-      if call.crd == nil || error == .needsReader { throw error }
+      if call.target?.crd == nil || error == .needsReader { throw error }
       // A newer CRD, which this member has not applied yet, may allow the body.
       return .suspend { call, _ in
         call.afterReadBarrier {
@@ -336,7 +323,7 @@ struct RequestPipeline: Sendable {
     guard case .resource(_, let path) = route, let type = path.resource.type else {
       return .proceed
     }
-    switch call.object {
+    switch object {
     case nil: return .proceed
     case .copied(let record): return call.convert(record, path, type)
     case .resident(let record):
@@ -365,7 +352,7 @@ struct RequestPipeline: Sendable {
 
   private func encode() throws(APIError) -> StageOutcome {
     try write?.encode()
-    if case .copied(let record) = call.object, case .resource(_, let path) = route,
+    if case .copied(let record) = object, case .resource(_, let path) = route,
       let type = path.resource.type
     {
       let encoder = ResponseEncoder(type, version: path.resource.version, form: call.form)

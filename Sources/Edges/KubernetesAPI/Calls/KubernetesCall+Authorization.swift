@@ -40,7 +40,7 @@ extension KubernetesCall {
   /// Runs the request again if it has lacked decisions of the authorization webhook.
   func restartsAfterWebhook() -> Bool {
     guard let webhook = webhookAuthorizer, isInFlight, !responder.isCancelled else { return false }
-    return webhook.sendMissing { self.responder.execute { webhook.restart(self) } }
+    return webhook.sendMissing { self.responder.execute { self.restart(self) } }
   }
 
   /// Records the authenticated user, and parses the impersonation headers.

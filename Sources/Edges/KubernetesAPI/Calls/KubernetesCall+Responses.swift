@@ -8,6 +8,8 @@ internal import Requests
 extension KubernetesCall {
   /// The response size in bytes from which compression is scheduled as slow work, apart from short reads.
   private static let longCompressedBytes = 4 * 1024 * 1024
+  /// How often a request is restarted because its CRD keeps changing.
+  private static let rerunsMax = 8
 
   /// Returns the value of a request header, or an empty string.
   func header(_ name: ByteString) -> ByteString { request.headers.first(named: name) ?? "" }
@@ -82,6 +84,7 @@ extension KubernetesCall {
   func responseHeaders(contentType: ByteString? = nil, warnings: [ByteString] = []) -> Headers {
     let type = contentType ?? form.contentType
     var headers = type == ObjectEncoding.json.mediaType ? Self.jsonHeaders : Self.headers(type)
+    let deprecation = target?.deprecation
     if deprecation == nil, warnings.isEmpty { return headers }
     let all = (deprecation.map { [$0] } ?? []) + warnings
     for warning in WarningHeaders.texts(of: all) {
@@ -104,7 +107,7 @@ extension KubernetesCall {
 
   /// Responds with an error `Status`, or restarts a request that used an outdated CRD. Callable from any thread.
   func reject(_ error: APIError) {
-    if let rerun, error == .crdChanged { return responder.execute { rerun(self) } }
+    if error == .crdChanged, rerunCount < Self.rerunsMax { return responder.execute(rerun) }
     // These are the codes of a denial by an authorizer, an escalation check or admission.
     if let webhook = webhookAuthorizer, [403, 404, 422].contains(error.code) {
       if restartsAfterWebhook() { return }
@@ -123,7 +126,7 @@ extension KubernetesCall {
     var form = form
     form.shape = .whole
     respond(
-      error.code, error.responseBody(form, next: error.code == 410 ? restart : nil),
+      error.code, error.responseBody(form, next: error.code == 410 ? continueToken : nil),
       contentType: form.encoding.mediaType, headers: headers, warnings: error.warnings)
   }
 

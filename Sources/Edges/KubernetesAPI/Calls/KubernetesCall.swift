@@ -24,15 +24,9 @@ final class KubernetesCall: @unchecked Sendable {
   private(set) var hasFormat = false
   /// The resource table that the request uses throughout.
   var served = ResourceTableCache.Version.kubernetes
-  /// The CRD of the requested resource; nil for a built-in one.
-  var crd: CRDRevision?
-  /// Runs the request again with the current CRDs. Nil if it has been restarted too often, or does not depend on a CRD.
-  var rerun: (@Sendable (KubernetesCall) -> Void)?
-  var rerunCount = 0
-  /// The resource's deprecation warning, which error responses carry too.
-  var deprecation: ByteString?
+  var target: RequestTarget?
+  private(set) var rerunCount = 0
   let arrival: MonotonicTime
-  var subject: RequestSubject?
   /// Whether the response has not started yet.
   private(set) var isInFlight = true
   /// Whether the request was logged for blocking its event loop. Confined to that loop.
@@ -42,23 +36,25 @@ final class KubernetesCall: @unchecked Sendable {
   /// Nil without an authorization webhook.
   var webhookAuthorizer: WebhookAuthorizer?
   /// The continue token for a 410 response, with which a list resumes at the newest revision.
-  var restart: ContinueToken?
+  var continueToken: ContinueToken?
   /// The headers that accept a WebSocket; nil unless this is a watch or a log over one.
   var upgradeHeaders: Headers?
-  /// The result of a get.
-  var object: ReadObject?
+  /// Runs the stages after authentication again.
+  let restart: @Sendable (KubernetesCall) -> Void
   /// Passes a response to the last stages of the pipeline.
   let finish: @Sendable (KubernetesCall, EncodedResponse) -> Void
   /// The request's audit events, or nil if there is no audit log.
   let audit: AuditedRequest?
 
   var kinds: ResourceTable { served.table }
+  private var subject: RequestSubject? { target?.subject }
 
   init(
     _ context: KubernetesContext, _ request: HTTPRequest, _ responder: HTTPResponder,
+    restart: @escaping @Sendable (KubernetesCall) -> Void,
     finish: @escaping @Sendable (KubernetesCall, EncodedResponse) -> Void
   ) {
-    self.finish = finish
+    (self.restart, self.finish) = (restart, finish)
     self.context = context
     self.request = request
     self.responder = responder
@@ -128,7 +124,13 @@ final class KubernetesCall: @unchecked Sendable {
   }
 
   /// Throws `crdChanged` if the request's CRD is no longer current. Call it after reading objects.
-  func checkCRD() throws(APIError) { try crd?.check(in: context.member.store) }
+  func checkCRD() throws(APIError) { try target?.crd?.check(in: context.member.store) }
+
+  /// Serves the request again, because the CRDs with which it was resolved may be outdated.
+  func rerun() {
+    rerunCount += 1
+    restart(self)
+  }
 
   // MARK: Waiting
 

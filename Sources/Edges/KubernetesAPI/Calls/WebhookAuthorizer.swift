@@ -28,17 +28,13 @@ final class WebhookAuthorizer: Authorizer {
   /// Keeps an apply of many objects from waiting for a timeout for each.
   private static let timeAfterFailure = Duration.seconds(10)
 
-  let restart: @Sendable (KubernetesCall) -> Void
   private let chain: WebhookChain
   private let attributes: RequestAttributes
   private let query: QueryParameters
   private let state = Mutex(State())
 
-  init(
-    _ chain: WebhookChain, for call: KubernetesCall,
-    restart: @escaping @Sendable (KubernetesCall) -> Void
-  ) {
-    (self.chain, attributes, query, self.restart) = (chain, call.attributes, call.query, restart)
+  init(_ chain: WebhookChain, for call: KubernetesCall) {
+    (self.chain, attributes, query) = (chain, call.attributes, call.query)
   }
 
   /// Why the webhook gave no decision, if it failed.

@@ -99,7 +99,8 @@ final class DeleteCollectionHandler: @unchecked Sendable {
         .delete, type: type, version: path.resource.version, namespace: object.namespace,
         name: object.name, body: nil, options: options, kinds: call.kinds, at: .now)
       ObjectTransaction(
-        write, of: type, definedBy: call.crd, in: call.context, on: call.threads, noting: call.times
+        write, of: type, definedBy: call.target?.crd, in: call.context, on: call.threads,
+        noting: call.times
       ).run { outcome in
         // An object that is already gone counts as deleted.
         if case .failure(let error) = outcome, error.code != 404 { return self.call.reject(error) }

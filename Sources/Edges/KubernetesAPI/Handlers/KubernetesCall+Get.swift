@@ -7,7 +7,7 @@ internal import Requests
 internal import Serialization
 
 extension KubernetesCall {
-  /// Reads one object into `object`.
+  /// Reads one object.
   func get(_ path: ObjectPath, _ type: ResourceType) throws(APIError) -> StageOutcome {
     guard let name = path.name else { throw .unknownResource }
     try negotiateFormat(for: .object, isCustom: type.isCustom)
@@ -16,10 +16,10 @@ extension KubernetesCall {
     if requested == nil, context.member.servesReadsLocally {
       return try read(key, since: nil, name, type)
     }
-    return .suspend { call, resume in
+    return .deferred { call, resume in
       let read: @Sendable () -> Void = {
         call.rejectingErrors { () throws(APIError) in
-          try call.read(key, since: requested, name, type).follow(call, resume)
+          resume(try call.read(key, since: requested, name, type))
         }
       }
       if let requested { call.afterReaching(requested, read) } else { call.afterReadBarrier(read) }
@@ -35,18 +35,16 @@ extension KubernetesCall {
     if let requested, requested > revision { throw .tooLargeRevision(requested, current: revision) }
     guard let record else { throw .notFound(type, name) }
     if record.valueCount <= SizeThreshold.inlineRead, let record = context.store.resident(record) {
-      object = .resident(record)
-      return .proceed
+      return .read(.resident(record))
     }
     // An event loop must not read from disk, call a KMS plugin, or encode a large object.
-    return .suspend { call, resume in
+    return .deferred { call, resume in
       call.onReaderThread {
         call.rejectingErrors { () throws(APIError) in
           let record = try call.context.store.readRecord(key)
           try call.checkCRD()
           guard let record else { throw .notFound(type, name) }
-          call.object = .copied(record)
-          resume()
+          resume(.read(.copied(record)))
         }
       }
     }
@@ -54,11 +52,10 @@ extension KubernetesCall {
 
   /// Converts a custom resource to the requested version, if that needs a webhook.
   func convert(_ record: StoredRecord, _ path: ObjectPath, _ type: ResourceType) -> StageOutcome {
-    object = .copied(record)
     guard let converter = RecordConverter(type, version: path.resource.version, for: self),
       converter.changes(record.value)
-    else { return .proceed }
-    return .suspend { call, resume in
+    else { return .read(.copied(record)) }
+    return .deferred { call, resume in
       call.onReaderThread {
         let startTime = RequestTimes.now
         converter.convert([record.value]) { outcome in
@@ -66,8 +63,7 @@ extension KubernetesCall {
           call.rejectingErrors { () throws(APIError) in
             var record = record
             record.value = try outcome.get()[0] ?? record.value
-            call.object = .copied(record)
-            resume()
+            resume(.read(.copied(record)))
           }
         }
       }

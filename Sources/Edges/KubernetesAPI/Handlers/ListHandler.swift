@@ -28,7 +28,7 @@ final class ListHandler: Sendable {
     prefix = type.prefix(namespace: path.namespace)
     query = ListQuery(type, path, options)
     converter = RecordConverter(type, version: version, for: call)
-    call.restart = options.start?.atLatestRevision
+    call.continueToken = options.start?.atLatestRevision
   }
 
   func start() {

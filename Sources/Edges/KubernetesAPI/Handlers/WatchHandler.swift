@@ -194,7 +194,7 @@ final class WatchHandler: @unchecked Sendable {
     if case .refused(let reason, _) = stream.create(request, in: partition) {
       return fail(.badRequest(ByteString(reason)))
     }
-    if let crd = call.crd {
+    if let crd = call.target?.crd {
       if case .created(let id, _) = stream.create(WatchRequest(KeyRange(crd.key))) {
         crdWatchID = id
       }

@@ -60,7 +60,8 @@ struct WriteHandler {
     if !call.requester.isAdministrator { write.authorizer = call.authorizer }
     write.auditAnnotations = call.audit?.annotations
     transaction = ObjectTransaction(
-      write, of: type, definedBy: call.crd, isLong: request.body.count > SizeThreshold.inlineWrite,
+      write, of: type, definedBy: call.target?.crd,
+      isLong: request.body.count > SizeThreshold.inlineWrite,
       in: call.context, on: call.threads, noting: call.times)
   }
 
