@@ -48,6 +48,7 @@ help:
 	@echo "make lint             check the formatting of Swift, and lint and type check Python"
 	@echo "make fuzz             run the parsers under libFuzzer, FUZZ_SECONDS each (60)"
 	@echo "make bench            measure Keelson against etcd in one run, and write docs/benchmarks.md (an hour)"
+	@echo "                      BENCH='--etcd PATH' compares with another etcd"
 	@echo "make bench-quick      the same with short windows, in two minutes, to $(RELEASE)/benchmarks.md"
 	@echo "make check-instructions  count the instructions for a request, and fail if scripts/instructions allows fewer"
 	@echo "make simulate         simulate clusters until you press Ctrl-C, or SEEDS of them, from SEED on (default: the time)"

@@ -22,7 +22,7 @@ struct RunCommand: AsyncParsableCommand {
   @Option(help: "The keelson program.")
   var keelson: String
 
-  @Option(help: "The etcd program.")
+  @Option(help: "The path of the etcd to compare with. kube-apiserver uses it too.")
   var etcd: String
 
   @Option(help: "The keelsonctl program, for the group import.")
@@ -49,7 +49,9 @@ struct RunCommand: AsyncParsableCommand {
   var alone = false
 
   @Option(
-    help: "The document to write; the standard output otherwise. Plots go to the folder beside it.")
+    help:
+      "The page to write, with all tables and plots in a folder beside it. By default, all tables are printed."
+  )
   var output: String?
 
   @Flag(help: "Replace only the measured parts of the document --output, and keep its other parts.")
@@ -85,6 +87,7 @@ struct RunCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
+    let earlier = try earlierResults()
     ChildProcesses.killOnSignal()
     let folder = "\(directory)/keelson-bench-\(getpid())"
     try SystemFile.makeFolder(folder)
@@ -95,7 +98,9 @@ struct RunCommand: AsyncParsableCommand {
     let bench = Bench(
       programs: programs, control: keelsonctl, apiServer: apiServer, folder: folder, only: only,
       isQuick: quick, port: port, deadline: ProcessClock.now + minutes * 60)
-    let machine = try await Machine.look(keelson: keelson, etcd: etcd, folder: folder)
+    var paths = programs.map(\.path)
+    if let apiServer, !alone { paths.append(apiServer) }
+    let machine = try await Machine.look(programs: paths, folder: folder)
     for workload in Bench.workloads
     where only.isEmpty
       ? workload.runsByDefault : only.contains(where: { $0.hasPrefix(workload.id) })
@@ -111,38 +116,47 @@ struct RunCommand: AsyncParsableCommand {
       }
     }
     bench.log(bench.report.bars)
-    try write(bench, machine)
+    try write(bench, machine, keeping: earlier)
     try await bench.group.shutdownGracefully()
     if let failure = bench.failure { throw BenchError(failure) }
   }
 
-  private func write(_ bench: Bench, _ machine: Machine) throws {
-    let method =
-      "This page was written by `\(command)`, which you can run again. All figures are from one run, unless a part says otherwise."
+  /// Returns the folder for the data file and the plots of a page.
+  private static func folder(of page: String) -> String {
+    page.hasSuffix(".md") ? String(page.dropLast(3)) : page + "-plots"
+  }
+
+  /// Reads the results to keep. It is called first, so that a damaged file does not waste a run.
+  private func earlierResults() throws -> Results {
+    guard keep, let output else { return Results() }
+    let file = "\(Self.folder(of: output))/\(Results.fileName)"
+    let results = try Results(tsv: SystemFile.read(file))
+    guard !results.tables.isEmpty || SystemFile.read(output).isEmpty else {
+      throw BenchError("--keep: cannot keep the tables of \(output) without \(file)")
+    }
+    return results
+  }
+
+  private func write(_ bench: Bench, _ machine: Machine, keeping earlier: Results) throws {
+    let run =
+      machine.describeRun(command: only.isEmpty ? command : ownCommand)
       + (quick ? " It was a quick run, so the figures are not exact." : "")
-      + "\n\n\(machine.description)\n\n"
-      + Self.method
+    var results = earlier
+    let plots = results.add(bench.report, run: run)
     guard let output else {
-      print(bench.report.markdown(method: method, plots: "."), terminator: "")
+      print(Page(results: results, folder: nil).markdown, terminator: "")
       return
     }
-    let name = output.split(separator: "/").last.map { String($0) } ?? output
-    let stem = name.hasSuffix(".md") ? String(name.dropLast(3)) : name + "-plots"
-    let folder = String(output.dropLast(name.count)) + stem
+
+    let folder = Self.folder(of: output)
     try SystemFile.makeFolder(folder)
-    let old = keep ? SystemFile.read(output) : ""
-    for plot in ([bench.report.summary(keeping: old)] + bench.report.sections).flatMap(\.plots) {
-      guard SystemFile.write(plot.svg, to: "\(folder)/\(plot.name).svg") else {
-        throw BenchError("cannot write to \(folder)")
-      }
+    let page = Page(results: results, folder: folder.split(separator: "/").last.map { String($0) })
+    var files = [("\(folder)/\(Results.fileName)", results.tsv), (output, page.markdown)]
+    files += plots.map { ("\(folder)/\($0.name).svg", $0.svg) }
+    for (path, text) in files {
+      guard SystemFile.write(text, to: path) else { throw BenchError("cannot write \(path)") }
     }
-    let text =
-      old.isEmpty
-      ? bench.report.markdown(method: method, plots: stem)
-      : bench.report.markdown(
-        replacingPartsOf: old, origin: machine.origin(command: ownCommand), plots: stem)
-    guard SystemFile.write(text, to: output) else { throw BenchError("cannot write \(output)") }
-    bench.log("wrote \(output)")
+    bench.log("wrote \(output) and \(folder)")
   }
 
   /// The command that repeats this run's rows.
@@ -150,26 +164,4 @@ struct RunCommand: AsyncParsableCommand {
     (["keelson-bench run"] + only.map { "--only \($0)" } + (alone ? ["--alone"] : []))
       .joined(separator: " ")
   }
-
-  private static let method = """
-    In most parts, Keelson and etcd each run as a single member. In the parts about clusters, each has three. Both \
-    servers have the same flags, use the same disk, and sync every write. They run at the same \
-    time, but take turns: the load goes to one of them for a while (a *window*), and then to the \
-    other. Each window begins with requests that are not counted. The figures are medians over the \
-    windows. A few parts differ from this, and say so.
-
-    "10 × 32" means 10 connections with 32 requests at a time on each. In a *closed* loop, each \
-    client sends its next request when it has the previous response. In an *open* loop, requests \
-    are sent at a fixed rate, and their latency is measured from the time when they should have \
-    been sent.
-
-    The CPU time is that of all threads of the server's process (`clock_getcpuclockid`), divided \
-    by the number of requests. The load generator is one thread on the same machine, so the \
-    throughput depends on both programs. To compare the servers, use their CPU time. The load \
-    generator's own CPU time for a request is in the last columns.
-
-    All responses are checked: the revision after the writes, the bytes of each read, the result \
-    of each transaction, and the events of each watch. A row with a wrong response is shown as an \
-    error.
-    """
 }

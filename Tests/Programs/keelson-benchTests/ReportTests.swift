@@ -42,7 +42,7 @@ struct ReportTests {
     #expect(Set(PerformanceTarget.all.map(\.id)).count == PerformanceTarget.all.count)
   }
 
-  @Test("a document has its sections, tables and plots in order")
+  @Test("the short page links to the tables and plots that it leaves out")
   func document() {
     var report = Report()
     let plot = Plot(
@@ -51,15 +51,21 @@ struct ReportTests {
     report.add(
       .init(
         title: "First", text: "Words.", columns: ["a", "b"], rows: [["1", "2"]], plots: [plot]))
-    let text = report.markdown(method: "Before.", plots: "benchmarks")
-    #expect(text.contains("## First\n\nWords.\n\n| a | b |\n| --- | ---: |\n| 1 | 2 |\n"))
-    #expect(text.hasSuffix("![a < b & c](benchmarks/p.svg)\n"))
+    report.add(.init(title: "Failover", text: "Kills.", columns: ["c"], rows: [["3"]]))
+    var results = Results()
+    _ = results.add(report, run: "Monday")
+    let short = Page(results: results, folder: "b").markdown
+    #expect(short.contains("Kills.\n\nFrom [run 1](#runs).\n\n| c |\n| --- |\n| 3 |\n"))
+    #expect(short.contains("\n- First; [a < b & c](b/p.svg)\n"))
+    #expect(!short.contains("| 1 | 2 |"))
+    #expect(short.hasSuffix("## Runs\n\n1. Monday\n"))
+    #expect(Page(results: results, folder: nil).markdown.contains("| 1 | 2 |"))
     #expect(plot.svg.contains("a &lt; b &amp; c") && plot.svg.hasSuffix("</svg>\n"))
     #expect(!plot.svg.contains("nan"))
   }
 
   @Test("a run that measures a part replaces this part of an earlier document, and nothing else")
-  func replacement() {
+  func replacement() throws {
     var first = Report()
     first.note("cpu-get-10x10", ours: 1, theirs: 5, unit: "µs")
     first.note("cpu-put-10x10", ours: 2, theirs: 6, unit: "µs")
@@ -68,34 +74,45 @@ struct ReportTests {
     first.addMissing(because: "requests get no response")
     first.workload = "idle"
     first.add(.init(title: "Idle", text: "Old words.", columns: ["a"], rows: [["1"]]))
-    let old = first.markdown(method: "Before.", plots: "p")
+    var old = Results()
+    _ = old.add(first, run: "Monday")
+    #expect(old.tables.map(\.title) == ["Summary", "Puts", "Not measured: neighbours", "Idle"])
 
     var second = Report()
     second.note("cpu-put-10x10", ours: 2, theirs: 8, unit: "µs")
     second.workload = "neighbours"
     second.add(.init(title: "Large requests", text: "New.", columns: ["a"], rows: [["2"]]))
-    second.add(.init(title: "More of them", text: "New."))
     second.workload = "growth"
     second.add(.init(title: "Growth", text: "New."))
     second.workload = "idle"
     second.addMissing(because: "out of time")
-    let new = second.markdown(replacingPartsOf: old, origin: "Later.", plots: "p")
+    var new = try Results(tsv: old.tsv)
+    #expect(new == old)
+    let plots = new.add(second, run: "Friday")
 
-    func titles(_ text: String) -> [String] {
-      text.split(separator: "\n").filter { $0.hasPrefix("## ") }.map { String($0.dropFirst(3)) }
-    }
-    #expect(titles(old) == ["Summary", "Method", "Puts", "Not measured: neighbours", "Idle"])
-    #expect(
-      titles(new) == [
-        "Summary", "Method", "Puts", "Large requests", "More of them", "Growth", "Idle",
-      ])
-    #expect(
-      new.hasPrefix("# Benchmarks\n\n## Summary\n") && new.contains("\n## Method\n\nBefore.\n"))
-    #expect(new.contains("\n## Large requests\n\nLater.\n\nNew.\n\n| a |\n| --- |\n| 2 |\n\n## M"))
-    #expect(new.hasSuffix("\n## Idle\n\nOld words.\n\n| a |\n| --- |\n| 1 |\n"))
-    #expect(EarlierDocument(new).rows(of: "Summary").map(\.last) == ["5.0", "4.0"])
-    #expect(second.summary(keeping: old).plots.first?.series.first?.values == [5, 4])
-    #expect(second.markdown(replacingPartsOf: new, origin: "Later.", plots: "p") == new)
+    #expect(new.tables.map(\.title) == ["Summary", "Puts", "Large requests", "Idle", "Growth"])
+    #expect(new.tables.map(\.run) == ["", "Monday", "Friday", "Monday", "Friday"])
+    #expect(new.tables[0].rows.compactMap(\.last) == ["Monday", "Friday"])
+    #expect(plots.first?.series.first?.values == [5, 4])
+  }
+
+  @Test("separators in a cell do not damage the data file, and a damaged file is refused")
+  func dataFile() throws {
+    var report = Report()
+    report.add(.init(title: "Puts", text: "", columns: ["", "a"], rows: [["x\ty\nz", ""]]))
+    var results = Results()
+    _ = results.add(report, run: "Monday")
+    #expect(try Results(tsv: results.tsv).tables[1].rows == [["x y z", ""]])
+    #expect(throws: BenchError.self) { try Results(tsv: "row\t1\n") }
+  }
+
+  @Test("the published page shows the published data")
+  func published() throws {
+    let file: String = #filePath
+    let root: String = file.split(separator: "/").dropLast(4).joined(separator: "/")
+    let results = try Results(tsv: SystemFile.read("/\(root)/docs/benchmarks/results.tsv"))
+    let page = Page(results: results, folder: "benchmarks")
+    #expect(page.markdown == SystemFile.read("/\(root)/docs/benchmarks.md"))
   }
 
   @Test("numbers are written with their significant digits")

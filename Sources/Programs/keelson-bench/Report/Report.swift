@@ -1,4 +1,4 @@
-/// Collects the results of a run, and renders them as Markdown.
+/// Collects the results of a run.
 struct Report: Sendable {
   /// A section of the document: prose, with an optional table and plots.
   struct Section: Sendable {
@@ -40,7 +40,7 @@ struct Report: Sendable {
   mutating func addMissing(because reason: String) {
     add(
       Section(
-        title: EarlierDocument.missing(workload),
+        title: Results.missing(workload),
         text: "This part of the run has failed: \(reason)."))
     sections[sections.count - 1].isMissing = true
   }
@@ -67,53 +67,7 @@ struct Report: Sendable {
         bar.isMet(ours: found.ours, theirs: found.theirs) ? "met" : "not met",
       ]
     }
-    return Self.table(
+    return Page.table(
       ["what", "target", "keelson", "compared with", "ratio", ""], rows, textColumns: 2)
-  }
-
-  /// Returns the summary, with the rows of an earlier document for the figures that were not measured.
-  func summary(keeping text: String = "") -> Section {
-    Summary(findings, keeping: EarlierDocument(text).rows(of: Summary.title)).section
-  }
-
-  /// Renders the document.
-  /// - Parameter method: the text between the summary and the details.
-  /// - Parameter folder: the plot directory, relative to the document.
-  func markdown(method: String, plots folder: String) -> String {
-    let all = [summary(), Section(title: "Method", text: method)] + sections
-    return "# Benchmarks\n"
-      + all.map { "\n## \($0.title)" + Self.body($0, $0.text, folder) }.joined()
-  }
-
-  /// Renders an earlier document with the newly measured sections replaced.
-  /// - Parameter origin: a note about this run, added to each new section.
-  /// - Parameter folder: the plot directory, relative to the document.
-  func markdown(replacingPartsOf text: String, origin: String, plots folder: String) -> String {
-    var document = EarlierDocument(text)
-    var place: Int?
-    let summary = summary(keeping: text)
-    document.put(summary.title, Self.body(summary, summary.text, folder), of: "", behind: &place)
-    place = nil
-    for section in sections where !section.isMissing {
-      let body = Self.body(section, "\(origin)\n\n\(section.text)", folder)
-      document.put(section.title, body, of: section.workload, behind: &place)
-    }
-    return document.markdown
-  }
-
-  /// Renders a section without its title.
-  private static func body(_ section: Section, _ words: String, _ folder: String) -> String {
-    var text = "\n\n\(words)\n"
-    if !section.columns.isEmpty {
-      text += "\n" + table(section.columns, section.rows, textColumns: 1)
-    }
-    for plot in section.plots { text += "\n![\(plot.title)](\(folder)/\(plot.name).svg)\n" }
-    return text
-  }
-
-  private static func table(_ columns: [String], _ rows: [[String]], textColumns: Int) -> String {
-    let rule = columns.indices.map { $0 < textColumns ? "---" : "---:" }
-    return ([columns, rule] + rows).map { "| " + $0.joined(separator: " | ") + " |" }
-      .joined(separator: "\n") + "\n"
   }
 }

@@ -18,13 +18,14 @@ struct Summary {
 
   private let rows: [[String]]
 
+  /// - Parameter run: the description of the run, which becomes the last cell of its rows.
   /// - Parameter old: the rows of an earlier summary, which remain unless they were measured again.
-  init(_ findings: [String: Report.Finding], keeping old: [[String]] = []) {
+  init(_ findings: [String: Report.Finding], run: String, keeping old: [[String]]) {
     rows = Self.figures.compactMap { id, title in
       guard let found = findings[id] else { return old.first { $0.first == title } }
       return [
         title, found.text(found.ours), found.text(found.theirs),
-        (found.theirs / found.ours).rounded(to: 1),
+        (found.theirs / found.ours).rounded(to: 1), run,
       ]
     }
   }
@@ -33,13 +34,17 @@ struct Summary {
     let plot = Plot(
       name: "summary", title: "The peer's cost, divided by Keelson's", labels: rows.map { $0[0] },
       series: [
-        Plot.Series(name: "ratio", values: rows.map { $0.last.flatMap { Double($0) } ?? .nan })
+        Plot.Series(
+          name: "ratio", values: rows.map { $0.dropLast().last.flatMap { Double($0) } ?? .nan })
       ])
     return Report.Section(
       title: Self.title,
-      text:
-        "The peer is etcd for the etcd API, and kube-apiserver with its etcd for the Kubernetes API. Each row compares the two in one run, on one machine.",
-      columns: ["", "keelson", "peer", "peer / keelson"], rows: rows,
+      text: """
+        The peer is etcd, or kube-apiserver with its etcd. Each row compares the two in one \
+        [run](#runs). Behind an etcd before 3.5.13, kube-apiserver's lists are slower than with a \
+        current one.
+        """,
+      columns: ["", "keelson", "peer", "peer / keelson", "run"], rows: rows,
       plots: rows.isEmpty ? [] : [plot])
   }
 }

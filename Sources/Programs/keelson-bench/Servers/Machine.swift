@@ -1,7 +1,7 @@
 internal import Glibc
 
 /// The hardware and the program versions of a run.
-struct Machine: Sendable, CustomStringConvertible {
+struct Machine: Sendable {
   private let processor: String
   private let processors: Int
   private let memory: String
@@ -12,10 +12,10 @@ struct Machine: Sendable, CustomStringConvertible {
   private let date: String
 
   /// Inspects the machine, and queries the programs' versions.
-  static func look(keelson: String, etcd: String, folder: String) async throws -> Machine {
-    let ours = try await firstLine(of: keelson, folder)
-    let theirs = try await firstLine(of: etcd, folder)
-    return Machine(versions: "\(ours), a release build; \(theirs)", folder: folder)
+  static func look(programs: [String], folder: String) async throws -> Machine {
+    var versions: [String] = []
+    for program in programs { versions.append(try await firstLine(of: program, folder)) }
+    return Machine(versions: versions.joined(separator: "; "), folder: folder)
   }
 
   private init(versions: String, folder: String) {
@@ -40,23 +40,13 @@ struct Machine: Sendable, CustomStringConvertible {
     date = "\(year)-\(Self.two(month))-\(Self.two(day))"
   }
 
-  /// The Markdown list for the report, with the load average before and after the run.
-  var description: String {
-    """
-    - Machine: \(processors) × \(processor), \(memory), Linux \(kernel), \(disk); load average \(loadBefore) \
-    before the run and \(Self.load) after it (the load generator and the servers included).
-    - \(versions).
-    - \(date).
-    """
-  }
-
-  /// Returns the note for a section that was measured in a separate run.
-  func origin(command: String) -> String {
+  /// Describes a run that has just ended. The load average includes the benchmark itself.
+  func describeRun(command: String) -> String {
     let place =
       disk.hasPrefix("tmpfs") ? " The servers' data was in memory, so no disk delayed them." : ""
     return """
-      This part was measured in a separate run (`\(command)`, \(date), load average \(loadBefore) before it and \
-      \(Self.load) after it).\(place)
+      `\(command)`, \(date). \(versions). \(processors) × \(processor), \(memory), Linux \(kernel), \
+      \(disk); load average \(loadBefore) before, \(Self.load) after.\(place)
       """
   }
 
