@@ -3,6 +3,8 @@ public enum EtcdLimits {
   public static let transactionOperations = 128
   /// The maximum number of keys that a transaction reads or a delete returns. More fail with ResourceExhausted.
   public static let keysReadByTransaction = 10_000_000
+  /// The maximum size of all peer URLs in a request. Comparing them as `String` can take quadratic time.
+  public static let peerURLBytes = 4_096
   /// The TTL of the lease that the server grants if a lock or campaign request has no lease.
   public static let orphanLeaseSeconds: Int64 = 60
   /// The maximum number of calls waiting for a lock or an election. More fail with ResourceExhausted.

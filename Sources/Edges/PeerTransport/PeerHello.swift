@@ -146,7 +146,8 @@ struct StreamIdentity: Hashable, Sendable {
   }
 
   init?(_ text: String) {
-    let parts = text.split(separator: " ", omittingEmptySubsequences: false)
+    let parts = ByteString(text).split(
+      separator: " ", maxSplits: 5, omittingEmptySubsequences: false)
     guard (4...5).contains(parts.count), let cluster = UInt64(parts[0], radix: 16),
       let from = UInt64(parts[1], radix: 16), let to = UInt64(parts[2], radix: 16),
       let number = UInt32(parts[3]), (number >= PeerProtocol.instances) == (parts.count == 5),

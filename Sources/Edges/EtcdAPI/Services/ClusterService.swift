@@ -103,7 +103,8 @@ struct ClusterService: Sendable {
   }
 
   private static func areURLs(_ texts: [String]) -> Bool {
-    (try? MemberURL.reachable(texts)) != nil
+    texts.reduce(0) { $0 + $1.utf8.count } <= EtcdLimits.peerURLBytes
+      && (try? MemberURL.reachable(texts)) != nil
   }
 
   private func list(_ request: Etcdserverpb_MemberListRequest, _ call: ServerCall) {

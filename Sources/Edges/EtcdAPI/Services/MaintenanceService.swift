@@ -163,7 +163,8 @@ struct MaintenanceService: Sendable {
 
   /// Returns whether a string has the form `3.6` or `3.6.0`.
   private static func isVersion(_ text: String) -> Bool {
-    let parts = text.split(separator: ".", omittingEmptySubsequences: false)
+    let parts = ByteString(text).split(
+      separator: ".", maxSplits: 3, omittingEmptySubsequences: false)
     return (2...3).contains(parts.count) && parts.allSatisfy { UInt32($0) != nil }
   }
 

@@ -187,6 +187,8 @@ final class WebhookClient: Sendable {
       throw WebhookFailure(error.message)
     }
     let target = try address.resolve(records, random: LinuxEntropy().next())
+    // DNS has no longer names, and the pool compares hosts as `String`, which can take quadratic time.
+    guard target.host.utf8.count <= 255 else { throw WebhookFailure("the host name is too long") }
     return .tcp(host: String(target.host), port: target.port)
   }
 
