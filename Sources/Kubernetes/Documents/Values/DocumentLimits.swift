@@ -12,4 +12,6 @@ public struct DocumentLimits: Hashable, Sendable {
   public var repeatedBytes = 8 * 1024 * 1024
 
   public init() {}
+  /// The total size of the `%TAG` directives of a YAML document. It is checked after every 16 KiB.
+  public static let tagDirectiveBytes = 1_024
 }

@@ -27,7 +27,7 @@ final class YAMLEventReader {
   /// Creates a parser that fails when the document's size reaches `documentBytesMax`.
   init(_ text: DocumentSplitter, documentBytesMax: Int) {
     unsafe parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
-    feed = Feed(text, documentBytesMax: documentBytesMax)
+    feed = unsafe Feed(text, to: parser, documentBytesMax: documentBytesMax)
     firstLine = text.firstLine
     invariant(unsafe yaml_parser_initialize(parser) == 1, "libyaml has no memory for a parser")
     unsafe yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
@@ -127,7 +127,9 @@ final class YAMLEventReader {
 }
 
 /// Feeds a document's bytes to libyaml, and enforces the size limit.
+@safe
 private final class Feed {
+  private let parser: UnsafeMutablePointer<yaml_parser_t>
   private let text: DocumentSplitter
   private let documentBytesMax: Int
   private var fed = 0
@@ -135,9 +137,21 @@ private final class Feed {
   private(set) var failure: ByteString?
   private(set) var hasNonBreakingSpaces = false
 
-  init(_ text: DocumentSplitter, documentBytesMax: Int) {
+  init(
+    _ text: DocumentSplitter, to parser: UnsafeMutablePointer<yaml_parser_t>, documentBytesMax: Int
+  ) {
+    unsafe self.parser = parser
     self.text = text
     self.documentBytesMax = documentBytesMax
+  }
+
+  /// libyaml compares each directive with all others, and copies its prefix into each tagged node.
+  private var tagDirectiveBytes: Int {
+    let stack = unsafe parser.pointee.tag_directives
+    guard let start = unsafe stack.start, let top = unsafe stack.top else { return 0 }
+    return (0..<(unsafe top - start)).reduce(0) {
+      unsafe $0 + strlen(start[$1].handle) + strlen(start[$1].prefix)
+    }
   }
 
   func startDocument() { fedAtDocumentStart = fed }
@@ -160,6 +174,10 @@ private final class Feed {
     if failure != nil { return nil }
     guard fed - fedAtDocumentStart <= documentBytesMax else {
       failure = "the document is longer than \(documentBytesMax) bytes"
+      return nil
+    }
+    guard tagDirectiveBytes <= DocumentLimits.tagDirectiveBytes else {
+      failure = "the %TAG directives are longer than \(DocumentLimits.tagDirectiveBytes) bytes"
       return nil
     }
     do throws(SourceError) {
