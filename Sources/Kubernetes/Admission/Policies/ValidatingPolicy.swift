@@ -122,11 +122,3 @@ struct ValidatingPolicy: Sendable {
     return Denial(message: message, reason: validation.reason)
   }
 }
-
-extension ByteString {
-  fileprivate var trimmed: ByteString {
-    let start = drop { $0.isWhitespace }
-    guard let end = start.lastIndex(where: { !$0.isWhitespace }) else { return "" }
-    return ByteString(start[...end])
-  }
-}

@@ -111,24 +111,34 @@ private final class ResolvedField: @unchecked Sendable {
     let hash = UInt(bitPattern: ObjectIdentifier(keyPath)) &* 0x9e37_79b9_7f4a_7c15
     let first = Int(hash >> (UInt.bitWidth - slotBits))
     for slot in first..<first + probesMax {
-      guard let known = unsafe cache[slot].load() else {
-        let new = ResolvedField(keyPath)
-        if !new.text.contains("[") { _ = unsafe cache[slot].storeIfNil(new) }
-        return new
+      let address = unsafe cache[slot].load(ordering: .acquiring)
+      guard let entry = unsafe UnsafeRawPointer(bitPattern: address) else {
+        return insert(ResolvedField(keyPath), at: slot)
       }
+      let known = unsafe Unmanaged<ResolvedField>.fromOpaque(entry).takeUnretainedValue()
       if known.keyPath === keyPath { return known }
     }
     return ResolvedField(keyPath)
   }
 
+  private static func insert(_ new: ResolvedField, at slot: Int) -> ResolvedField {
+    if new.text.contains("[") { return new }
+    let entry = unsafe Unmanaged.passRetained(new)
+    let result = unsafe cache[slot].compareExchange(
+      expected: 0, desired: UInt(bitPattern: entry.toOpaque()), ordering: .releasing)
+    if !result.exchanged { unsafe entry.release() }
+    return new
+  }
+
   private static var slotBits: Int { 13 }
   private static var probesMax: Int { 16 }
 
-  /// A hash table without locks, with several slots for each key path in the program.
+  /// A hash table without locks, with several slots for each key path in the program. It holds
+  /// addresses, because loading an `AtomicLazyReference` takes 600 instructions.
   private nonisolated(unsafe) static let cache = {
     let count = 1 << slotBits + probesMax
-    let slots = UnsafeMutablePointer<AtomicLazyReference<ResolvedField>>.allocate(capacity: count)
-    for slot in 0..<count { unsafe (slots + slot).initialize(to: AtomicLazyReference()) }
+    let slots = UnsafeMutablePointer<Atomic<UInt>>.allocate(capacity: count)
+    for slot in 0..<count { unsafe (slots + slot).initialize(to: Atomic(0)) }
     return unsafe slots
   }()
 }

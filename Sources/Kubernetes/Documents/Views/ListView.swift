@@ -14,7 +14,7 @@ public struct ListView<Element: FieldContent>: FieldContent, RandomAccessCollect
     isTracer = raw.isTracer
   }
 
-  public init(arrayLiteral elements: Element...) { values = elements.map(\.raw) }
+  @inlinable public init(arrayLiteral elements: Element...) { values = elements.map { $0.raw } }
 
   @inlinable public var raw: Value { .array(values) }
 
@@ -35,7 +35,7 @@ public struct ListView<Element: FieldContent>: FieldContent, RandomAccessCollect
   @inlinable public mutating func append(_ element: Element) { values.append(element.raw) }
 
   public mutating func replaceSubrange(_ range: Range<Int>, with new: some Collection<Element>) {
-    values.replaceSubrange(range, with: new.map(\.raw))
+    values.replaceSubrange(range, with: new.map { $0.raw })
   }
 
   /// Changes every element. A loop that assigns through the parent would copy the list each time.
