@@ -1,4 +1,4 @@
-// A controller that keeps a ConfigMap for each Greeting, and reports that in the Greeting's status.
+// A controller that writes a ConfigMap for each new or changed Greeting, and then its status.
 import Foundation
 import KeelsonKubernetes
 

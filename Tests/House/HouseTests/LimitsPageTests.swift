@@ -13,7 +13,7 @@ struct LimitsPageTests {
     let sources = ImportDirectionTests.root.appending(path: "Sources").path
     let source = try FileManager.default.subpathsOfDirectory(atPath: sources)
       .filter { $0.wholeMatch(of: /.+\/\w+Limits\.swift/) != nil }
-      .map { try text("Sources/" + $0) }.filter { $0.contains(/public enum \w+Limits/) }.joined()
+      .map { try text("Sources/" + $0) }.filter { $0.contains(/public \w+ \w+Limits/) }.joined()
     var constants: [String: Int64] = [:]
     for found in source.matches(of: /public static let (\w+)(?:: \w+)? = ([0-9_* ]+)\n/) {
       constants[String(found.output.1)] = found.output.2.split(separator: "*").reduce(1) {
