@@ -10,6 +10,7 @@ RUN scripts/install-host-packages && rm -rf /var/lib/apt/lists/*
 # Package.swift names targets in all of these folders, so they must exist.
 COPY Package.swift ./
 COPY examples/clients examples/clients
+COPY examples/controller examples/controller
 COPY Fuzzing Fuzzing
 COPY Tests Tests
 COPY Sources Sources

@@ -114,17 +114,22 @@ struct ExtremeInputTests {
     #expect(FinishedJobExpiry.expiry(of: try Value(json: Bytes(job.utf8))) == Int64(Int32.max) + 10)
   }
 
-  @Test("a long run of combining marks is refused before authentication", arguments: [128, 129])
-  func marks(count: Int) async throws {
+  /// Normalization would equate these texts, and take quadratic time for that.
+  @Test("runs of combining marks are not normalized, in heads and in owner references")
+  func marks() async throws {
     let server = try await TestServer()
-    let (raw, encoded) = (
-      String(repeating: "\u{301}", count: count), String(repeating: "%cc%81", count: count)
-    )
-    for (query, headers) in [("", "User-Agent: a\(raw)\r\n"), ("?a=%&b=" + encoded, "")] {
-      let response = try await server.sendRequest(
-        "GET", "/livez" + query, isAnonymous: true, headers: headers)
-      #expect(response.status == (count > 128 ? 400 : 200))
-    }
+    let runs = ["\u{301}\u{316}", "\u{316}\u{301}"].map { String(repeating: $0, count: 1_000) }
+    let probe = try await server.sendRequest(
+      "GET", "/livez?a=" + String(repeating: "%cc%81", count: 1_000), isAnonymous: true,
+      headers: "User-Agent: a\(runs[0])\r\n")
+    #expect(probe.status == 200)
+
+    let owners = runs.map { #"{"apiVersion":"a\#($0)","kind":"Box","name":"b","uid":"u"}"# }
+    let created = try await server.sendRequest(
+      "POST", "/api/v1/namespaces/default/configmaps",
+      #"{"metadata":{"name":"c","ownerReferences":[\#(owners.joined(separator: ","))]}}"#)
+    let stored = try Value(json: Bytes(created.text.utf8)).list("metadata", "ownerReferences")
+    #expect(Set(stored.map { $0.string("apiVersion") }).count == 2)
     await server.stop()
   }
 }
