@@ -188,8 +188,9 @@ struct KubectlTests {
       "auth", "whoami", "-o", "jsonpath={.status.userInfo}",
     ])
     #expect(
-      identity.output
-        == #"{"groups":["system:masters","system:authenticated"],"username":"kubernetes-admin"}"#)
+      identity.output.replacing(/SHA256=[0-9a-f]{64}/, with: "")
+        == #"{"extra":{"authentication.kubernetes.io/credential-id":["X509"]},"#
+        + #""groups":["system:masters","system:authenticated"],"username":"kubernetes-admin"}"#)
     #expect(try await cluster.kubectl(["auth", "can-i", "delete", "nodes"]).output == "yes\n")
     let other = try await cluster.kubectl(["get", "namespaces", "--as", "somebody"])
     #expect(
