@@ -64,6 +64,13 @@ struct RecordedAccessTests {
         for (method, reply) in decision {
           counts[method, default: 0] += 1
           if isOutside, !query.name.isEmpty, method == .api || method == .keys { continue }
+          var isAllowed = isAllowed
+          // The recording holds reviews. A real GET that opens a session needs `create` as well.
+          if method == .api, query.verb == "get", query.subresource == "exec" {
+            var creation = query
+            creation.verb = "create"
+            isAllowed = isAllowed && all.contains { $0.query == creation && $0.isAllowed }
+          }
           let isGuarded =
             method == .keys && Self.guarded.contains(query.resource)
             && ["create", "update"].contains(query.verb)
