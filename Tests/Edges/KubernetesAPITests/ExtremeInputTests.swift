@@ -126,7 +126,7 @@ struct ExtremeInputTests {
 
     let owners = runs.map { #"{"apiVersion":"a\#($0)","kind":"Box","name":"b","uid":"u"}"# }
     let created = try await server.sendRequest(
-      "POST", "/api/v1/namespaces/default/configmaps",
+      "POST", "/api/v1/namespaces/shop/configmaps",
       #"{"metadata":{"name":"c","ownerReferences":[\#(owners.joined(separator: ","))]}}"#)
     let stored = try Value(json: Bytes(created.text.utf8)).list("metadata", "ownerReferences")
     #expect(Set(stored.map { $0.string("apiVersion") }).count == 2)

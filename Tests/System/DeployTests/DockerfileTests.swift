@@ -63,7 +63,7 @@ struct DockerfileTests {
     let paths = manifest.matches(of: /path: "([^"]+)"/).map { String($0.1) }
     #expect(paths.count > 3)
     for path in paths + ["Sources/Programs/keelson", "Tests/House/HouseTests"] {
-      #expect(copied.contains { path.hasPrefix($0 + "/") }, "\(path) is not copied")
+      #expect(copied.contains { (path + "/").hasPrefix($0 + "/") }, "\(path) is not copied")
     }
   }
 
