@@ -124,6 +124,7 @@ struct ExtremeInputTests {
       headers: "User-Agent: a\(runs[0])\r\n")
     #expect(probe.status == 200)
 
+    _ = try await server.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     let owners = runs.map { #"{"apiVersion":"a\#($0)","kind":"Box","name":"b","uid":"u"}"# }
     let created = try await server.sendRequest(
       "POST", "/api/v1/namespaces/shop/configmaps",
