@@ -21,7 +21,7 @@ struct SelectorIndex: Sendable {
   private let scope: Scope
   private let store: DecryptingStore
   /// The revision that the index shows.
-  private var revision: Revision
+  private(set) var revision: Revision
   private var keys: [SelectorField.Content: Set<Bytes>] = [:]
   private var contents: [Bytes: SelectorField.Content] = [:]
   private(set) var byteCount = 0
@@ -58,6 +58,7 @@ struct SelectorIndex: Sendable {
         ? .absent
         : store.resident($0).map { scope.field.content(of: StoredRecord($0)) } ?? .undecodable
       set(content, for: $0.key)
+      return true
     }
     revision = max(revision, last)
     return isComplete
@@ -67,21 +68,24 @@ struct SelectorIndex: Sendable {
   /// `maximum`, or if the index cannot tell.
   func candidates(for values: [Bytes], at requested: Revision, maximum: Int) -> Set<Bytes>? {
     let groups = (values.map { .value($0) } + [.undecodable]).compactMap { keys[$0] }
-    guard requested <= revision, groups.reduce(0, { $0 + $1.count }) <= maximum else { return nil }
+    guard groups.reduce(0, { $0 + $1.count }) <= maximum else { return nil }
     var found = groups.dropFirst().reduce(into: groups.first ?? []) { $0.formUnion($1) }
-    // An object that had the value then either still has it, or has changed since.
+    // An object that has the value at one revision has it at the other, or has changed in between.
     let isComplete = Self.forEachChange(
-      in: store.raw, below: scope.prefix, after: requested, through: revision
+      in: store.raw, below: scope.prefix, after: min(requested, revision),
+      through: max(requested, revision)
     ) {
       found.insert($0.key)
+      return found.count <= maximum
     }
-    return isComplete && found.count <= maximum ? found : nil
+    return isComplete ? found : nil
   }
 
-  /// Calls `body` with each record that was written below a prefix. Returns false if some are no longer in memory.
+  /// Calls `body` with each record that was written below a prefix. Returns false if some are no longer in memory,
+  /// or as soon as `body` does.
   private static func forEachChange(
     in store: Store, below prefix: Bytes, after first: Revision, through last: Revision,
-    _ body: (Record) -> Void
+    _ body: (Record) -> Bool
   ) -> Bool {
     var position = first
     while position < last {
@@ -89,7 +93,9 @@ struct SelectorIndex: Sendable {
         let slice = store.recentEvents(from: position.next, through: last, maxEvents: eventsAtOnce),
         slice.through > position
       else { return false }
-      for event in slice.events where event.record.isBelow(prefix) { body(event.record) }
+      for event in slice.events where event.record.isBelow(prefix) {
+        guard body(event.record) else { return false }
+      }
       position = slice.through
     }
     return true

@@ -100,6 +100,23 @@ final class SelectorIndexes: Sendable {
     }
   }
 
+  /// Like `lookUp`, but cheap enough for an event loop: it neither waits for the lock, nor reads
+  /// objects to bring an index up to date.
+  func quickLookUp(
+    _ selector: ObjectSelector, below prefix: Bytes, at revision: Revision, maximum: Int
+  ) -> Set<Bytes>? {
+    guard let (field, values) = selector.equalities.first else { return nil }
+    let scope = SelectorIndex.Scope(prefix: prefix, field: field)
+    return state.withLockIfAvailable { state -> Set<Bytes>? in
+      guard let position = state.entries.index(forKey: scope),
+        let index = state.entries.values[position].index,
+        abs(revision.rawValue - index.revision.rawValue) <= maximum
+      else { return nil }
+      state.entries.values[position].secondsLeft = KubernetesLimits.selectorIndexIdleSeconds
+      return index.candidates(for: values, at: revision, maximum: maximum)
+    } ?? nil
+  }
+
   /// Clients choose label keys and namespaces freely. They must not crowd out an index such as that of `spec.nodeName`.
   private static func hasRoom(for scope: SelectorIndex.Scope, isClusterWide: Bool, in state: State)
     -> Bool

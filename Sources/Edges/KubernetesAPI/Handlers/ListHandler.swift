@@ -39,10 +39,13 @@ final class ListHandler: Sendable {
     }
   }
 
-  /// Lists one small object on the event loop, as a get does.
+  /// Serves a small list on the event loop, as a get does.
   private func begin() {
     if case .exactly = options.consistency { return scheduleRead(mayWait: true) }
-    guard converter == nil, let (records, count) = query.singleObject(in: call.context.store) else {
+    guard converter == nil,
+      let (records, count) = query.smallResult(
+        in: call.context, isCheapToEncode: writer.copiesStoredBytes)
+    else {
       return scheduleRead(mayWait: true)
     }
     call.rejectingErrors { () throws(APIError) in

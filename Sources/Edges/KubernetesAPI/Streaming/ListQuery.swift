@@ -46,7 +46,7 @@ struct ListQuery: Sendable {
     switch lookUp(at: indexed, in: context, retry: retry) {
     case .waiting: return nil
     case .candidates(let found):
-      let sorted = found.filter(keys.contains).sorted { isOrdered($0, before: $1) }
+      let sorted = found.lazy.filter(keys.contains).sorted { isOrdered($0, before: $1) }
       let read = RetainedRead(of: sorted.map { KeyRange($0) }, at: indexed, in: store.raw)
       return (.keys(sorted[...], read, store), sorted.count)
     case .unavailable:
@@ -60,9 +60,37 @@ struct ListQuery: Sendable {
     }
   }
 
-  /// Returns the current record, or none, if the request names one object. Returns nil if that needs a reader thread.
-  func singleObject(in store: DecryptingStore) -> (records: ListSource, count: Int)? {
-    guard keys.isSingleKey else { return nil }
+  /// Returns the current records if they are few, small and in memory. Returns nil if the list needs
+  /// a reader thread.
+  /// - Parameter isCheapToEncode: whether the response is made directly from stored protobuf.
+  func smallResult(
+    in context: KubernetesContext, isCheapToEncode: Bool
+  ) -> (records: ListSource, count: Int)? {
+    let store = context.store
+    if keys.isSingleKey { return singleObject(in: store) }
+    guard mayUseIndex, isCheapToEncode, !isContinuation, store.covering(prefix) == nil else {
+      return nil
+    }
+    let revision = store.raw.currentRevision
+    guard revision <= store.raw.completeRevision,
+      let found = context.selectorIndexes.quickLookUp(
+        selector, below: prefix, at: revision, maximum: SizeThreshold.inlineListObjects)
+    else { return nil }
+    var (records, size) = ([Record](), 0)
+    records.reserveCapacity(found.count)
+    for key in found.sorted(by: { isOrdered($0, before: $1) }) {
+      // An object that is missing or newer was perhaps still there at the revision.
+      guard let record = store.raw.get(key, in: key.indices).record,
+        record.revision.main <= revision, !record.lacksValue
+      else { return nil }
+      size += record.valueCount
+      if size > SizeThreshold.inlineListBytes { return nil }
+      records.append(record)
+    }
+    return (.records(records[...], at: revision), records.count)
+  }
+
+  private func singleObject(in store: DecryptingStore) -> (records: ListSource, count: Int)? {
     let (record, revision) = store.raw.get(keys.key, in: 0..<keys.key.count)
     guard let record else { return (.records([], at: revision), 0) }
     guard record.valueCount <= SizeThreshold.inlineRead, let record = store.resident(record) else {
@@ -92,7 +120,7 @@ struct ListQuery: Sendable {
     at revision: Revision, in context: KubernetesContext, retry: SelectorIndexes.Waiter?
   ) -> SelectorIndexes.Lookup {
     let store = context.store.raw
-    guard mayUseIndex, revision >= store.compactedRevision,
+    guard mayUseIndex, revision >= store.compactedRevision, revision <= store.completeRevision,
       let count = store.count(below: prefix), count >= SizeThreshold.indexedObjects
     else { return .unavailable }
     // Reading a key by itself, and sorting it, costs several times as much as reading the next one in a scan.

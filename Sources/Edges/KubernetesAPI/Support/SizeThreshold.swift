@@ -1,9 +1,12 @@
 /// Sizes that select where and how a request is processed.
 enum SizeThreshold {
-  /// The maximum size of an object that is encoded on the event loop, which takes less than a millisecond.
+  /// The maximum size of an object that is encoded or partly updated on the event loop, which takes less than a millisecond.
   static let inlineRead = 8_192
   /// The maximum size of a write that is admitted on the event loop. A node's Lease is smaller, and a Pod is larger.
   static let inlineWrite = 1_536
+  /// The maximum number of objects, and their total size, of a list that is served on the event loop.
+  static let inlineListObjects = 128
+  static let inlineListBytes = 98_304
   /// The response size from which gzip is used if the client accepts it, as in kube-apiserver.
   static let compression = 131_072
   /// The number of keys to count, and of objects to scan, that takes about 50 ms and so is a long read.

@@ -41,7 +41,10 @@ public struct FieldTerm: Hashable, Sendable {
 
   private init(_ part: Substring.UTF8View, of selector: ByteString) throws(SelectionError) {
     var position = part.startIndex
-    while position < part.endIndex {
+    while let found = part[position...].firstIndex(where: {
+      $0 == UInt8(ascii: "!") || $0 == UInt8(ascii: "=")
+    }) {
+      position = found
       let rest = part[position...]
       for (mark, isEqual) in [("!=", false), ("==", true), ("=", true)]
       where rest.starts(with: mark.utf8) {
@@ -57,6 +60,9 @@ public struct FieldTerm: Hashable, Sendable {
   }
 
   private static func unescaped(_ text: Substring.UTF8View) throws(SelectionError) -> ByteString {
+    if !text.contains(where: { $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: "=") }) {
+      return ByteString(decoding: text)
+    }
     var plain = ""
     var isEscaped = false
     for scalar in ByteString(decoding: text) {

@@ -45,6 +45,12 @@ public struct ResponseEncoder: Sendable {
     }
   }
 
+  /// Whether a response only copies or transcodes the kind's stored protobuf.
+  package var copiesStoredBytes: Bool {
+    stored != nil && type.isStoredAsProtobuf && stored?.typeIndex == typeIndex && table == nil
+      && form.encoding != .yaml && !form.isPretty
+  }
+
   /// Encodes the response for one stored object, and throws if it cannot be decoded.
   public func responseBody(_ record: StoredRecord) throws(APIError) -> Bytes {
     var output: Bytes = []

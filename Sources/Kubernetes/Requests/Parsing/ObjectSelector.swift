@@ -38,7 +38,11 @@ public struct ObjectSelector: Hashable, Sendable {
     let lookups: [MessageLookup]?
 
     func text(in message: StoredMessage) -> ByteString {
-      (lookups ?? []).lazy.map { $0.text(in: message) }.first { !$0.isEmpty } ?? definition.missing
+      for lookup in lookups ?? [] {
+        let text = lookup.text(in: message)
+        if !text.isEmpty { return text }
+      }
+      return definition.missing
     }
 
     func text(in object: Value) -> ByteString {
@@ -59,7 +63,7 @@ public struct ObjectSelector: Hashable, Sendable {
     let field: Field
 
     func isFulfilled(by text: ByteString) -> Bool {
-      text.utf8.elementsEqual(term.value.utf8) == term.isEqual
+      (text == term.value) == term.isEqual
     }
   }
 
