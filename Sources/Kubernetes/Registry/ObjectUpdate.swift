@@ -15,6 +15,8 @@ struct ObjectUpdate: Sendable {
   var allocator: ServiceAllocator?
   /// Whether to skip the write if the object is unchanged, even if its stored encoding would differ.
   var skipsNoOpWrite = false
+  /// Set if the old object lacks the fields that keep their stored bytes.
+  var partial: PartialUpdate?
 
   private var strategy: AnyStrategy { target.type.strategy }
 
@@ -32,8 +34,7 @@ struct ObjectUpdate: Sendable {
       proposed.object = try admission.mutateDynamically(
         proposed.object, by: .update, replacing: part(of: old))
     }
-    var new = try owned(proposed, replacing: old)
-
+    var (new, changes) = try owned(proposed, replacing: old)
     admission.mutate(&new, replacing: old)
     if subresource != "scale" { new = try mutated(new, old) }
     var warnings = proposed.warnings
@@ -46,6 +47,10 @@ struct ObjectUpdate: Sendable {
     let unavailable =
       try allocator?.complete(&new, replacing: old, requested: proposed.object, target) ?? []
     new = withGeneration(new, old, requested: proposed.object)
+    // The rules for metadata read the spec.
+    if partial?.skipsContent == true, !hasSameMetadata(new, old) {
+      throw PartialUpdate.needsWholeObject
+    }
     var errors = onlyRemovesFinalizers(new, old) ? [] : errors(from: old, to: new)
     if subresource == nil { errors += strategy.validateEmptyLists(in: proposed.object) }
     if subresource != "status", subresource != "scale" {
@@ -81,20 +86,30 @@ struct ObjectUpdate: Sendable {
       return plan(.none)
     }
     if isFinished(new, old) {
+      if partial != nil { throw PartialUpdate.needsWholeObject }
       var plan = plan(isDryRun ? .none : .delete)
       plan.related = releases(old)
       return plan
     }
-    let bytes = try target.stored(new, losing: issues)
+    let bytes =
+      if let partial, let changes {
+        try partial.encoded(new, replacing: old, changes, target, subresource ?? "")
+      } else {
+        try target.stored(new, losing: issues)
+      }
     var written = plan(isDryRun || bytes == current.value ? .none : .write(bytes))
-    if target.type.isCustom { written.stored = bytes }
+    written.isPartial = partial != nil
+    if target.type.isCustom || written.isPartial { written.stored = bytes }
     written.related = allocator?.related(to: new, replacing: old, at: target.stamp) ?? []
     if !quotas.isEmpty { written.related += quotas }
     return written
   }
 
   /// Returns the stored object with the proposed changes, and with the field ownership that results from them.
-  private func owned(_ proposed: ProposedObject, replacing old: Value) throws(APIError) -> Value {
+  /// For a partial update, it returns the changed fields instead of recording their owner.
+  private func owned(
+    _ proposed: ProposedObject, replacing old: Value
+  ) throws(APIError) -> (object: Value, changes: FieldComparison?) {
     let object = subresource == "scale" ? proposed.object : try proposed.decoded(for: target)
     let special = strategy.merge(subresource ?? "", of: object, into: old, now: target.time)
     let new =
@@ -105,7 +120,9 @@ struct ObjectUpdate: Sendable {
     let (before, after): (Value, Value)
     if subresource == "scale", let paths = target.type.scalePaths(in: target.version) {
       // A `Scale` without managers is not tracked.
-      if proposed.applied == nil, !FieldOwnership.isOwned(paths.replicas, in: old) { return new }
+      if proposed.applied == nil, !FieldOwnership.isOwned(paths.replicas, in: old) {
+        return (new, nil)
+      }
       (before, after) = (
         Scale.withoutZeroReplicas(old, paths), Scale.withoutZeroReplicas(new, paths)
       )
@@ -114,11 +131,17 @@ struct ObjectUpdate: Sendable {
       (before, after) = (
         old, ResetFields.kept(completed(object, old), from: old, target.schema, subresource ?? "")
       )
+    } else if partial == nil {
+      return (try target.owned(new, proposed, replacing: old, subresource), nil)
     } else {
-      return try target.owned(new, proposed, replacing: old, subresource)
+      (before, after) = (old, new)
+    }
+    if partial != nil {
+      return (new, target.changes(from: before, to: after, proposed, subresource))
     }
     let owned = try target.owned(after, proposed, replacing: before, subresource)
-    return new.withMetadata { $0["managedFields"] = owned[path: "metadata", "managedFields"] }
+    let managedFields = owned[path: "metadata", "managedFields"]
+    return (new.withMetadata { $0["managedFields"] = managedFields }, nil)
   }
 
   /// Runs mutating policies and webhooks, keeping only the changes that the request itself could have made.
@@ -189,6 +212,11 @@ struct ObjectUpdate: Sendable {
   private func completed(_ proposed: Value, _ old: Value) -> Value {
     var new = strategy.normalize(proposed)
     let before = old["metadata"]
+    if let before, new["metadata"] == before, before["selfLink"] == nil,
+      before["namespace"]?.string == target.namespace
+    {
+      return target.completed(strategy.defaultMetadata(of: new))
+    }
     new = new.withMetadata { metadata in
       metadata["generation"] = before?["generation"]
       metadata["namespace"] = target.namespace.map(Value.string)
@@ -248,16 +276,18 @@ struct ObjectUpdate: Sendable {
 
   private func errors(from before: Value, to new: Value) -> [FieldError] {
     guard let schema = target.schema else { return [] }
-    let metadata = MetadataRules.errors(from: before, to: new)
+    let hasSameMetadata = hasSameMetadata(new, before)
+    let metadata = hasSameMetadata ? [] : MetadataRules.errors(from: before, to: new)
     let isBuiltInStatus = subresource == "status" && !target.type.isCustom
     func statusErrors() -> [FieldError] {
       func errors(in object: Value) -> [FieldError] {
         strategy.validate("status", from: before, to: object) + strategy.validateStatus(of: object)
       }
-      return errors(in: new).ratcheted { errors(in: before) }
+      // In a partial object, an error can mean that a rule needs a skipped field.
+      return errors(in: new).ratcheted { partial == nil ? errors(in: before) : [] }
     }
     // Most status updates change nothing else, so the other rules need not run.
-    if isBuiltInStatus, metadata.isEmpty, hasSameMetadata(new, before) { return statusErrors() }
+    if isBuiltInStatus, hasSameMetadata { return statusErrors() }
     var old = before
     if let subresource {
       // Exempt the otherwise immutable fields that this subresource exists to change.
@@ -293,8 +323,8 @@ struct ObjectUpdate: Sendable {
   }
 
   private func hasSameMetadata(_ new: Value, _ old: Value) -> Bool {
-    MemberPairs(new["metadata"]?.object, old["metadata"]?.object).allSatisfy { name, new, old in
-      name == "managedFields" || new == old
+    MemberPairs(changedFrom: old["metadata"]?.object, to: new["metadata"]?.object).allSatisfy {
+      $0.name == "managedFields"
     }
   }
 

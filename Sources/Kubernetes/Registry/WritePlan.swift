@@ -1,6 +1,7 @@
 internal import APIMachinery
 public import Admission
 public import Documents
+internal import Kinds
 public import Primitives
 public import Requests
 public import Serialization
@@ -26,8 +27,10 @@ public struct WritePlan: Sendable {
   public private(set) var calls: [WebhookCall] = []
   /// A conversion webhook call to make first. Pass the reply to `WriteRequest.addReply`, and plan again.
   public private(set) var conversion: ConversionCall?
-  /// The encoded object, also in a dry run. It is set only for custom resources.
+  /// The encoded object, also in a dry run. It is set only for custom resources and partial updates.
   var stored: Bytes?
+  /// Whether `object` lacks fields that `stored` has.
+  var isPartial = false
   /// The response in the requested version.
   private var object: Value
   /// The schema for adding never-omitted fields to `object` on demand. Most responses use the stored bytes instead.
@@ -95,7 +98,16 @@ public struct WritePlan: Sendable {
 
   /// Returns the response body. `revision` is that of the write, and is ignored if nothing changes.
   public func response(at revision: Revision) -> Value {
-    var object = completionSchema.map { ResponseForm.completed(self.object, $0) } ?? self.object
+    var object = object
+    if let schema = completionSchema {
+      if isPartial, let stored, let whole = StoredValue(stored).object {
+        let version = object[path: "metadata", "resourceVersion"]
+        object = ObjectDefaults.defaulted(whole, schema).withMetadata {
+          $0["resourceVersion"] = version
+        }
+      }
+      object = ResponseForm.completed(object, schema)
+    }
     if let creatorFields, let fields = try? Value(json: creatorFields) {
       object = object.withMetadata { metadata in
         let entry = metadata["managedFields"]?.elements?.first?.with("fieldsV1", fields)

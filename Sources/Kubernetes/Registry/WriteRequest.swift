@@ -64,6 +64,8 @@ public struct WriteRequest: Sendable {
   public var keepsVersion = false
   /// Whether a deletion or a merge patch of metadata leaves the rest of the object exactly as it is stored.
   public var isMetadataOnly = false
+  /// Rules out a `PartialUpdate`, so that tests can compare the two.
+  var decodesWholeObject = false
   /// The number of conflicts so far. Concurrent Service deletions all update the NodePort bitmap, so after
   /// `conflictsMax` conflicts a deletion leaves it for the next allocation to correct.
   public var conflictCount = 0
@@ -119,6 +121,9 @@ public struct WriteRequest: Sendable {
     namesKinds || target.type.conversion != nil
       || policies.mayMatch(target, subresource, operations)
   }
+
+  /// Whether planning is likely to decode only a part of the stored object.
+  package var mayBePartial: Bool { PartialUpdate.suits(self) }
 
   public var needsLookUp: Bool {
     AdmissionChain.looksUp(target, subresource, isUpdate: verb == .update || verb == .patch)
@@ -359,25 +364,42 @@ public struct WriteRequest: Sendable {
       var change = ObjectUpdate(
         target: target, subresource: subresource, admission: admission, allocator: allocator)
       if isMetadataOnly, let patch { return try change.plan(metadata: patch.body, current) }
-      let stored = StoredValue(current.value)
-      let old = try target.read(current, readAs: stored)
-      let part = verb == .configure ? old : change.part(of: old)
-      let new = try proposed(old, part)
-      if verb == .update { try change.checkIdentity(new.object, old) }
-      if verb == .configure {
-        if target.isSame(new.object, old) { return WritePlan(.none, unfinished: old, target) }
-        change.skipsNoOpWrite = true
+      if let partial = PartialUpdate(self, current) {
+        change.partial = partial
+        let stored = StoredValue.protobuf(DecodedObject(value: partial.stored.value, issues: []))
+        do throws(APIError) { return try plan(&change, of: current, stored) } catch {
+          if error.reason == "Conflict" { throw error }
+        }
+        change.partial = nil
+        auditAnnotations?.removeAll()
       }
-      try admission.checkUpdate(new.object, replacing: part)
-      try escalationGuard?.check(new.object, replacing: part)
-      do throws(APIError) {
-        let plan = try change.plan(from: old, to: new, current, losing: stored.issues)
-        return try allowed(plan, replacing: part, admission)
-      } catch {
-        var error = error
-        error.warnings = new.warnings + error.warnings
-        throw error
-      }
+      return try plan(&change, of: current, StoredValue(current.value))
+    }
+  }
+
+  private func plan(
+    _ change: inout ObjectUpdate, of current: StoredRecord, _ stored: StoredValue
+  ) throws(APIError) -> WritePlan {
+    let old = try target.read(current, readAs: stored)
+    let part = verb == .configure ? old : change.part(of: old)
+    var new = try proposed(old, part)
+    if change.partial != nil, new.object[path: "metadata", "managedFields"] != nil {
+      new.object = new.object.withMetadata { $0["managedFields"] = nil }
+    }
+    if verb == .update { try change.checkIdentity(new.object, old) }
+    if verb == .configure {
+      if target.isSame(new.object, old) { return WritePlan(.none, unfinished: old, target) }
+      change.skipsNoOpWrite = true
+    }
+    try change.admission.checkUpdate(new.object, replacing: part)
+    try escalationGuard?.check(new.object, replacing: part)
+    do throws(APIError) {
+      let plan = try change.plan(from: old, to: new, current, losing: stored.issues)
+      return try allowed(plan, replacing: part, change.admission)
+    } catch {
+      var error = error
+      error.warnings = new.warnings + error.warnings
+      throw error
     }
   }
 

@@ -33,6 +33,15 @@ extension WriteTarget {
     return shown == nil ? owned : object.with("metadata", owned["metadata"])
   }
 
+  /// Returns the fields whose owner `owned` would change, for a built-in kind.
+  func changes(
+    from old: Value, to new: Value, _ proposed: ProposedObject, _ subresource: ByteString?
+  ) -> FieldComparison {
+    let shown = schema.flatMap { ResponseForm.withEmptyLists(new, of: proposed.object, $0) }
+    return FieldOwnership.changes(
+      from: old, to: shown ?? new, subresource ?? "", schema, areDefaulted: true)
+  }
+
   /// The fast path for computing the `managedFields` of a new object, if nothing reads them before it is stored.
   /// - Returns: the object with an empty entry, and the entry's fields as JSON; nil if `owned` must be used.
   func created(_ object: Value, _ proposed: ProposedObject) -> (object: Value, fields: Bytes)? {

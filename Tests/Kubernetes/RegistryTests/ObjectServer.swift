@@ -30,6 +30,7 @@ struct ObjectServer {
     var refusal: APIError?
     /// Whether a record was written or deleted.
     var isWritten = false
+    var isPartial = false
   }
 
   private(set) var records: [Bytes: StoredRecord] = [:]
@@ -46,6 +47,7 @@ struct ObjectServer {
   var roles = RBACIndex.usual
   /// Whether the requester is checked for privilege escalation.
   var isGuarded = false
+  var decodesWholeObjects = false
   /// Collects the audit annotations.
   var auditAnnotations: AuditAnnotations?
   /// The active admission policies.
@@ -212,6 +214,7 @@ struct ObjectServer {
   ) throws(APIError) -> Outcome {
     var write = request
     write.policies = policies
+    write.decodesWholeObject = decodesWholeObjects
     if isGuarded { write.authorizer = roles }
     write.policyAuthorizer = { [roles] in (roles.allows($0, to: $1), roles.reason(for: $0, of: $1))
     }
@@ -267,7 +270,7 @@ struct ObjectServer {
     note(received)
     return Outcome(
       status: plan.status, received: received, warnings: plan.warnings,
-      isWritten: plan.change != .none)
+      isWritten: plan.change != .none, isPartial: plan.isPartial)
   }
 
   /// Updates the state that other requests depend on from an object.

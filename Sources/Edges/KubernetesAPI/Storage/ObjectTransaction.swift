@@ -247,16 +247,16 @@ final class ObjectTransaction: @unchecked Sendable {
     let write = write
     if needsReader || needsAllocator || write.needsSlowAdmission { return nil }
     guard let others = context.admissionRecords.records(at: write.requiredKeys) else { return nil }
-    switch current {
-    case .unread:
-      guard let record = smallRecord(write.key, SizeThreshold.inlineWrite) else {
-        return nil
+    let found: StoredRecord?? =
+      switch current {
+      case .unread: smallRecord(write.key, SizeThreshold.inlineRead)
+      case .found(let record): .some(record)
       }
-      return (record, others)
-    case .found(let record):
-      if let record, record.value.count > SizeThreshold.inlineWrite { return nil }
-      return (record, others)
-    }
+    guard let record = found else { return nil }
+    let size = record?.value.count ?? 0
+    return size <= SizeThreshold.inlineWrite
+      || size <= SizeThreshold.inlineRead && write.mayBePartial
+      ? (record, others) : nil
   }
 
   /// Loads the applicable quotas from the cache. Returns false if that needs a reader thread.

@@ -2,26 +2,40 @@ public import Primitives
 
 /// Iterates over the union of two objects' member names in sorted order, with each object's value. Cost: O(n).
 public struct MemberPairs: Sequence, IteratorProtocol {
-  private var left: ArraySlice<Value.Object.Member>
-  private var right: ArraySlice<Value.Object.Member>
+  private let left: [Value.Object.Member]
+  private let right: [Value.Object.Member]
+  private var leftIndex = 0
+  private var rightIndex = 0
+  private var skipsEqual = false
 
   public init(_ left: Value.Object?, _ right: Value.Object?) {
-    self.left = left?.members[...] ?? []
-    self.right = right?.members[...] ?? []
+    self.left = left?.members ?? []
+    self.right = right?.members ?? []
+  }
+
+  /// Skips the members that are equal in both objects.
+  package init(changedFrom left: Value.Object?, to right: Value.Object?) {
+    self.init(left, right)
+    skipsEqual = true
   }
 
   public mutating func next() -> (name: ByteString, left: Value?, right: Value?)? {
-    guard let first = left.first else {
-      return right.popFirst().map { ($0.name, nil, $0.value) }
+    while leftIndex < left.count, rightIndex < right.count,
+      left[leftIndex].hasSameName(as: right[rightIndex])
+    {
+      defer { (leftIndex, rightIndex) = (leftIndex + 1, rightIndex + 1) }
+      if skipsEqual, left[leftIndex].value == right[rightIndex].value { continue }
+      return (left[leftIndex].name, left[leftIndex].value, right[rightIndex].value)
     }
-    guard let second = right.first, !first.precedes(second) else {
-      left.removeFirst()
-      return (first.name, first.value, nil)
+    if leftIndex < left.count,
+      rightIndex == right.count || left[leftIndex].precedes(right[rightIndex])
+    {
+      defer { leftIndex += 1 }
+      return (left[leftIndex].name, left[leftIndex].value, nil)
     }
-    right.removeFirst()
-    guard first.hasSameName(as: second) else { return (second.name, nil, second.value) }
-    left.removeFirst()
-    return (first.name, first.value, second.value)
+    if rightIndex == right.count { return nil }
+    defer { rightIndex += 1 }
+    return (right[rightIndex].name, nil, right[rightIndex].value)
   }
 }
 

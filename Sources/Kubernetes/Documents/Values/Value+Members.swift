@@ -32,6 +32,9 @@ extension Value {
 
   /// Returns the object with the fields at these paths as they are in `old`.
   public func resetting(_ paths: [[ByteString]], to old: Value) -> Value {
-    paths.reduce(self) { $0.with(path: $1[...], old.value(at: $1)) }
+    paths.reduce(self) { object, path in
+      let value = old.value(at: path)
+      return object.value(at: path) == value ? object : object.with(path: path[...], value)
+    }
   }
 }

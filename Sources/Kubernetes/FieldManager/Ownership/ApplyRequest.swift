@@ -23,8 +23,11 @@ struct ApplyRequest {
     var entry = ManagedFields.Entry(
       manager: manager, apiVersion: apiVersion, time: former?.time, fields: own)
     managed[manager] = entry
-    let merged = try pruned(
-      TypedValue.merged(configuration, into: live, schema), former, managed)
+    var merged = TypedValue.merged(configuration, into: live, schema)
+    // Controllers mostly apply the same fields again, and then there is nothing to remove.
+    if versions != nil || former?.fields.subtracting(own).isEmpty == false {
+      merged = try pruned(merged, former, managed)
+    }
     let changes = FieldComparison(live, merged, schema).excluding(resetFields)
     let otherVersions =
       try versions?.changes(from: live, to: merged, for: managed.versions) ?? [:]

@@ -22,6 +22,8 @@ public struct FieldComparison {
 
   private init() {}
 
+  package var isEmpty: Bool { removed.isEmpty && modified.isEmpty && added.isEmpty }
+
   var all: FieldSet { modified.union(added).union(removed) }
 
   /// Returns the comparison without the given fields and their children.
@@ -94,7 +96,7 @@ public struct FieldComparison {
     var results = Parts()
     switch parts {
     case .members:
-      for (name, before, after) in MemberPairs(before.object, after.object) {
+      for (name, before, after) in MemberPairs(changedFrom: before.object, to: after.object) {
         let inner = schema.member(name)?.schema ?? .opaque
         results.add(.field(name), compared(before, after, inner))
       }

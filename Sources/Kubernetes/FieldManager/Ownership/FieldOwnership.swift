@@ -25,13 +25,10 @@ public enum FieldOwnership {
     let stored = before?["metadata"]?["managedFields"]
     // Most requests leave `managedFields` unchanged, and then it need not be removed before the comparison.
     let isUnchanged = stored == after["metadata"]?["managedFields"]
-    func normalize(_ object: Value) -> Value {
-      normalized(
-        isUnchanged ? object : object.withManagedFields(nil), schema, isDefaulted: areDefaulted)
-    }
-    let changes = FieldComparison(
-      before.map(normalize) ?? emptyObject(schema), normalize(after), ValueSchema(schema)
-    ).excluding(ResetFields.of(schema, subresource))
+    let changes = changes(
+      from: isUnchanged ? before : before?.withManagedFields(nil),
+      to: isUnchanged ? after : after.withManagedFields(nil), subresource, schema,
+      areDefaulted: areDefaulted)
     // As in kube-apiserver, a list element without its key ends the tracking.
     if changes.hasUnkeyedElement { return after.withManagedFields(nil) }
     let manager = ManagedFields.Manager(
@@ -49,6 +46,19 @@ public enum FieldOwnership {
     managed.record(
       changes, otherVersions: otherVersions, by: manager, apiVersion: apiVersion, time: time)
     return after.withManagedFields(managed.value)
+  }
+
+  /// Returns the fields that a write changes and can own. See `recorded` for the parameters.
+  package static func changes(
+    from before: Value?, to after: Value, _ subresource: ByteString, _ schema: SchemaType?,
+    areDefaulted: Bool
+  ) -> FieldComparison {
+    func normalize(_ object: Value) -> Value {
+      normalized(object, schema, isDefaulted: areDefaulted)
+    }
+    return FieldComparison(
+      before.map(normalize) ?? emptyObject(schema), normalize(after), ValueSchema(schema)
+    ).excluding(ResetFields.of(schema, subresource))
   }
 
   /// Performs a server-side apply, and returns the merged object before defaulting and validation.
@@ -100,7 +110,7 @@ public enum FieldOwnership {
   /// Restores the old `managedFields` if only their timestamps differ, so that the write is detected as a no-op.
   public static func keepingTimes(_ after: Value, of before: Value) -> Value {
     let former = before["metadata"]?["managedFields"]
-    guard after.isIdentical(toAllButManagersOf: before),
+    guard former != nil, after.isIdentical(toAllButManagersOf: before),
       let managed = ManagedFields(after["metadata"]?["managedFields"]),
       !managed.entries.isEmpty,
       let old = ManagedFields(former), managed.withoutTimes.value == old.withoutTimes.value
@@ -177,18 +187,11 @@ public enum FieldOwnership {
 extension Value {
   /// Returns whether two objects are identical apart from `managedFields`.
   fileprivate func isIdentical(toAllButManagersOf other: Value) -> Bool {
-    guard case .object(let own) = self, case .object(let others) = other,
-      own.count == others.count
-    else { return self == other }
-    return own.members.indices.allSatisfy { index in
-      let (member, other) = (own.members[index], others.members[index])
-      guard member.hasSameName(as: other) else { return false }
-      if member.name != "metadata" { return member.value == other.value }
-      return MemberPairs(member.value.object, other.value.object).allSatisfy { name, own, other in
-        if name == "managedFields" { return true }
-        guard let own, let other else { return false }
-        return own == other
-      }
+    MemberPairs(changedFrom: object, to: other.object).allSatisfy { name, own, other in
+      name == "metadata"
+        && MemberPairs(changedFrom: own?.object, to: other?.object).allSatisfy {
+          $0.name == "managedFields"
+        }
     }
   }
 

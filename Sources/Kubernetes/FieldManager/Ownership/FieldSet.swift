@@ -19,8 +19,9 @@ public struct FieldSet: Sendable {
   public init() {}
 
   /// Creates a set from branches in any order. Their path elements must be distinct.
-  init(_ branches: [Branch]) {
-    self.branches = branches.filter { $0.isMember || !$0.inside.isEmpty }
+  init(_ branches: consuming [Branch]) {
+    branches.removeAll { !$0.isMember && $0.inside.isEmpty }
+    self.branches = consume branches
     let indices = self.branches.indices.dropFirst()
     if indices.contains(where: { !(self.branches[$0 - 1].element < self.branches[$0].element) }) {
       self.branches.sort { $0.element < $1.element }
@@ -102,9 +103,14 @@ public struct FieldSet: Sendable {
       })
   }
 
+  /// Whether both sets have a branch for the same direct child.
+  private func overlaps(_ other: FieldSet) -> Bool {
+    !other.isEmpty && branches.contains { other[$0.element] != nil }
+  }
+
   /// Removes the other set's members, but not their children. Cost: O(n log m) for sets of n and m fields.
   func subtracting(_ other: FieldSet) -> FieldSet {
-    if other.isEmpty { return self }
+    if !overlaps(other) { return self }
     return FieldSet(
       branches.map { branch in
         guard let match = other[branch.element] else { return branch }
@@ -116,7 +122,7 @@ public struct FieldSet: Sendable {
 
   /// Removes the other set's members together with their children.
   func subtractingWhole(_ other: FieldSet) -> FieldSet {
-    if other.isEmpty { return self }
+    if !overlaps(other) { return self }
     return FieldSet(
       branches.compactMap { branch in
         guard let match = other[branch.element] else { return branch }

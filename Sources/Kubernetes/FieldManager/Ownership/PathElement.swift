@@ -12,20 +12,19 @@ enum PathElement: Sendable {
 
   /// Parses a key of `fieldsV1`; nil if its type is unknown or it is malformed.
   init?(_ text: ByteString) {
-    // Compares bytes, because a combining mark at the start of the name would form one `Character` with the colon.
-    if text.utf8.starts(with: "f:".utf8) {
-      self = .field(ByteString(decoding: text.utf8.dropFirst(2)))
-      return
+    guard text.withUTF8({ unsafe $0.count >= 2 && $0[1] == UInt8(ascii: ":") }) else { return nil }
+    let rest = text.withUTF8 {
+      unsafe ByteString(decoding: UnsafeBufferPointer(rebasing: $0[2...]))
     }
-    let rest = text.dropFirst(2)
-    switch ByteString(text.prefix(2)) {
-    case "k:":
+    switch text.utf8.first {
+    case UInt8(ascii: "f"): self = .field(rest)
+    case UInt8(ascii: "k"):
       guard let names = (try? Value(json: Array(rest.utf8)))?.object else { return nil }
       self = .key(names)
-    case "v:":
+    case UInt8(ascii: "v"):
       guard let value = try? Value(json: Array(rest.utf8)) else { return nil }
       self = .value(value)
-    case "i:":
+    case UInt8(ascii: "i"):
       guard let index = Int(rest) else { return nil }
       self = .index(index)
     default: return nil
@@ -64,7 +63,7 @@ extension PathElement: Comparable {
   /// Returns a negative number, zero or a positive number if this element sorts before, with or after the other.
   func order(to other: PathElement) -> Int {
     switch (self, other) {
-    case (.field(let name), .field(let other)): Self.order(name, other)
+    case (.field(let name), .field(let other)): name.compare(to: other)
     case (.key(let names), .key(let others)): Self.order(names, others)
     case (.value(let value), .value(let other)): Self.order(value, other)
     case (.index(let index), .index(let other)): index < other ? -1 : index == other ? 0 : 1
@@ -81,14 +80,9 @@ extension PathElement: Comparable {
     }
   }
 
-  private static func order(_ left: ByteString, _ right: ByteString) -> Int {
-    if left < right { return -1 }
-    return left == right ? 0 : 1
-  }
-
   private static func order(_ left: Value.Object, _ right: Value.Object) -> Int {
     for (first, second) in zip(left.members, right.members) {
-      let names = order(first.name, second.name)
+      let names = first.name.compare(to: second.name)
       if names != 0 { return names }
       let values = order(first.value, second.value)
       if values != 0 { return values }
@@ -100,11 +94,10 @@ extension PathElement: Comparable {
   private static func order(_ left: Value, _ right: Value) -> Int {
     switch (left, right) {
     case (.integer(let number), .integer(let other)): number < other ? -1 : number == other ? 0 : 1
-    case (.string(let text), .string(let other)): order(text, other)
+    case (.string(let text), .string(let other)): text.compare(to: other)
     default:
       rank(of: left) == rank(of: right)
-        ? order(
-          left.jsonText, right.jsonText)
+        ? left.jsonText.compare(to: right.jsonText)
         : rank(of: left) - rank(of: right)
     }
   }
@@ -123,7 +116,6 @@ extension PathElement: Comparable {
 }
 
 extension PathElement: Hashable {
-  // Equality is bytewise. Canonically equivalent strings also get the same hash, which is harmless.
   func hash(into hasher: inout Hasher) {
     switch self {
     case .field(let name): hasher.combine(name)

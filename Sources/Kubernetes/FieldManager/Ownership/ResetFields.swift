@@ -6,7 +6,7 @@ public import Primitives
 /// The fields that a write cannot change and therefore never owns, like `GetResetFields` in kube-apiserver.
 public enum ResetFields {
   /// Returns the paths of the fields that a write resets. `subresource` is empty for the main resource.
-  static func paths(_ schema: SchemaType?, _ subresource: ByteString) -> [[ByteString]] {
+  private static func paths(_ schema: SchemaType?, _ subresource: ByteString) -> [[ByteString]] {
     guard let schema, schema.kind != nil else { return [] }
     if schema.isCustom {
       if !schema.hasStatusSubresource { return [] }
@@ -17,8 +17,21 @@ public enum ResetFields {
   }
 
   static func of(_ schema: SchemaType?, _ subresource: ByteString) -> FieldSet {
+    if let known = known(schema, subresource) { return known.fields }
     let paths = paths(schema, subresource)
     return paths == usual.paths ? usual.fields : FieldSet(paths: paths)
+  }
+
+  private typealias Entry = (paths: [[ByteString]], fields: FieldSet)
+
+  private static func known(_ schema: SchemaType?, _ subresource: ByteString) -> Entry? {
+    subresource == "status" ? schema?.builtInIndex.map { ofStatus[$0] } : nil
+  }
+
+  /// The reset fields of `status`, by schema type index.
+  private static let ofStatus: [Entry] = Schema.types.map {
+    let paths = paths($0, "status")
+    return (paths, FieldSet(paths: paths))
   }
 
   /// The fields that most writes cannot change: only `status`.
@@ -31,6 +44,6 @@ public enum ResetFields {
   public static func kept(
     _ proposed: Value, from old: Value, _ schema: SchemaType?, _ subresource: ByteString
   ) -> Value {
-    proposed.resetting(paths(schema, subresource), to: old)
+    proposed.resetting(known(schema, subresource)?.paths ?? paths(schema, subresource), to: old)
   }
 }

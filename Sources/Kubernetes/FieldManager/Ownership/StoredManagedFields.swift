@@ -1,7 +1,7 @@
 internal import Documents
 internal import Primitives
 
-/// A fast path for updates that take no field from another manager, such as Lease renewals and status updates. It
+/// A fast path for updates of a decoded object, such as a custom resource, that take no field from another manager. It
 /// decodes the field set of the writing manager at most, and none if only its timestamp changes.
 struct StoredManagedFields {
   private let entries: [Value]

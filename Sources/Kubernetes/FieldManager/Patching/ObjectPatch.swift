@@ -115,6 +115,20 @@ public struct ObjectPatch: Sendable {
     }
   }
 
+  /// Whether the patch neither reads nor changes a field. False if that is not certain.
+  package func leavesAlone(_ path: [ByteString]) -> Bool {
+    guard kind == .merge || kind == .strategic else { return false }
+    var value = body
+    for name in path {
+      guard let members = value.object?.members,
+        !members.contains(where: { StrategicMergePatch.isDirective($0.name, for: name) })
+      else { return false }
+      guard let inner = value[name] else { return true }
+      value = inner
+    }
+    return false
+  }
+
   /// The maps that the patch modifies, as a tree. kube-apiserver serializes these maps differently afterwards.
   public var changedMaps: Value { kind == .json ? steps.changedMaps : body }
 }

@@ -48,12 +48,21 @@ struct StrategicListMerge {
         merged.append(new)
       }
     }
+    // Most patches keep the order.
+    if positions.count == merged.count,
+      merged.elementsEqual(order ?? elements, by: { $0[key] == $1[key] })
+    {
+      return merged
+    }
     return Self.arranged(
       merged, key, by: try Self.firstPositions(in: order ?? elements, key), storedPositions)
   }
 
   /// Returns whether the elements are maps. Throws unless all elements have the same type.
   private static func isOfMaps(_ stored: [Value], _ patch: [Value]) throws(APIError) -> Bool {
+    if stored.allSatisfy({ $0.object != nil }), patch.allSatisfy({ $0.object != nil }) {
+      return true
+    }
     let types = Set((stored + patch).lazy.map(GoText.type))
     if types.contains("[]interface {}") { throw .patchFailed }
     guard types.count == 1 else {

@@ -31,7 +31,11 @@ enum StrategicMergePatch {
     }
     var members: [Value.Object.Member] = []
     members.reserveCapacity(object.count + parts.values.count)
-    for (name, stored, own) in MemberPairs(object, Value.Object(ordered: parts.values)) {
+    for (name, stored, own) in MemberPairs(object, Value.Object(inOrder: parts.values)) {
+      if let stored, own == nil, parts.orders[name] == nil, parts.deletions[name] == nil {
+        members.append(.init(name, stored))
+        continue
+      }
       let field = Field(name, of: type)
       if type == .any,
         stored?.object != nil && own?.object != nil
@@ -51,7 +55,7 @@ enum StrategicMergePatch {
         members.append(.init(name, value))
       }
     }
-    return Value.Object(ordered: members)
+    return Value.Object(inOrder: members)
   }
 
   private static func replaced(
@@ -120,6 +124,12 @@ enum StrategicMergePatch {
           }))
     default: return value
     }
+  }
+
+  /// Whether a member of a patch is a directive that can affect its sibling of this name.
+  static func isDirective(_ member: ByteString, for name: ByteString) -> Bool {
+    member == directive
+      || isDirective(member) && (member == retainedNames || member.hasSuffix(name))
   }
 
   private static func isDirective(_ name: ByteString) -> Bool {

@@ -11,6 +11,7 @@ struct NodeStrategy: SubresourceStrategy, SelectorStrategy, RequestStrategy {
     KindTraits {
       $0.warnsOnEveryUpdate = true
       $0.keepsStatusOnCreate = true
+      $0.unreadByStatus = [(\Node.status.images).fieldNames]
     }
   }
 

@@ -140,6 +140,13 @@ public struct WriteOptions: Sendable {
   /// The field manager to record in managedFields. It defaults to the `User-Agent` up to the first slash.
   public var manager: ByteString {
     if !fieldManager.isEmpty { return fieldManager }
+    let plain: ByteString? = userAgent.withUTF8 { bytes in
+      let name = unsafe UnsafeBufferPointer(
+        rebasing: bytes.prefix(Self.managerBytesMax).prefix { $0 != UInt8(ascii: "/") })
+      return unsafe name.allSatisfy { (0x20..<0x7f).contains($0) }
+        ? ByteString(decoding: name) : nil
+    }
+    if let plain { return plain }
     var manager = ""
     for scalar in userAgent.prefix(while: { $0 != "/" })
     where scalar.value >= 0x20 && scalar.value != 0x7f {

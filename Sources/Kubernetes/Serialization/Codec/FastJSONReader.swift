@@ -13,7 +13,7 @@ extension Value {
   }
 
   /// Parses an untyped JSON value on the fast path. Returns nil for invalid or unusual input.
-  init?(plainJSON bytes: Bytes) {
+  package init?(plainJSON bytes: Bytes) {
     var reader = FastJSONReader(bytes)
     guard let value = try? reader.readOnlyValue() else { return nil }
     self = value

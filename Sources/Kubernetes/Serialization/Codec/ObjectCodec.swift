@@ -9,6 +9,8 @@ public struct DecodedObject: Hashable, Sendable {
   public var value: Value
   /// The unknown fields, and the values that JSON cannot represent. Encoding the object again loses them.
   public var issues: [FieldIssue]
+
+  package init(value: Value, issues: [FieldIssue]) { (self.value, self.issues) = (value, issues) }
 }
 
 /// Encodes and decodes objects in kube-apiserver's storage formats.

@@ -14,8 +14,9 @@ public enum ResponseForm {
     case (.structure(let type), .object(var object)):
       guard let typeIndex = type.builtInIndex, reaches[typeIndex] else { return value }
       let contents = type.contents
+      var next = 0
       for index in object.members.indices {
-        guard let field = contents.fieldIndex(of: object.members[index].name),
+        guard let field = contents.fieldIndex(of: object.members, at: index, from: &next),
           reachingFields[typeIndex][field]
         else { continue }
         object.setValue(

@@ -96,6 +96,22 @@ extension Span<UInt8> {
 }
 
 extension Bytes {
+  /// Visits the fields of a message, with the range of each whole field and of its payload. Returns
+  /// false if the message is damaged, or as soon as `body` does.
+  @inlinable
+  package func forEachField(
+    in range: Range<Int>, _ body: (_ tag: UInt64, _ whole: Range<Int>, Range<Int>) -> Bool
+  ) -> Bool {
+    var position = range.lowerBound
+    while position < range.upperBound {
+      let start = position
+      guard let field = try? span.field(&position, until: range.upperBound),
+        body(field.tag, start..<position, field.content)
+      else { return false }
+    }
+    return true
+  }
+
   /// Appends a base-128 varint.
   @inlinable
   public mutating func appendVarint(_ number: UInt64) {

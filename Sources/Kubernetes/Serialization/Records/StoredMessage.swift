@@ -39,6 +39,17 @@ public struct StoredForm: Hashable, Sendable {
     }
   }
 
+  /// Returns a message in the envelope.
+  func wrapped(_ message: Bytes) -> Bytes {
+    var bytes = Bytes()
+    bytes.reserveCapacity(head.count + message.count + 16)
+    bytes += head
+    bytes.appendVarint(UInt64(message.count))
+    bytes += message
+    ProtobufEnvelope.appendEnd(to: &bytes)
+    return bytes
+  }
+
   /// Returns the range of the object's message, or nil if the record has a different envelope.
   public func content(of bytes: Span<UInt8>) -> Range<Int>? {
     guard bytes.count > head.count + 4 else { return nil }
@@ -174,12 +185,17 @@ public struct MessageLookup: Hashable, Sendable {
   public func text(in message: StoredMessage) -> ByteString {
     var range = message.content
     for number in numbers {
-      switch try? message.field(number, in: range) {
-      case .bytes(let inner)?: range = inner
-      case .number(let number)?:
-        return isBoolean ? ByteString(number != 0) : ByteString(Int64(bitPattern: number))
-      case nil: return ""
+      var last: (tag: UInt64, content: Range<Int>)?
+      let isRead = message.bytes.forEachField(in: range) { tag, _, content in
+        if tag | 2 == UInt64(number) << 3 | 2 { last = (tag, content) }
+        return true
       }
+      guard isRead, let last else { return "" }
+      range = last.content
+      if last.tag & 7 == 2 { continue }
+      var position = range.lowerBound
+      let number = (try? message.bytes.span.varint(&position, until: range.upperBound)) ?? 0
+      return isBoolean ? ByteString(number != 0) : ByteString(Int64(bitPattern: number))
     }
     return ByteString(decoding: message.bytes[range])
   }
