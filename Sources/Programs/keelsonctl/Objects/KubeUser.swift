@@ -58,6 +58,11 @@ struct KubeUser: AsyncParsableCommand {
     if out == nil, !CertificateFiles.isName(path) {
       throw Failure.badArguments("\"\(name)\" is not a valid file name: give one with --out")
     }
+    // Issuing records the certificate, so the usual reason for not saving it is ruled out first.
+    if path != "-", unsafe access(path, F_OK) == 0 {
+      errno = EEXIST
+      throw Failure.ofSystem(path)
+    }
     let session = try Session(global)
     let store = try encryption.store(session.client)
     let issuer = try await signing.issuer(in: store)
