@@ -10,7 +10,8 @@ package actor APIClient {
 
   private let access: KubernetesAccess
   private let timeoutSeconds: Double
-  private let connections = HTTP1ConnectionPool(countMax: 4, idleSeconds: 30)
+  /// A write is not repeated, so connections expire before a server or proxy would close them.
+  private let connections = HTTP1ConnectionPool(countMax: 4, idleSeconds: 2)
   private var login: (authorization: String?, trust: ServerTrust?)?
 
   private static let responseBytesMax = 256 << 20
@@ -104,8 +105,8 @@ package actor APIClient {
     }
     var request = request
     if let authorization { request.headers.append("authorization", ByteString(authorization)) }
-    // The pool may deliver a request twice.
-    let pool = request.method == "GET" && request.responseBody == nil ? connections : nil
+    request.isRepeatable = request.method == "GET"
+    let pool = request.responseBody == nil ? connections : nil
     // Unlike a continuation, a stream stops waiting when the task is cancelled.
     let (results, sink) = AsyncStream<Result<HTTPResponse, TransportError>>.makeStream()
     request.send(

@@ -28,10 +28,12 @@ struct HTTP1ConnectionPoolTests {
   /// Sends a request, and returns the response.
   private static func sendRequest(
     _ connections: HTTP1ConnectionPool, _ endpoint: Endpoint, at path: String = "/",
-    trusting trust: ServerTrust? = nil, seconds: Double = 30
+    trusting trust: ServerTrust? = nil, seconds: Double = 30, isRepeatable: Bool = true
   ) async throws -> String {
     let result = await withCheckedContinuation { continuation in
-      HTTP1Request("POST", path).send(
+      var request = HTTP1Request("POST", path)
+      request.isRepeatable = isRepeatable
+      request.send(
         to: endpoint, trusting: trust, seconds: seconds, limit: 1_000, over: connections
       ) { continuation.resume(returning: $0) }
     }
@@ -117,6 +119,12 @@ struct HTTP1ConnectionPoolTests {
       try await Self.sendRequest(connections, broken.endpoint)
     }
     #expect(broken.requests == 2)
+
+    let closing = ScriptedServer([[response + "a", ""]])
+    #expect(try await Self.sendRequest(connections, closing.endpoint) == "a")
+    await #expect(throws: TransportError(.closed, "the connection ended without a response")) {
+      try await Self.sendRequest(connections, closing.endpoint, isRepeatable: false)
+    }
   }
 
   @Test("buffer no more of a response than the limit allows")

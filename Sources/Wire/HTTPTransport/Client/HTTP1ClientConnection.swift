@@ -10,7 +10,10 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
   typealias OutboundOut = HTTPClientRequestPart
 
   /// The connection closed before any part of a response arrived.
-  struct NoResponse: Error { var reason: any Error }
+  struct NoResponse: Error {
+    var reason: any Error
+    var wasSent = true
+  }
 
   private struct Exchange {
     let promise: EventLoopPromise<HTTPResponse>
@@ -59,7 +62,7 @@ final class HTTP1ClientConnection: ChannelInboundHandler, @unchecked Sendable {
     idleTimer?.cancel()
     idleTimer = nil
     guard let context, end == nil else {
-      return promise.fail(NoResponse(reason: end ?? Self.closed))
+      return promise.fail(NoResponse(reason: end ?? Self.closed, wasSent: false))
     }
     exchange = Exchange(
       promise: promise, limit: limit, room: request.room,

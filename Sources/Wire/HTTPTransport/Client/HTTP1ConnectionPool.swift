@@ -3,7 +3,7 @@ internal import Synchronization
 /// A pool of HTTP/1.1 keep-alive connections.
 ///
 /// A server may close an idle connection at any time. A request that gets no response on a reused connection is retried
-/// on a new one, so use the pool only for requests that may be delivered twice.
+/// on a new one, if it `isRepeatable`.
 public final class HTTP1ConnectionPool: Sendable {
   let idleSeconds: Double
   private let countMax: Int

@@ -21,6 +21,8 @@ public struct HTTP1Request: Sendable {
   public var room: (@Sendable (Int) -> Bool)?
   /// Whether a body without a length may end without a TLS close_notify, and so may be truncated.
   package var acceptsUncleanEnd = false
+  /// Whether the server may get the request twice.
+  package var isRepeatable = true
   /// Gets the body of a 200 response as it arrives. Such a request must not use a pool.
   package var responseBody: HTTP1ResponseBody?
 
@@ -83,7 +85,11 @@ private struct HTTP1Dispatch: Sendable {
       timer.cancel()
       if case .failure(let error) = result {
         connection.whenSuccess { $0.close() }
-        if pooled != nil, error is HTTP1ClientConnection.NoResponse { return send(over: nil) }
+        if pooled != nil, let lost = error as? HTTP1ClientConnection.NoResponse {
+          if request.isRepeatable || !lost.wasSent { return send(over: nil) }
+          return completion(
+            .failure(TransportError(.closed, "the connection ended without a response")))
+        }
       }
       completion(result.mapError { TransportError(of: $0) })
     }
