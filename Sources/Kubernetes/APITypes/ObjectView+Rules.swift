@@ -11,6 +11,14 @@ extension ObjectView {
   @inlinable
   package func string(_ field: PartialKeyPath<Self>) -> ByteString { self[field]?.string ?? "" }
 
+  /// Returns a field as text, or `missing` if it is absent, null or empty. Other types are printed:
+  /// read as "", a mistyped field of an object from the etcd API would often grant more access.
+  @inlinable
+  package func text(_ field: PartialKeyPath<Self>, or missing: ByteString = "") -> ByteString {
+    guard let value = self[field], !Value.isMissing(value) else { return missing }
+    return value.string ?? GoText.text(value)
+  }
+
   /// Returns a copy with the changes that `change` makes.
   @inlinable
   package func changed(_ change: (inout Self) -> Void) -> Self {

@@ -2,19 +2,8 @@ package import APITypes
 package import Documents
 package import Primitives
 
-// An object that was written through the etcd API can have fields of the wrong type. A property
-// reads such a field as "", which often grants more: the core group, any name, the default.
-
-extension ObjectView {
-  /// Returns a field as text, or `missing` if it is absent, null or empty. Other types are printed.
-  package func text(_ field: PartialKeyPath<Self>, or missing: ByteString = "") -> ByteString {
-    guard let value = self[field], !Value.isMissing(value) else { return missing }
-    return value.string ?? GoText.text(value)
-  }
-}
-
 extension ListView<ByteString> {
-  /// The elements that are strings.
+  /// The elements that are strings. Others would read as "", which often grants more: the core group.
   package var strings: [ByteString] { values.compactMap(\.string) }
 }
 

@@ -21,43 +21,24 @@ enum DefaultTable {
   }
 
   /// The defaults of each type, sorted by field index.
-  static let byTypeIndex: [[Entry]] = {
-    return zip(KubernetesSchema.shared.types, Strategies.typeRules).map { type, rules in
-      var entries: [Entry] = []
-      var special: [(ByteString, Value, Bool)] = []
+  static let byTypeIndex = zip(KubernetesSchema.shared.types, Strategies.typeRules).map(entries)
+
+  private static func entries(of type: SchemaFields, _ rules: [TypeRule.Content]) -> [Entry] {
+    type.fields.enumerated().compactMap { index, field in
+      var declared: (value: Value, isForPodsOnly: Bool)?
       for case .defaults(let values, let isForPodsOnly) in rules {
-        special += values.members.map { ($0.name, $0.value, isForPodsOnly) }
+        if let value = values[field.name] { declared = (value, isForPodsOnly) }
       }
-      for (field, value, isForPodsOnly) in special {
-        guard let fieldIndex = type.fieldIndex(of: field) else {
-          fatalError("\(type.name) has no field \(field)")
-        }
-        entries.append(
-          Entry(
-            field: field, fieldIndex: fieldIndex, value: value,
-            keepsZero: type.fields[fieldIndex].keepsZero,
-            isForPodsOnly: isForPodsOnly))
+      guard let value = declared?.value ?? field.defaultValue else { return nil }
+      var entry = Entry(
+        field: field.name, fieldIndex: index, value: value, keepsZero: field.keepsZero,
+        isForPodsOnly: declared?.isForPodsOnly == true, isZeroValue: declared == nil)
+      if value == .emptyObject, case .structure(let inner) = field.type {
+        entry.structure = inner.builtInIndex
       }
-      for (fieldIndex, field) in type.fields.enumerated() {
-        guard let value = field.defaultValue,
-          !entries.contains(where: { $0.fieldIndex == fieldIndex })
-        else { continue }
-        entries.append(
-          Entry(
-            field: field.name, fieldIndex: fieldIndex, value: value, keepsZero: field.keepsZero,
-            isZeroValue: true
-          ))
-      }
-      for index in entries.indices where entries[index].value == .emptyObject {
-        guard case .structure(let inner) = type.fields[entries[index].fieldIndex].type else {
-          continue
-        }
-        entries[index].structure = inner.builtInIndex
-      }
-      entries.sort { $0.fieldIndex < $1.fieldIndex }
-      return entries
+      return entry
     }
-  }()
+  }
 
   /// The function for each type's defaults that depend on other fields, if it has one.
   static let computations = Strategies.typeRules.map { rules in

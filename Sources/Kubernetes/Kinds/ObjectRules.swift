@@ -13,12 +13,19 @@ public enum ObjectRules {
     in object: Value, replacing existing: Value?, _ type: ResourceType, _ schema: SchemaType,
     isDefaulted: Bool = false
   ) -> [FieldError] {
-    guard let existing else {
-      return RuleChecker.errors(in: object, of: type, schema, replacing: nil)
+    func errors(in object: Value, replacing old: Value?) -> [FieldError] {
+      var checker = RuleChecker(
+        root: object, kind: type.groupedKind, replacing: old,
+        rules: type.isCustom ? [] : Strategies.validation)
+      let strategy = type.strategy
+      let isMetadataLast =
+        old == nil && strategy.validatesMetadataLast(in: GenericObject(object).apiVersion)
+      if !isMetadataLast { checker.checkMetadata(strategy.traits) }
+      if !type.isCustom { checker.check(object, .structure(schema)) }
+      if isMetadataLast, checker.errors.isEmpty { checker.checkMetadata(strategy.traits) }
+      return checker.errors
     }
-    func errors(in object: Value, replacing old: Value) -> [FieldError] {
-      RuleChecker.errors(in: object, of: type, schema, replacing: old)
-    }
+    guard let existing else { return errors(in: object, replacing: nil) }
     if type.isCustom {
       return errors(in: object, replacing: existing).ratcheted {
         errors(in: existing, replacing: existing)

@@ -28,7 +28,6 @@ public enum ObjectWarnings {
     }
     warnings += strategy.warnings(for: object, replacing: old)
     return warnings + PodTemplates.warnings(forTemplateIn: object)
-      + PodTemplates.duplicateWarnings(in: object)
   }
 
   /// Warns about the new finalizers of a custom resource that have no domain prefix.

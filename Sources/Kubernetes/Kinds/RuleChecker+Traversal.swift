@@ -4,19 +4,6 @@ internal import Documents
 internal import Primitives
 
 extension RuleChecker {
-  /// Validates an object's metadata and, for a built-in kind, its fields.
-  static func errors(
-    in object: Value, of type: ResourceType, _ schema: SchemaType, replacing old: Value?
-  ) -> [FieldError] {
-    var checker = RuleChecker(root: object, kind: type.groupedKind, replacing: old)
-    let strategy = type.strategy
-    let isMetadataLast =
-      old == nil && strategy.validatesMetadataLast(in: GenericObject(object).apiVersion)
-    if !isMetadataLast { checker.checkMetadata(strategy) }
-    if !type.isCustom { checker.check(object, .structure(schema)) }
-    if isMetadataLast, checker.errors.isEmpty { checker.checkMetadata(strategy) }
-    return checker.errors
-  }
 
   /// Applies the rules of a type to an object that the traversal skips.
   mutating func check(_ value: Value?, as type: any ObjectView.Type) {
@@ -26,7 +13,7 @@ extension RuleChecker {
   mutating func check(_ value: Value, _ type: FieldType) {
     switch (type, value) {
     case (.structure(let type), .object(let object)):
-      guard let typeIndex = type.builtInIndex, let rules = TypeRules.byTypeIndex[typeIndex],
+      guard let typeIndex = type.builtInIndex, let rules = self.rules[typeIndex],
         InjectedValue.find(object, typeIndex) == nil
       else { return }
       check(value, object, type, rules)

@@ -11,8 +11,9 @@ public enum StorageVersion {
   public static func converted(_ object: Value, to apiVersion: ByteString) -> Value {
     if object["apiVersion"]?.string == apiVersion { return object }
     return switch (object["kind"]?.string, object["apiVersion"]?.string, apiVersion) {
-    case ("Event", "events.k8s.io/v1", "v1"): coreEvent(object)
-    case ("Event", "v1", "events.k8s.io/v1"): groupedEvent(object)
+    case ("Event", "events.k8s.io/v1", "v1"): renamed(renamed(object, eventNames), to: apiVersion)
+    case ("Event", "v1", "events.k8s.io/v1"):
+      renamed(renamed(object, groupedEventNames), to: apiVersion)
     case ("HorizontalPodAutoscaler", "autoscaling/v1", "autoscaling/v2"):
       HPAConversion.newer(object)
     case ("HorizontalPodAutoscaler", "autoscaling/v2", "autoscaling/v1"):
@@ -35,9 +36,7 @@ public enum StorageVersion {
     of type: ResourceType, _ apiVersion: ByteString, in schema: Schema
   ) -> SchemaType? {
     if let own = schema.type(apiVersion: apiVersion, kind: type.kind) { return own }
-    guard unchanged.contains(type.kind) else { return nil }
-    return type.versions.lazy
-      .compactMap { schema.type(apiVersion: type.apiVersion($0), kind: type.kind) }.first
+    return unchanged.contains(type.kind) ? SchemaPath.structure(of: type, schema: schema) : nil
   }
 
   private static func group(_ apiVersion: ByteString) -> ByteString {
@@ -45,9 +44,7 @@ public enum StorageVersion {
   }
 
   private static func renamed(_ object: Value, to apiVersion: ByteString) -> Value {
-    guard case .object(var object) = object else { return object }
-    object["apiVersion"] = .string(apiVersion)
-    return .object(object)
+    object.with("apiVersion", .string(apiVersion))
   }
 
   /// Converts a v1beta1 CRD, which kube-apiserver stores but no longer serves, to v1. Other objects are unchanged.
@@ -82,14 +79,12 @@ public enum StorageVersion {
       spec[name] = nil
     }
     if case .object(var conversion)? = spec["conversion"] {
-      let webhook = Value.Object(
-        unordered: [
-          conversion["webhookClientConfig"].map { .init("clientConfig", $0) },
-          conversion["conversionReviewVersions"].map { .init("conversionReviewVersions", $0) },
-        ].compactMap(\.self))
+      if let client = conversion["webhookClientConfig"] {
+        conversion["webhook"] = Value.object(["clientConfig": client]).with(
+          "conversionReviewVersions", conversion["conversionReviewVersions"])
+      }
       conversion["webhookClientConfig"] = nil
       conversion["conversionReviewVersions"] = nil
-      if let webhook, webhook["clientConfig"] != nil { conversion["webhook"] = .object(webhook) }
       spec["conversion"] = .object(conversion)
     }
     crd["spec"] = .object(spec)
@@ -104,15 +99,8 @@ public enum StorageVersion {
     "reportingController": "reportingComponent",
   ]
 
-  private static func coreEvent(_ event: Value) -> Value {
-    renamed(renamed(event, eventNames), to: "v1")
-  }
-
-  private static func groupedEvent(_ event: Value) -> Value {
-    let names = eventNames.map { ($0.value, $0.key) }
-    return renamed(
-      renamed(event, Dictionary(uniqueKeysWithValues: names)), to: "events.k8s.io/v1")
-  }
+  private static let groupedEventNames = Dictionary(
+    uniqueKeysWithValues: eventNames.map { ($1, $0) })
 
   private static func renamed(_ value: Value, _ names: [ByteString: ByteString]) -> Value {
     guard case .object(var object) = value else { return value }

@@ -36,9 +36,11 @@ enum Strategies {
     DefaultStrategy(),
   ]
 
+  private static let named = all.map { (kinds: type(of: $0).kinds, strategy: $0) }
+
   /// The strategy of each built-in kind, by `ResourceType.builtInIndex`.
   fileprivate static let byIndex = ResourceType.builtInKinds.map { kind in
-    let strategy = all.first { $0.kinds.contains(kind) } ?? DefaultStrategy()
+    let strategy = named.first { $0.kinds.contains(kind) }?.strategy ?? DefaultStrategy()
     return AnyStrategy(strategy)
   }
 
@@ -47,11 +49,13 @@ enum Strategies {
   /// The defaults and validation rules of each schema type, by `SchemaType.builtInIndex`.
   static let typeRules: [[TypeRule.Content]] = {
     var byName: [ByteString: [TypeRule.Content]] = [:]
-    for rule in all.flatMap(\.typeRules) {
+    for rule in all.flatMap({ type(of: $0).typeRules }) {
       for name in rule.types { byName[name, default: []].append(rule.content) }
     }
     return KubernetesSchema.shared.types.map { byName[$0.name] ?? [] }
   }()
+
+  static let validation = TypeRules.table(typeRules)
 
   /// The strategy of each schema type, by `SchemaType.builtInIndex`.
   fileprivate static let bySchemaIndex = KubernetesSchema.shared.types.map { type in
@@ -79,29 +83,25 @@ extension ResourceType {
 private struct DefaultStrategy: ResourceStrategy {
   typealias Object = GenericObject
 
-  var kinds: [ByteString] { [] }
+  static let kinds: [ByteString] = []
 
-  var typeRules: [TypeRule] {
-    [
-      .fields(
-        LabelSelectorRequirement.self, also: NodeSelectorRequirement.self,
-        rules: [\.key: .custom, \.operator: .custom]),
-      .check(MetaV1LabelSelector.self) { $0.checkLabelSelector($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .fields(
+      LabelSelectorRequirement.self, also: NodeSelectorRequirement.self,
+      rules: [\.key: .custom, \.operator: .custom]),
+    .check(MetaV1LabelSelector.self) { $0.checkLabelSelector($1) },
+  ]
 }
 
 /// The strategy for all custom resources, whose defaults, validation, selectors and columns come from their CRD.
 private struct CustomResourceStrategy: ResourceStrategy {
   typealias Object = GenericObject
 
-  var kinds: [ByteString] { [] }
+  static let kinds: [ByteString] = []
 
-  var traits: KindTraits {
-    KindTraits {
-      $0.generation = .countsChanges
-      $0.allowsUnconditionalUpdate = false
-      $0.finalizerDomains = .optional
-    }
+  static let traits = KindTraits {
+    $0.generation = .countsChanges
+    $0.allowsUnconditionalUpdate = false
+    $0.finalizerDomains = .optional
   }
 }

@@ -30,14 +30,14 @@ final class TypeRules: Sendable {
     self.reportsChildrenFirst = reportsChildrenFirst
   }
 
-  /// The rules of each schema type; nil if neither the type nor any nested type has rules.
-  static let byTypeIndex: [TypeRules?] = {
+  /// Returns the rules of each schema type; nil if neither the type nor any nested type has rules.
+  static func table(_ declared: [[TypeRule.Content]]) -> [TypeRules?] {
     let types = KubernetesSchema.shared.types
-    let crossField = Strategies.typeRules.map { rules -> TypeCheck? in
+    let crossField = declared.map { rules -> TypeCheck? in
       for case .check(let check) in rules.reversed() { return check }
       return nil
     }
-    let fields = zip(types, Strategies.typeRules).map(own)
+    let fields = zip(types, declared).map(own)
     let isReachable = KubernetesSchema.containing(
       types.indices.map { !fields[$0].isEmpty || crossField[$0] != nil },
       through: isFollowed)
@@ -50,7 +50,7 @@ final class TypeRules: Sendable {
           .map { ($0.name, $0.type, type.bit(of: $0.name)) },
         reportsChildrenFirst: type.name == pod)
     }
-  }()
+  }
 
   /// Whether validation descends into a field. Metadata is validated separately, and controllers write the status.
   private static func isFollowed(_ field: SchemaField) -> Bool {

@@ -125,8 +125,13 @@ struct DefaultsTests {
       }
     }
     let names = Set(Schema.types.map(\.name))
-    #expect(
-      Strategies.all.flatMap(\.typeRules).flatMap(\.types).filter { !names.contains($0) } == [])
+    let rules = Strategies.all.flatMap { Swift.type(of: $0).typeRules }
+    #expect(rules.flatMap(\.types).filter { !names.contains($0) } == [])
+    for (type, rules) in zip(Schema.types, Strategies.typeRules) {
+      for case .defaults(let values, _) in rules {
+        #expect(values.members.allSatisfy { type.field(named: $0.name) != nil }, "\(type.name)")
+      }
+    }
   }
 
   @Test(

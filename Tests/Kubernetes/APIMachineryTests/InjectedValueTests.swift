@@ -17,7 +17,7 @@ struct InjectedValueTests {
       let copy = try Value(json: part.value.json)
       let object = try #require(copy.object)
       #expect(InjectedValue.find(object, part.type) == nil)
-      var checker = RuleChecker(root: copy, kind: "/Pod")
+      var checker = RuleChecker(root: copy, kind: "/Pod", rules: Strategies.validation)
       checker.check(copy, .structure(type))
       #expect(checker.errors == [])
       var encoder = MessageEncoder()

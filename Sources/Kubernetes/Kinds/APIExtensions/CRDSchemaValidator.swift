@@ -51,9 +51,7 @@ struct CRDSchemaValidator {
   private func hasPassed(since count: Int) -> Bool { isExhaustive || errors.count == count }
 
   private mutating func check(_ root: SchemaNode) -> [FieldError] {
-    if root.has("nullable") {
-      errors.add(.forbidden(root.field("nullable"), "nullable cannot be true at the root"))
-    }
+    errors.forbid(root, "nullable", "nullable cannot be true at the root")
     let start = errors.count
     var unsupported = SchemaErrors(inherited: errors.inherited)
     for detail in root.subtree.flatMap(\.unsupportedFeatures) {
@@ -73,13 +71,12 @@ struct CRDSchemaValidator {
     guard WorkBudget.spend(steps: 500) else { return }
     let start = errors.count
     errors.checkKeywords(node)
-    if let place = scope.placeWithoutDefaults, node.has("default") {
-      errors.add(.forbidden(node.field("default"), "must not be set \(place)"))
+    if let place = scope.placeWithoutDefaults {
+      errors.forbid(node, "default", "must not be set \(place)")
     }
     if scope.isResourceField, node.isEmbeddedResource {
-      errors.add(
-        .forbidden(
-          node.field("x-kubernetes-embedded-resource"), "must not be used inside of resource meta"))
+      errors.forbid(
+        node, "x-kubernetes-embedded-resource", "must not be used inside of resource meta")
     }
     checkChildren(node, scope)
     errors.checkExtensions(node)

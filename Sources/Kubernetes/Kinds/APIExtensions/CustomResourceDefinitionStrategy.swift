@@ -10,15 +10,11 @@ typealias CRDVersion = CustomResourceDefinitionVersion
 struct CustomResourceDefinitionStrategy: DeletionStrategy {
   typealias Object = CRD
 
-  var kinds: [ByteString] { ["apiextensions.k8s.io/CustomResourceDefinition"] }
-
-  var traits: KindTraits {
-    KindTraits {
-      $0.finalizerDomains = .optional
-      $0.statusWritesMetadata = false
-      $0.allowsUnconditionalUpdate = false
-      $0.generation = .countsChanges
-    }
+  static let traits = KindTraits {
+    $0.finalizerDomains = .optional
+    $0.statusWritesMetadata = false
+    $0.allowsUnconditionalUpdate = false
+    $0.generation = .countsChanges
   }
 
   func prepareForCreate(_ crd: inout CRD, now: ByteString) { establish(&crd, now: now) }
@@ -31,8 +27,8 @@ struct CustomResourceDefinitionStrategy: DeletionStrategy {
     }
   }
 
-  func validateUpdate(from old: CRD, to new: CRD) -> [FieldError] {
-    RuleChecker.errors(inCRD: new, replacing: old)
+  func validateUpdate(from old: CRD, to new: CRD, _ checker: inout RuleChecker) {
+    checker.checkCRDUpdate(from: old, to: new)
   }
 
   /// Validates `status.acceptedNames`. It may repeat the invalid names of a CRD that an earlier release accepted.
@@ -41,7 +37,7 @@ struct CustomResourceDefinitionStrategy: DeletionStrategy {
   {
     guard subresource == "status" else { return [] }
     func errors(_ names: CustomResourceDefinitionNames?) -> [FieldError] {
-      RuleChecker.collect(new, replacing: old) {
+      RuleChecker.collect(new.raw) {
         $0.checkCRDNames(names ?? .init(), at: \CRD.status.acceptedNames)
       }
     }
@@ -61,9 +57,8 @@ struct CustomResourceDefinitionStrategy: DeletionStrategy {
 
   private static func warnings(for node: SchemaNode) -> [ByteString] {
     var warnings: [ByteString] = []
-    let (format, pattern) = (
-      JSONSchemaProps(node.value).format, JSONSchemaProps(node.value).pattern
-    )
+    let schema = JSONSchemaProps(node.value)
+    let (format, pattern) = (schema.format, schema.pattern)
     if node.type == "string", !format.isEmpty, StringFormat(name: format) == nil {
       warnings.append("unrecognized format \(GoText.quoted(format))")
     }
@@ -80,28 +75,26 @@ struct CustomResourceDefinitionStrategy: DeletionStrategy {
     return .pending(CRDFinalizer.marked(crd.raw, time: context.time))
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(
-        CustomResourceDefinitionSpec.self,
-        values: [\.conversion: CustomResourceConversion { $0.strategy = "None" }.raw]),
-      .computedDefaults(CustomResourceDefinitionNames.self) { names, _ in
-        if names.kind.isEmpty { return }
-        names.setDefaults([
-          \.singular: names.kind.lowercased().raw, \.listKind: .string(names.kind + "List"),
-        ])
-      },
-      .check(CRD.self) { if $0.isNew { $0.checkNewCRD($1) } },
-      // The errors of these fields have other paths than the fields themselves, so `checkNewCRD` reports them.
-      .fields(
-        CustomResourceDefinitionSpec.self, also: CustomResourceDefinitionNames.self,
-        CustomResourceDefinitionVersion.self, CustomResourceColumnDefinition.self,
-        CustomResourceSubresourceScale.self,
-        CustomResourceConversion.self, ApiextensionsV1SelectableField.self,
-        ApiextensionsV1ValidationRule.self,
-        ApiextensionsV1ServiceReference.self, replacesSchema: true),
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(
+      CustomResourceDefinitionSpec.self,
+      values: [\.conversion: CustomResourceConversion { $0.strategy = "None" }.raw]),
+    .computedDefaults(CustomResourceDefinitionNames.self) { names, _ in
+      if names.kind.isEmpty { return }
+      names.setDefaults([
+        \.singular: names.kind.lowercased().raw, \.listKind: .string(names.kind + "List"),
+      ])
+    },
+    .check(CRD.self) { if $0.isNew { $0.checkNewCRD($1) } },
+    // The errors of these fields have other paths than the fields themselves, so `checkNewCRD` reports them.
+    .fields(
+      CustomResourceDefinitionSpec.self, also: CustomResourceDefinitionNames.self,
+      CustomResourceDefinitionVersion.self, CustomResourceColumnDefinition.self,
+      CustomResourceSubresourceScale.self,
+      CustomResourceConversion.self, ApiextensionsV1SelectableField.self,
+      ApiextensionsV1ValidationRule.self,
+      ApiextensionsV1ServiceReference.self, replacesSchema: true),
+  ]
 
   private func storageVersion(of crd: CRD) -> ByteString? {
     crd.spec.versions.first(where: \.storage)?.name

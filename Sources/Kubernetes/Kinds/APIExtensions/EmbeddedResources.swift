@@ -24,7 +24,7 @@ public enum EmbeddedResources {
 
   /// Validates the `apiVersion`, `kind` and `metadata` of each embedded resource in a value.
   public static func errors(in value: Value, _ schema: StructuralSchema) -> [FieldError] {
-    var checker = RuleChecker(root: value, kind: "")
+    var checker = RuleChecker(root: value)
     _ = schema.mapEmbeddedResources(in: value) { resource, path in
       checker.path = path
       checker.checkEmbedded(resource)
@@ -44,16 +44,13 @@ extension RuleChecker {
         if text.utf8.count(where: { $0 == UInt8(ascii: "/") }) > 1 {
           invalid(field, text, ["unexpected GroupVersion string: \(text)"])
         }
-      case .string(let text)?:
-        let rules = NameRules.errorMessages(label1035: text.lowercased()).joined(separator: ",")
-        if !rules.isEmpty {
-          invalid(field, text, ["may have mixed case, but should otherwise match: \(rules)"])
-        }
+      case .string(let text)?: checkKindName(text, at: field)
       case let other?: invalid(field, shown: other.causeText, "must be a string")
       }
     }
     guard let metadata = resource["metadata"] else { return }
     inside(.field("metadata")) { $0.checkEmbedded(metadata: metadata) }
+    checkOwners(ObjectMeta(metadata).ownerReferences)
   }
 
   private mutating func checkEmbedded(metadata: Value) {
@@ -61,21 +58,12 @@ extension RuleChecker {
     // A suffix is appended to `generateName`, so it may consist of dots.
     invalid("generateName", prefix, NameRules.errorMessages(name: prefix + "x", rule: .pathSegment))
     invalid("name", name, NameRules.errorMessages(name: name, rule: .pathSegment))
-    let namespace = metadata.string("namespace")
-    if !namespace.isEmpty {
-      invalid("namespace", namespace, NameRules.errorMessages(label: namespace))
-    }
-    if metadata.number("generation") < 0 {
-      invalid("generation", metadata["generation"], "must be greater than or equal to 0")
-    }
+    check(metadata.string("namespace").raw, .label, at: "namespace")
+    check(\.generation, of: ObjectMeta(metadata), .nonNegative)
     checkLabels(ObjectMeta(metadata).labels, at: "labels")
     checkAnnotations(ObjectMeta(metadata).annotations, at: "annotations")
     for case .string(let finalizer) in metadata.list("finalizers") {
       invalid("finalizers", finalizer, NameRules.errorMessages(qualifiedName: finalizer))
     }
-    // The errors about owners name their fields from the resource.
-    path.pop()
-    checkOwners(ObjectMeta(metadata).ownerReferences)
-    path.push(.field("metadata"))
   }
 }

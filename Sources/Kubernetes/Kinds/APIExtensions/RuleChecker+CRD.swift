@@ -20,33 +20,24 @@ extension RuleChecker {
   }
 
   /// Validates the update of a CRD. The errors that the stored CRD has too are ignored.
-  static func errors(inCRD new: CRD, replacing old: CRD) -> [FieldError] {
-    func errors(_ check: (inout RuleChecker) -> Void) -> [FieldError] {
-      collect(new, replacing: old, check)
-    }
-    let approval = errors { $0.checkApproval(new, replacing: old) }
-    if new.spec == old.spec { return approval }
+  mutating func checkCRDUpdate(from old: CRD, to new: CRD) {
+    defer { checkApproval(new, replacing: old) }
+    if new.spec == old.spec { return }
     // The paths and indices of errors depend on the list of versions.
     func identity(_ error: FieldError) -> [ByteString] {
       [FieldError.steps(of: error.field).last ?? "", error.message]
     }
     let isEstablished = old.hasCondition("Established")
-    func general(_ crd: CRD) -> [FieldError] {
-      errors {
-        $0.checkCRD(crd)
-        if isEstablished { $0.checkCABundle(crd) }
-      }
+    let inherited = Set(Self.collect(old.raw) { $0.checkCRD(old) }.map(identity))
+    report(Self.collect(new.raw) { $0.checkCRD(new) }.filter { !inherited.contains(identity($0)) })
+    if isEstablished, Self.collect(old.raw, { $0.checkCABundle(old) }).isEmpty {
+      checkCABundle(new)
     }
-    let hasInvalidBundle = !errors { $0.checkCABundle(old) }.isEmpty
-    let inherited = Set(general(old).map(identity))
-    let immutable =
-      (isEstablished ? [\CRD.spec.scope, \.spec.names.kind] : []) + [
-        \CRD.spec.group, \.spec.names.plural,
-      ]
-    return general(new).filter {
-      !inherited.contains(identity($0)) && !(hasInvalidBundle && $0.field.hasSuffix("caBundle"))
-    } + errors { $0.checkSchemas(new, replacing: old) }
-      + immutable.compactMap { ImmutableField($0).validate(from: old, to: new) } + approval
+    checkSchemas(new, replacing: old)
+    let accepted = isEstablished ? [\CRD.spec.scope, \.spec.names.kind] : []
+    for field in accepted + [\CRD.spec.group, \.spec.names.plural] {
+      immutable(field, of: old, and: new)
+    }
   }
 
   mutating func checkCRDName(_ crd: CRD) {
@@ -72,13 +63,10 @@ extension RuleChecker {
   private mutating func checkCRD(_ crd: CRD) {
     let spec = crd.spec
     checkGroup(spec.group)
-    check(spec.scope.raw, .present, at: \CRD.spec.scope)
-    check(spec.scope.raw, .oneOf(["Cluster", "Namespaced"]), at: \CRD.spec.scope)
+    requireChoice(\.spec.scope, of: crd, ["Cluster", "Namespaced"])
     checkVersions(spec.versions)
     let names = spec.names
-    for field in [\Names.plural, \.singular, \.kind, \.listKind] {
-      check(names[field], .present, at: "\(\CRD.spec.names).\(field)")
-    }
+    inside(\CRD.spec.names) { $0.require(\.plural, \.singular, \.kind, \.listKind, of: names) }
     checkCRDNames(names, at: \CRD.spec.names)
     checkConversion(spec.conversion ?? .init())
     checkStoredVersions(crd.status.storedVersions, spec.versions)
@@ -89,12 +77,8 @@ extension RuleChecker {
     for field in [\Names.plural, \.singular] where !names.string(field).isEmpty {
       checkIdentifier(names.string(field), at: "\(base).\(field)")
     }
-    for field in [\Names.kind, \.listKind] where !names.string(field).isEmpty {
-      let errorMessages = NameRules.errorMessages(label1035: names.string(field).lowercased())
-      if errorMessages.isEmpty { continue }
-      invalid(
-        "\(base).\(field)", names[field],
-        "may have mixed case, but should otherwise match: " + errorMessages.joined(separator: ","))
+    for field in [\Names.kind, \.listKind] {
+      checkKindName(names.string(field), at: "\(base).\(field)")
     }
     if !names.kind.isEmpty, names.kind == names.listKind {
       invalid(
@@ -104,14 +88,6 @@ extension RuleChecker {
       for (index, name) in names[keyPath: field].enumerated() {
         checkIdentifier(name, at: "\(base).\(field)[\(index)]")
       }
-    }
-  }
-
-  /// Requires an RFC 1035 label.
-  mutating func checkIdentifier(_ text: ByteString, at field: any FieldName) {
-    let errorMessages = NameRules.errorMessages(label1035: text)
-    if !errorMessages.isEmpty {
-      invalid(field, .string(text), errorMessages.joined(separator: ","))
     }
   }
 
@@ -185,8 +161,9 @@ extension RuleChecker {
   private static let clientField = "spec.conversion.webhookClientConfig"
 
   private mutating func checkConversion(_ conversion: CustomResourceConversion) {
-    check(conversion.strategy.raw, .present, at: \CRD.spec.conversion?.strategy)
-    check(conversion.strategy.raw, .oneOf(["None", "Webhook"]), at: \CRD.spec.conversion?.strategy)
+    inside(\CRD.spec.conversion) {
+      $0.requireChoice(\.strategy, of: conversion, ["None", "Webhook"])
+    }
     let versionsField = "spec.conversion.conversionReviewVersions"
     let client = conversion.webhook?.clientConfig?.as(WebhookClientConfig.self)
     let versions = conversion.webhook?.conversionReviewVersions ?? []
@@ -198,51 +175,10 @@ extension RuleChecker {
     }
     if let client {
       checkClientConfig(client, at: Self.clientField)
-      if client.url == nil, let service = client.service { checkWebhookService(service) }
     } else {
       required(Self.clientField, "required when strategy is set to Webhook")
     }
-    var seen: Set<ByteString> = []
-    for (index, version) in versions.enumerated() {
-      invalid(
-        "\(versionsField)[\(index)]", version,
-        seen.insert(version).inserted
-          ? NameRules.errorMessages(label1035: version) : ["duplicate version"])
-    }
-    if versions.isEmpty {
-      required(versionsField)
-    } else if seen.isDisjoint(with: ["v1", "v1beta1"]) {
-      invalid(versionsField, versions.raw, "must include at least one of v1, v1beta1")
-    }
-  }
-
-  private mutating func checkWebhookService(_ service: ServiceReference) {
-    let base = "\(Self.clientField).service"
-    // kube-apiserver reports each of these two fields under the other's name.
-    for (field, shown) in zip(
-      [\ServiceReference.namespace, \.name], [\ServiceReference.name, \.namespace])
-    where service.string(field).isEmpty {
-      report(.required, "\(base).\(shown)", "Required value", hint: ": set the \(field)")
-    }
-    if !(1...65_535).contains(service.port ?? 443) {
-      invalid(
-        "\(base).port", service[\.port], "port is not valid: must be between 1 and 65535, inclusive"
-      )
-    }
-    let path = service.path ?? ""
-    if path.isEmpty || path == "/" { return }
-    var details = path.utf8.first == UInt8(ascii: "/") ? [] : ["must start with a '/'"]
-    var rest = path.utf8.dropFirst()
-    if rest.last == UInt8(ascii: "/") { rest.removeLast() }
-    let segments = rest.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-    for (index, segment) in segments.prefix(FieldError.countMax).enumerated() {
-      details +=
-        segment.isEmpty
-        ? ["segment[\(index)] may not be empty"]
-        : NameRules.errorMessages(subdomain: ByteString(decoding: segment))
-          .map { "segment[\(index)]: \($0)" }
-    }
-    invalid("\(base).path", path, details)
+    checkReviewVersions(versions, at: versionsField)
   }
 
   /// Requires a certificate in the CA bundle. New CRDs are exempt, because they often have a placeholder there.

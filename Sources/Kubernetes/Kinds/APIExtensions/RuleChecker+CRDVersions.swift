@@ -177,9 +177,7 @@ extension RuleChecker {
     ] {
       let (path, field) = (scale.string(name), "\(base).scale.\(name)")
       if path.isEmpty, name == \Paths.labelSelectorPath { continue }
-      if checkSimplePath(path, at: field),
-        !roots.contains(where: { path.utf8.starts(with: $0.utf8) })
-      {
+      if checkSimplePath(path, at: field), !roots.contains(where: path.hasPrefix) {
         invalid(field, .string(path), "should be a json path under \(place)")
       }
     }
@@ -242,9 +240,7 @@ extension RuleChecker {
       }
     }
     if seen.count > CRDLimits.selectableFields {
-      report(
-        .tooMany, fields.field,
-        "Too many: \(seen.count): must have at most \(CRDLimits.selectableFields) items")
+      tooMany(fields.field, seen.count, max: CRDLimits.selectableFields)
     }
   }
 

@@ -73,17 +73,12 @@ struct RuleCompilation {
     _ rule: SchemaNode, isUsed: Bool, _ uncorrelatable: SchemaNode?
   ) {
     if isUsed, let uncorrelatable {
-      errors.add(
-        .invalid(
-          rule.field("rule"), rule.value["rule"],
-          "oldSelf cannot be used on the uncorrelatable portion of the schema within "
-            + uncorrelatable.path))
-    } else if !isUsed, let flag = rule.value["optionalOldSelf"]?.boolValue {
-      errors.add(
-        .invalid(
-          rule.field("optionalOldSelf"), .bool(flag),
-          "may not be set if oldSelf is not used in rule"
-        ))
+      errors.invalid(
+        rule, "rule",
+        "oldSelf cannot be used on the uncorrelatable portion of the schema within "
+          + uncorrelatable.path)
+    } else if !isUsed, rule.value["optionalOldSelf"]?.boolValue != nil {
+      errors.invalid(rule, "optionalOldSelf", "may not be set if oldSelf is not used in rule")
     }
   }
 

@@ -12,33 +12,24 @@ extension SchemaErrors {
   mutating func checkKeywords(_ node: SchemaNode) {
     if !node.type.isEmpty { checkChoice(node, "type", Self.types) }
     for keyword in SchemaNode.unsupportedKeywords where node.has(keyword) {
-      add(.forbidden(node.field(keyword), "\(keyword) is not supported"))
+      forbid(node, keyword, "\(keyword) is not supported")
     }
     if node.type == "null" {
-      add(
-        .forbidden(node.field("type"), "type cannot be set to null, use nullable as an alternative")
-      )
+      forbid(node, "type", "type cannot be set to null, use nullable as an alternative")
     }
     if !node.value.list("items").isEmpty {
-      add(.forbidden(node.field("items"), "items must be a schema object and not an array"))
+      forbid(node, "items", "items must be a schema object and not an array")
     }
-    if node.has("uniqueItems") {
-      add(
-        .forbidden(
-          node.field("uniqueItems"),
-          "uniqueItems cannot be set to true since the runtime complexity becomes quadratic"))
-    }
-    if node.has("properties"), node.has("additionalProperties"),
-      node.value["additionalProperties"] != true
-    {
-      add(
-        .forbidden(
-          node.field("additionalProperties"),
-          "additionalProperties and properties are mutual exclusive"))
+    forbid(
+      node, "uniqueItems",
+      "uniqueItems cannot be set to true since the runtime complexity becomes quadratic")
+    if node.has("properties"), node.value["additionalProperties"] != true {
+      forbid(
+        node, "additionalProperties", "additionalProperties and properties are mutual exclusive")
     }
   }
 
-  private mutating func checkChoice(
+  mutating func checkChoice(
     _ node: SchemaNode, _ keyword: ByteString, _ supported: [ByteString]
   ) {
     guard let text = node.value[keyword]?.string, !supported.contains(text) else { return }
@@ -49,7 +40,7 @@ extension SchemaErrors {
   mutating func checkExtensions(_ node: SchemaNode) {
     let preserve = "x-kubernetes-preserve-unknown-fields"
     if node.value[preserve] == false {
-      add(.invalid(node.field(preserve), false, "must be true or undefined"))
+      invalid(node, preserve, "must be true or undefined")
     }
     for (keyword, type, choices) in [
       (Self.mapType, "object", ["atomic", "granular"]),
@@ -66,12 +57,7 @@ extension SchemaErrors {
     if kind == "set" { checkSet(node) }
     if kind == "map" { checkMapList(node) }
     guard kind == "set" || kind == "map", let items = node.child("items") else { return }
-    if items.has("nullable") {
-      add(
-        .forbidden(
-          items.field("nullable"),
-          "cannot be nullable when \(Self.listType) is \(node.value.string(Self.listType))"))
-    }
+    forbid(items, "nullable", "cannot be nullable when \(Self.listType) is \(kind?.string ?? "")")
     if kind == "map" { checkKeysArePresent(node, items) }
   }
 
@@ -94,7 +80,7 @@ extension SchemaErrors {
   private mutating func checkMapList(_ node: SchemaNode) {
     let condition = "\(Self.listType) is map"
     if !node.has(Self.mapKeys) {
-      add(.required(node.field(Self.mapKeys), "must not be empty if \(condition)"))
+      required(node, Self.mapKeys, "must not be empty if \(condition)")
     }
     guard let items = node.child("items") else {
       let field = node.field("items")
@@ -104,14 +90,10 @@ extension SchemaErrors {
           : .required(field, "must have a schema if \(condition)"))
     }
     guard items.type == "object" else {
-      return add(
-        .invalid(
-          items.field("type"), .string(items.type), "must be object if parent array's \(condition)")
-      )
+      return invalid(items, "type", "must be object if parent array's \(condition)")
     }
-    let keys = node.value.list(Self.mapKeys)
-    var seen: Set<[UInt8]> = []
-    for key in keys.compactMap(\.string) {
+    var seen: Set<ByteString> = []
+    for key in node.value.list(Self.mapKeys).compactMap(\.string) {
       if let property = items.property(key) {
         if property.type == "array" || property.type == "object" {
           add(
@@ -120,12 +102,10 @@ extension SchemaErrors {
               "must be a scalar type if parent array's \(condition)"))
         }
       } else {
-        add(
-          .invalid(
-            node.field(Self.mapKeys), .array(keys), "entries must all be names of item properties"))
+        invalid(node, Self.mapKeys, "entries must all be names of item properties")
       }
-      if !seen.insert(Array(key.utf8)).inserted {
-        add(.invalid(node.field(Self.mapKeys), .array(keys), "must not contain duplicate entries"))
+      if !seen.insert(key).inserted {
+        invalid(node, Self.mapKeys, "must not contain duplicate entries")
       }
     }
   }
@@ -137,13 +117,9 @@ extension SchemaErrors {
     for key in node.value.list(Self.mapKeys) {
       guard let property = key.string.flatMap(items.property) else { continue }
       if !required.contains(key), !property.has("default") {
-        add(
-          .required(
-            property.field("default"), "\(cause) must have a default or be a required property"))
+        self.required(property, "default", "\(cause) must have a default or be a required property")
       }
-      if property.has("nullable") {
-        add(.forbidden(property.field("nullable"), "\(cause) cannot be nullable"))
-      }
+      forbid(property, "nullable", "\(cause) cannot be nullable")
     }
   }
 }

@@ -25,7 +25,7 @@ extension SchemaErrors {
     if let items = node.child("items") {
       checkStructure(items, place: "for specified array items")
     } else if node.type == "array" {
-      add(.required(node.field("items"), "must be specified"))
+      required(node, "items", "must be specified")
     }
     for field in node.properties.map(\.node) + [node.child("additionalProperties")] {
       if let field { checkStructure(field, place: "for specified object fields") }
@@ -36,44 +36,37 @@ extension SchemaErrors {
     if node.isEmbeddedResource {
       require(node, toBe: "object", "if x-kubernetes-embedded-resource is true")
     } else if node.type.isEmpty, !node.isIntOrString, !node.preservesUnknownFields {
-      add(.required(node.field("type"), "must not be empty \(place)"))
+      required(node, "type", "must not be empty \(place)")
     }
     if node.isRoot, !node.type.isEmpty { require(node, toBe: "object", "at the root") }
     for keyword in ["x-kubernetes-preserve-unknown-fields", "x-kubernetes-embedded-resource"]
     where node.isIntOrString && node.value[keyword] == true {
-      add(
-        .invalid(node.field(keyword), true, "must be false if x-kubernetes-int-or-string is true"))
+      invalid(node, keyword, "must be false if x-kubernetes-int-or-string is true")
     }
   }
 
   mutating func require(_ node: SchemaNode, toBe type: ByteString, _ condition: ByteString) {
     guard node.type != type else { return }
     let rule = "must be \(type) \(condition)"
-    add(
-      node.type.isEmpty
-        ? .required(node.field("type"), rule)
-        : .invalid(node.field("type"), .string(node.type), rule))
+    if node.type.isEmpty { required(node, "type", rule) } else { invalid(node, "type", rule) }
   }
 
   private mutating func checkResource(_ node: SchemaNode) {
     guard node.isRoot || node.isEmbeddedResource else { return }
-    if node.has("additionalProperties") {
-      let field = node.field("additionalProperties")
-      if node.isRoot { add(.forbidden(field, "must not be used at the root")) }
-      if node.isEmbeddedResource {
-        add(.forbidden(field, "must not be used if x-kubernetes-embedded-resource is set"))
-      }
+    if node.isRoot { forbid(node, "additionalProperties", "must not be used at the root") }
+    if node.isEmbeddedResource {
+      forbid(
+        node, "additionalProperties", "must not be used if x-kubernetes-embedded-resource is set")
     }
     for (name, type) in [("apiVersion", "string"), ("kind", "string"), ("metadata", "object")] {
       guard let property = node.property(name), property.type != type else { continue }
-      add(.invalid(property.field("type"), .string(property.type), "must be \(type)"))
+      invalid(property, "type", "must be \(type)")
     }
     if node.isEmbeddedResource, !node.preservesUnknownFields, !node.has("properties") {
-      add(
-        .required(
-          node.field("properties"),
-          "must not be empty if x-kubernetes-embedded-resource is true without "
-            + "x-kubernetes-preserve-unknown-fields"))
+      required(
+        node, "properties",
+        "must not be empty if x-kubernetes-embedded-resource is true without "
+          + "x-kubernetes-preserve-unknown-fields")
     }
     guard node.isRoot, let metadata = node.property("metadata") else { return }
     let allowed = ["type", "default", "properties", "example", "externalDocs"]
@@ -92,10 +85,9 @@ extension SchemaErrors {
     guard let pattern = node.value["pattern"]?.string,
       let error = RegularExpression.error(in: pattern), !error.isUnsupported
     else { return }
-    add(
-      .invalid(
-        node.field("pattern"), .string(pattern),
-        "must be a valid regular expression, but isn't: error parsing regexp: \(error.message)"))
+    invalid(
+      node, "pattern",
+      "must be a valid regular expression, but isn't: error parsing regexp: \(error.message)")
   }
 
   // MARK: Junctors
@@ -134,10 +126,10 @@ extension SchemaErrors {
     checkPattern(node)
     checkJunctors(node, isFirstOfAll: isFirstOfAll)
     for (keyword, wanted) in Self.structuralKeywords where node.has(keyword) {
-      add(.forbidden(node.field(keyword), "must be \(wanted) to be structural"))
+      forbid(node, keyword, "must be \(wanted) to be structural")
     }
-    if node.has("additionalProperties"), node.value["additionalProperties"] != false {
-      add(.forbidden(node.field("additionalProperties"), "must be undefined to be structural"))
+    if node.value["additionalProperties"] != false {
+      forbid(node, "additionalProperties", "must be undefined to be structural")
     }
     if let metadata = node.property("metadata") {
       add(.forbidden(metadata.path, "must not be specified in a nested context"))
@@ -151,7 +143,7 @@ extension SchemaErrors {
   private mutating func checkFieldsAreDeclared(_ junctor: SchemaNode, in node: SchemaNode) {
     func check(_ inner: SchemaNode, _ declared: SchemaNode?, _ step: ByteString) {
       if let declared { return checkFieldsAreDeclared(inner, in: declared) }
-      add(.required(node.field(step), "because it is defined in \(inner.path)"))
+      required(node, step, "because it is defined in \(inner.path)")
     }
     if let items = junctor.child("items") { check(items, node.child("items"), "items") }
     for (name, inner) in junctor.properties {

@@ -1,5 +1,6 @@
 internal import Documents
 internal import APIMachinery
+internal import Primitives
 
 /// Collects the errors of a CRD's schema, up to `FieldError.countMax`.
 struct SchemaErrors {
@@ -13,6 +14,20 @@ struct SchemaErrors {
     guard all.count < FieldError.countMax, !WorkBudget.isExceeded else { return }
     let error = error()
     if !inherited.contains(error) { all.append(error) }
+  }
+
+  mutating func required(_ node: SchemaNode, _ keyword: ByteString, _ detail: ByteString) {
+    add(.required(node.field(keyword), detail))
+  }
+
+  /// Reports a keyword if it has an effect.
+  mutating func forbid(_ node: SchemaNode, _ keyword: ByteString, _ detail: ByteString) {
+    if node.has(keyword) { add(.forbidden(node.field(keyword), detail)) }
+  }
+
+  /// Reports the value of a keyword.
+  mutating func invalid(_ node: SchemaNode, _ keyword: ByteString, _ detail: ByteString) {
+    add(.invalid(node.field(keyword), node.value[keyword] ?? "", detail))
   }
 
   mutating func add(all errors: [FieldError]) {

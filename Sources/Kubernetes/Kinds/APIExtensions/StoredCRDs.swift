@@ -17,10 +17,7 @@ public enum StoredCRDs {
     guard isAtOwnKey(crd, key) else { return "name, key, group and plural do not match" }
     let crd = CRD(crd)
     if let error = nameErrors(in: crd).first { return error.description }
-    let (group, plural) = (
-      crd.spec.group, crd.spec.names.plural
-    )
-    return ResourceTable.builtInType(group: group, plural: plural).map {
+    return ResourceTable.builtInType(group: crd.spec.group, plural: crd.spec.names.plural).map {
       "the name is in use by the built-in resource \($0.qualifiedName)"
     }
   }
@@ -29,15 +26,14 @@ public enum StoredCRDs {
   public static func isAtOwnKey(_ crd: Value, _ key: Bytes) -> Bool {
     let crd = CRD(crd)
     let name = crd.spec.names.plural + "." + crd.spec.group
-    let type = ResourceTable.kubernetes.type(named: "customresourcedefinitions")
     return crd.metadata.name == name
-      && type?.key(namespace: nil, name: name) == key
+      && ResourceType.customResourceDefinitions.key(namespace: nil, name: name) == key
   }
 
   /// Validates the names from which storage keys and URL paths are built. These rules are weaker than those for a new
   /// CRD, so that what earlier releases accepted is still served.
   private static func nameErrors(in crd: CRD) -> [FieldError] {
-    var checker = RuleChecker(root: crd.raw, kind: "", replacing: crd.raw)
+    var checker = RuleChecker(root: crd.raw, replacing: crd.raw)
     checker.checkCRDName(crd)
     if !crd.spec.group.isEmpty { checker.checkGroup(crd.spec.group) }
     let kinds = [\CRD.spec.names.kind, \.spec.names.listKind]

@@ -6,14 +6,11 @@ internal import Primitives
 struct APIServiceStrategy: SubresourceStrategy {
   typealias Object = APIService
 
-  var kinds: [ByteString] { ["apiregistration.k8s.io/APIService"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.nameRule = .pathSegment
-      $0.finalizerDomains = .optional
-      $0.statusWritesMetadata = false
-      $0.allowsUnconditionalUpdate = false
-    }
+  static let traits = KindTraits {
+    $0.nameRule = .pathSegment
+    $0.finalizerDomains = .optional
+    $0.statusWritesMetadata = false
+    $0.allowsUnconditionalUpdate = false
   }
 
   func prepareForCreate(_ api: inout APIService, now: ByteString) {
@@ -25,15 +22,13 @@ struct APIServiceStrategy: SubresourceStrategy {
     api.status.conditions = [condition]
   }
 
-  func validateStatus(of api: APIService) -> [FieldError] {
-    RuleChecker.collect(api) { checker in
-      checker.each(\.status.conditions, of: api) {
-        $0.check(\.status, of: $2, .alwaysOneOf(["True", "False", "Unknown"]))
-      }
+  func validateStatus(of api: APIService, _ checker: inout RuleChecker) {
+    checker.each(\.status.conditions, of: api) {
+      $0.check(\.status, of: $2, .alwaysOneOf(["True", "False", "Unknown"]))
     }
   }
 
-  var typeRules: [TypeRule] { [.check(APIServiceSpec.self) { $0.checkAPIService($1) }] }
+  static let typeRules: [TypeRule] = [.check(APIServiceSpec.self) { $0.checkAPIService($1) }]
 }
 
 extension RuleChecker {
@@ -46,9 +41,8 @@ extension RuleChecker {
           "must be `spec.version+\".\"+spec.group`: \"\(version).\(group)\"")
       }
     }
-    if group.isEmpty, version != "v1" {
-      required(
-        \APIServiceSpec.group, "only v1 may have an empty group and it better be legacy kube")
+    if version != "v1" {
+      require(\.group, of: spec, "only v1 may have an empty group and it better be legacy kube")
     }
     check(\.group, of: spec, .subdomain)
     invalid(\APIServiceSpec.version, version, NameRules.errorMessages(label1035: version))
@@ -59,7 +53,7 @@ extension RuleChecker {
       invalid(field, spec.number(field).raw, "must be positive and less than \(most)")
     }
     ifSet(\.service, of: spec) { checker, service in
-      checker.require(strings: \.namespace, \.name, of: service)
+      checker.require(\.namespace, \.name, of: service)
       checker.checkBackendPort(of: service.as(ServiceReference.self))
     }
     let isLocal = spec.service == nil
@@ -78,14 +72,12 @@ extension RuleChecker {
 }
 
 extension APIServiceStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<APIService>] {
-    [
-      "Service": { api, _ in api.spec.service.map { "\($0.namespace)/\($0.name)" } ?? "Local" },
-      "Available": { api, _ in
-        let condition = api.status.conditions.first { $0.type == "Available" }
-        guard let condition else { return "Unknown" }
-        return condition.status == "True" ? "True" : "\(condition.status) (\(condition.reason))"
-      },
-    ]
-  }
+  static let cells: [ByteString: CellOf<APIService>] = [
+    "Service": { api, _ in api.spec.service.map { "\($0.namespace)/\($0.name)" } ?? "Local" },
+    "Available": { api, _ in
+      let condition = api.status.conditions.first { $0.type == "Available" }
+      guard let condition else { return "Unknown" }
+      return condition.status == "True" ? "True" : "\(condition.status) (\(condition.reason))"
+    },
+  ]
 }

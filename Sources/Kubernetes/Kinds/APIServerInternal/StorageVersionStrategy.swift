@@ -5,12 +5,10 @@ internal import Primitives
 struct StorageVersionStrategy: ResourceStrategy {
   typealias Object = GenericObject
 
-  var kinds: [ByteString] { ["internal.apiserver.k8s.io/StorageVersion"] }
+  static let kinds = ["internal.apiserver.k8s.io/StorageVersion"]
 
-  var traits: KindTraits {
-    KindTraits {
-      $0.statusWritesMetadata = false
-      $0.nameRule = .pathSegment
-    }
+  static let traits = KindTraits {
+    $0.statusWritesMetadata = false
+    $0.nameRule = .pathSegment
   }
 }

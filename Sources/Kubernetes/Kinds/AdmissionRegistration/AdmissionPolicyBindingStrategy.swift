@@ -6,36 +6,30 @@ internal import Primitives
 struct AdmissionPolicyBindingStrategy: ResourceStrategy {
   typealias Object = ValidatingAdmissionPolicyBinding
 
-  var kinds: [ByteString] {
-    [
-      "admissionregistration.k8s.io/MutatingAdmissionPolicyBinding",
-      "admissionregistration.k8s.io/ValidatingAdmissionPolicyBinding",
-    ]
-  }
-  var traits: KindTraits {
-    KindTraits {
-      $0.allowsUnconditionalUpdate = false
-      $0.finalizerDomains = .optional
-      $0.generation = .countsChanges
-    }
+  static let kinds = [
+    "admissionregistration.k8s.io/MutatingAdmissionPolicyBinding",
+    "admissionregistration.k8s.io/ValidatingAdmissionPolicyBinding",
+  ]
+  static let traits = KindTraits {
+    $0.allowsUnconditionalUpdate = false
+    $0.finalizerDomains = .optional
+    $0.generation = .countsChanges
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .fields(
-        ValidatingAdmissionPolicyBindingSpec.self, also: MutatingAdmissionPolicyBindingSpec.self,
-        ParamRef.self, replacesSchema: true),
-      .check(ValidatingAdmissionPolicyBindingSpec.self) { checker, spec in
-        checker.requireName(\.policyName, of: spec, .subdomain)
-        checker.checkValidationActions(spec.validationActions)
-      },
-      .check(MutatingAdmissionPolicyBindingSpec.self) { checker, spec in
-        checker.requireName(\.policyName, of: spec, .subdomain)
-        checker.ifSet(\.matchResources, of: spec) { $0.checkMutatedOperations($1) }
-      },
-      .check(ParamRef.self) { $0.checkParameterReference($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .fields(
+      ValidatingAdmissionPolicyBindingSpec.self, also: MutatingAdmissionPolicyBindingSpec.self,
+      ParamRef.self, replacesSchema: true),
+    .check(ValidatingAdmissionPolicyBindingSpec.self) { checker, spec in
+      checker.requireName(\.policyName, of: spec, .subdomain)
+      checker.checkValidationActions(spec.validationActions)
+    },
+    .check(MutatingAdmissionPolicyBindingSpec.self) { checker, spec in
+      checker.requireName(\.policyName, of: spec, .subdomain)
+      checker.ifSet(\.matchResources, of: spec) { $0.checkMutatedOperations($1) }
+    },
+    .check(ParamRef.self) { $0.checkParameterReference($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -43,8 +37,8 @@ extension RuleChecker {
     if !reference.name.isEmpty { requireName(\.name, of: reference, .pathSegment) }
     let present = [\ParamRef.name, \ParamRef.selector].filter { reference[$0] != nil }
     if present.isEmpty { required("", "one of name or selector must be specified") }
-    for field in present where present.count > 1 {
-      forbidden(field, "name and selector are mutually exclusive")
+    if present.count > 1 {
+      forbid(\.name, \.selector, of: reference, "name and selector are mutually exclusive")
     }
     requireChoice(\.parameterNotFoundAction, of: reference, ["Deny", "Allow"])
   }
@@ -64,14 +58,12 @@ extension RuleChecker {
 }
 
 extension AdmissionPolicyBindingStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<ValidatingAdmissionPolicyBinding>] {
-    [
-      "PolicyName": { binding, _ in binding.spec.policyName },
-      "ParamRef": { binding, _ in
-        guard let reference = binding.spec.paramRef else { return Cells.unset }
-        let name = Cells.text(reference.name, or: "*")
-        return reference.namespace.isEmpty ? name : "\(reference.namespace)/\(name)"
-      },
-    ]
-  }
+  static let cells: [ByteString: CellOf<ValidatingAdmissionPolicyBinding>] = [
+    "PolicyName": { binding, _ in binding.spec.policyName },
+    "ParamRef": { binding, _ in
+      guard let reference = binding.spec.paramRef else { return Cells.unset }
+      let name = Cells.text(reference.name, or: "*")
+      return reference.namespace.isEmpty ? name : "\(reference.namespace)/\(name)"
+    },
+  ]
 }

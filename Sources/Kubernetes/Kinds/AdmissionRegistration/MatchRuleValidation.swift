@@ -47,7 +47,7 @@ extension RuleChecker {
   /// Validates the match conditions of a webhook or a policy.
   mutating func checkMatchConditions(of owner: MutatingWebhook) {
     let (conditions, field) = (owner.matchConditions, \MutatingWebhook.matchConditions)
-    if conditions.count > 64 { tooMany(field, conditions.count, max: 64) }
+    limit(field, of: owner, items: 64)
     each(field, of: owner) { checker, _, condition in
       checker.requireText(\.expression, of: condition)
       checker.check(\.name, of: condition, condition.name.isEmpty ? .present : .qualifiedName)

@@ -6,38 +6,31 @@ internal import Primitives
 struct MutatingAdmissionPolicyStrategy: ResourceStrategy {
   typealias Object = MutatingAdmissionPolicy
 
-  var kinds: [ByteString] { ["admissionregistration.k8s.io/MutatingAdmissionPolicy"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.allowsUnconditionalUpdate = false
-      $0.finalizerDomains = .optional
-      $0.generation = .countsChanges
-    }
+  static let traits = KindTraits {
+    $0.allowsUnconditionalUpdate = false
+    $0.finalizerDomains = .optional
+    $0.generation = .countsChanges
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(
-        MatchResources.self,
-        values: [
-          \.matchPolicy: "Equivalent", \.namespaceSelector: .emptyObject,
-          \.objectSelector: .emptyObject,
-        ]),
-      .fields(
-        Mutation.self, also: ApplyConfiguration.self, AdmissionregistrationV1JSONPatch.self,
-        replacesSchema: true),
-      .check(MutatingAdmissionPolicySpec.self) { $0.checkMutatingPolicy($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(
+      MatchResources.self,
+      values: [
+        \.matchPolicy: "Equivalent", \.namespaceSelector: .emptyObject,
+        \.objectSelector: .emptyObject,
+      ]),
+    .fields(
+      Mutation.self, also: ApplyConfiguration.self, AdmissionregistrationV1JSONPatch.self,
+      replacesSchema: true),
+    .check(MutatingAdmissionPolicySpec.self) { $0.checkMutatingPolicy($1) },
+  ]
 }
 
 extension RuleChecker {
   fileprivate mutating func checkMutatingPolicy(_ spec: MutatingAdmissionPolicySpec) {
     checkAdmissionPolicy(spec.as(ValidatingAdmissionPolicySpec.self))
     ifSet(\.matchConstraints, of: spec) { $0.checkMutatedOperations($1) }
-    if spec.mutations.isEmpty {
-      required(\MutatingAdmissionPolicySpec.mutations, "mutations must contain at least one item")
-    }
+    require(\.mutations, of: spec, "mutations must contain at least one item")
     each(\.mutations, of: spec) { $0.checkMutation($2) }
     requireChoice(\.reinvocationPolicy, of: spec, ["IfNeeded", "Never"])
   }
@@ -69,10 +62,8 @@ extension RuleChecker {
 }
 
 extension MutatingAdmissionPolicyStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<MutatingAdmissionPolicy>] {
-    [
-      "Mutations": { policy, _ in ByteString(policy.spec.mutations.count) },
-      "ParamKind": { policy, _ in Cells.parameterKind(policy.spec.paramKind) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<MutatingAdmissionPolicy>] = [
+    "Mutations": { policy, _ in ByteString(policy.spec.mutations.count) },
+    "ParamKind": { policy, _ in Cells.parameterKind(policy.spec.paramKind) },
+  ]
 }

@@ -6,52 +6,43 @@ internal import Primitives
 struct ValidatingAdmissionPolicyStrategy: SubresourceStrategy {
   typealias Object = ValidatingAdmissionPolicy
 
-  var kinds: [ByteString] { ["admissionregistration.k8s.io/ValidatingAdmissionPolicy"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.statusWritesMetadata = false
-      $0.allowsUnconditionalUpdate = false
-      $0.finalizerDomains = .optional
-      $0.generation = .countsChanges
-    }
+  static let traits = KindTraits {
+    $0.statusWritesMetadata = false
+    $0.allowsUnconditionalUpdate = false
+    $0.finalizerDomains = .optional
+    $0.generation = .countsChanges
   }
 
-  func validateStatus(of policy: ValidatingAdmissionPolicy) -> [FieldError] {
-    RuleChecker.collect(policy) { checker in
-      checker.ifSet(\.status, of: policy) { checker, status in
-        checker.ifSet(\.typeChecking, of: status) { checker, results in
-          checker.each(\.expressionWarnings, of: results) { checker, _, warning in
-            checker.require(strings: \.warning, of: warning)
-            checker.requireText(\.fieldRef, of: warning)
-            do throws(SelectionError) { _ = try JSONPath("{\(warning.fieldRef)}") } catch {
-              checker.invalid(\.fieldRef, of: warning, "invalid JSONPath: \(error)")
-            }
-          }
+  func validateStatus(of policy: ValidatingAdmissionPolicy, _ checker: inout RuleChecker) {
+    checker.ifSet(\.status.typeChecking, of: policy) { checker, results in
+      checker.each(\.expressionWarnings, of: results) { checker, _, warning in
+        checker.require(\.warning, of: warning)
+        checker.requireText(\.fieldRef, of: warning)
+        do throws(SelectionError) { _ = try JSONPath("{\(warning.fieldRef)}") } catch {
+          checker.invalid(\.fieldRef, of: warning, "invalid JSONPath: \(error)")
         }
-        checker.checkConditions(\.conditions, of: status)
       }
     }
+    checker.checkConditions(\.status.conditions, of: policy)
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(
-        ValidatingAdmissionPolicySpec.self, also: MutatingAdmissionPolicySpec.self,
-        values: [\.failurePolicy: "Fail"]),
-      .fields(MatchResources.self, rules: [\.matchPolicy: .alwaysOneOf(["Equivalent", "Exact"])]),
-      .fields(
-        AuditAnnotation.self, also: MatchCondition.self, MutatingAdmissionPolicySpec.self,
-        ParamKind.self, ValidatingAdmissionPolicySpec.self, Validation.self, Variable.self,
-        replacesSchema: true),
-      .check(ValidatingAdmissionPolicySpec.self) { $0.checkValidatingPolicy($1) },
-      .check(Validation.self) { $0.checkPolicyValidation($1) },
-      .check(ParamKind.self) { $0.checkParameterKind($1) },
-      .check(Variable.self) { checker, variable in
-        checker.requireText(\.name, of: variable, "name is not specified")
-        checker.requireText(\.expression, of: variable, "expression is not specified")
-      },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(
+      ValidatingAdmissionPolicySpec.self, also: MutatingAdmissionPolicySpec.self,
+      values: [\.failurePolicy: "Fail"]),
+    .fields(MatchResources.self, rules: [\.matchPolicy: .alwaysOneOf(["Equivalent", "Exact"])]),
+    .fields(
+      AuditAnnotation.self, also: MatchCondition.self, MutatingAdmissionPolicySpec.self,
+      ParamKind.self, ValidatingAdmissionPolicySpec.self, Validation.self, Variable.self,
+      replacesSchema: true),
+    .check(ValidatingAdmissionPolicySpec.self) { $0.checkValidatingPolicy($1) },
+    .check(Validation.self) { $0.checkPolicyValidation($1) },
+    .check(ParamKind.self) { $0.checkParameterKind($1) },
+    .check(Variable.self) { checker, variable in
+      checker.requireText(\.name, of: variable, "name is not specified")
+      checker.requireText(\.expression, of: variable, "expression is not specified")
+    },
+  ]
 }
 
 extension RuleChecker {
@@ -65,13 +56,12 @@ extension RuleChecker {
 
   fileprivate mutating func checkValidatingPolicy(_ spec: ValidatingAdmissionPolicySpec) {
     checkAdmissionPolicy(spec)
-    let (annotations, list) = (
-      spec.auditAnnotations, \ValidatingAdmissionPolicySpec.auditAnnotations
-    )
+    let annotations = spec.auditAnnotations
+    let list = \ValidatingAdmissionPolicySpec.auditAnnotations
     if spec.validations.isEmpty, annotations.isEmpty {
-      for field in [\ValidatingAdmissionPolicySpec.validations, list] {
-        required(field, "validations or auditAnnotations must contain at least one item")
-      }
+      require(
+        \.validations, list, of: spec,
+        "validations or auditAnnotations must contain at least one item")
     }
     if annotations.count > 20 {
       invalid(
@@ -101,41 +91,29 @@ extension RuleChecker {
   }
 
   fileprivate mutating func checkParameterKind(_ reference: ParamKind) {
-    func reject(
-      _ field: ParamKind.Field, _ text: ByteString, _ messages: [ByteString],
-      prefix: ByteString = ""
-    ) {
-      if !messages.isEmpty { invalid(field, text, [prefix + messages.joined(separator: ",")]) }
-    }
-    checkMembers(of: reference, [\.apiVersion: .present, \.kind: .present])
-    let (apiVersion, name) = (reference.apiVersion, reference.kind)
-    if !name.isEmpty {
-      reject(
-        \.kind, name, NameRules.errorMessages(label1035: name.lowercased()),
-        prefix: "may have mixed case, but should otherwise match: ")
-    }
+    require(\.apiVersion, \.kind, of: reference)
+    checkKindName(reference.kind, at: \ParamKind.kind)
+    let (apiVersion, field) = (reference.apiVersion, \ParamKind.apiVersion)
     if apiVersion.isEmpty { return }
     let parts = apiVersion.parts(separatedBy: "/")
     if parts.count > 2 {
-      return reject(\.apiVersion, apiVersion, ["unexpected GroupVersion string: \(apiVersion)"])
+      return invalid(field, of: reference, "unexpected GroupVersion string: \(apiVersion)")
     }
     if parts.count == 2, !parts[0].isEmpty {
-      reject(\.apiVersion, parts[0], NameRules.errorMessages(subdomain: parts[0]))
+      invalid(field, parts[0], joining: NameRules.errorMessages(subdomain: parts[0]))
     }
     guard let version = parts.last, !version.isEmpty else {
-      return reject(\.apiVersion, apiVersion, ["version must be specified"])
+      return invalid(field, of: reference, "version must be specified")
     }
-    reject(\.apiVersion, version, NameRules.errorMessages(label1035: version))
+    checkIdentifier(version, at: field)
   }
 }
 
 extension ValidatingAdmissionPolicyStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<ValidatingAdmissionPolicy>] {
-    [
-      "Validations": { policy, _ in ByteString(policy.spec.validations.count) },
-      "ParamKind": { policy, _ in Cells.parameterKind(policy.spec.paramKind) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<ValidatingAdmissionPolicy>] = [
+    "Validations": { policy, _ in ByteString(policy.spec.validations.count) },
+    "ParamKind": { policy, _ in Cells.parameterKind(policy.spec.paramKind) },
+  ]
 }
 
 extension Cells {

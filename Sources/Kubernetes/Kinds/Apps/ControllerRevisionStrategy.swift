@@ -6,36 +6,31 @@ internal import Primitives
 struct ControllerRevisionStrategy: ResourceStrategy {
   typealias Object = ControllerRevision
 
-  var kinds: [ByteString] { ["apps/ControllerRevision"] }
-  var immutableFields: [ImmutableField<ControllerRevision>] { [.init(\.data)] }
+  static let immutableFields: [Object.Field] = [\.data]
 
-  var typeRules: [TypeRule] {
-    [
-      .fields(ControllerRevision.self, rules: [\.revision: .nonNegative]),
-      .check(ControllerRevision.self) { checker, revision in
-        guard checker.isNew, revision.data?.object == nil else { return }
-        checker.required(
-          \ControllerRevision.data,
-          revision.data == nil ? "data is mandatory" : "data must be a valid JSON object"
-        )
-      },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .fields(ControllerRevision.self, rules: [\.revision: .nonNegative]),
+    .check(ControllerRevision.self) { checker, revision in
+      guard checker.isNew, revision.data?.object == nil else { return }
+      checker.required(
+        \ControllerRevision.data,
+        revision.data == nil ? "data is mandatory" : "data must be a valid JSON object"
+      )
+    },
+  ]
 }
 
 extension ControllerRevisionStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<ControllerRevision>] {
-    [
-      "Controller": { object, _ in
-        let owners = object.metadata.ownerReferences
-        guard let owner = owners.first(where: { $0.controller == true }) else {
-          return Cells.none
-        }
-        let group = ResourceTable.groupAndVersion(owner.apiVersion).group
-        let kind = owner.kind.lowercased()
-        return (group.isEmpty ? kind : "\(kind).\(group)") + "/" + owner.name
-      },
-      "Revision": { object, _ in ByteString(object.revision) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<ControllerRevision>] = [
+    "Controller": { object, _ in
+      let owners = object.metadata.ownerReferences
+      guard let owner = owners.first(where: { $0.controller == true }) else {
+        return Cells.none
+      }
+      let group = ResourceTable.groupAndVersion(owner.apiVersion).group
+      let kind = owner.kind.lowercased()
+      return (group.isEmpty ? kind : "\(kind).\(group)") + "/" + owner.name
+    },
+    "Revision": { object, _ in ByteString(object.revision) },
+  ]
 }

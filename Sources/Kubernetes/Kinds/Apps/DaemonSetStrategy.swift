@@ -3,22 +3,19 @@ internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct DaemonSetStrategy: SubresourceStrategy, RequestStrategy {
+struct DaemonSetStrategy: RolloutStrategy, RequestStrategy {
   typealias Object = DaemonSet
 
-  var kinds: [ByteString] { ["apps/DaemonSet"] }
-
-  var traits: KindTraits {
-    KindTraits {
-      $0.generation = .countsChanges
-      $0.podTemplatePath = (\DaemonSet.spec.template).fieldNames
-    }
+  static let traits = KindTraits {
+    $0.generation = .countsChanges
+    $0.podTemplatePath = (\DaemonSet.spec.template).fieldNames
   }
 
-  var immutableFields: [ImmutableField<DaemonSet>] { [.init(\.spec.selector)] }
+  static let immutableFields: [Object.Field] = [\.spec.selector]
 
   func conversionError(in request: DaemonSet) -> ByteString? {
-    guard let text = request.raw.annotation(named: Self.templateCount)?.string, Int64(text) == nil
+    guard let text = request.metadata.annotations.object[Self.templateCount]?.string,
+      Int64(text) == nil
     else { return nil }
     return GoText.errorMessage(number: text, "ParseInt")
   }
@@ -39,37 +36,29 @@ struct DaemonSetStrategy: SubresourceStrategy, RequestStrategy {
     setTemplateGeneration(&object, isSame ? count : count &+ 1)
   }
 
-  func validateStatus(of object: DaemonSet) -> [FieldError] {
-    validateCounters(
-      of: object,
-      [
-        \.status.currentNumberScheduled, \.status.numberMisscheduled,
-        \.status.desiredNumberScheduled, \.status.numberReady, \.status.observedGeneration,
-        \.status.updatedNumberScheduled, \.status.numberAvailable, \.status.numberUnavailable,
-      ])
+  func validateStatus(of object: DaemonSet, _ checker: inout RuleChecker) {
+    checker.checkCounters(
+      \.status.currentNumberScheduled, \.status.numberMisscheduled,
+      \.status.desiredNumberScheduled, \.status.numberReady, \.status.observedGeneration,
+      \.status.updatedNumberScheduled, \.status.numberAvailable, \.status.numberUnavailable,
+      of: object)
   }
 
-  func validate(_ subresource: ByteString, from old: DaemonSet, to new: DaemonSet) -> [FieldError] {
-    subresource == "status" ? validateCollisionCount(from: old, to: new) : []
-  }
-
-  var typeRules: [TypeRule] {
-    [
-      .defaults(DaemonSetSpec.self, values: [\.revisionHistoryLimit: 10]),
-      .defaults(DaemonSetUpdateStrategy.self, values: [\.type: "RollingUpdate"]),
-      .computedDefaults(DaemonSetUpdateStrategy.self) { strategy, _ in
-        if strategy.type == .rollingUpdate {
-          strategy.setDefaults([\.rollingUpdate?.maxUnavailable: 1])
-        }
-        // Even an unused `rollingUpdate` is stored with both fields.
-        strategy.rollingUpdate?.setDefaults([\.maxSurge: 0, \.maxUnavailable: 0])
-      },
-      .fields(
-        DaemonSetSpec.self,
-        rules: [\.minReadySeconds: .nonNegative, \.revisionHistoryLimit: .nonNegative]),
-      .check(DaemonSetSpec.self) { $0.checkDaemonSet($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(DaemonSetSpec.self, values: [\.revisionHistoryLimit: 10]),
+    .defaults(DaemonSetUpdateStrategy.self, values: [\.type: "RollingUpdate"]),
+    .computedDefaults(DaemonSetUpdateStrategy.self) { strategy, _ in
+      if strategy.type == .rollingUpdate {
+        strategy.setDefaults([\.rollingUpdate?.maxUnavailable: 1])
+      }
+      // Even an unused `rollingUpdate` is stored with both fields.
+      strategy.rollingUpdate?.setDefaults([\.maxSurge: 0, \.maxUnavailable: 0])
+    },
+    .fields(
+      DaemonSetSpec.self,
+      rules: [\.minReadySeconds: .nonNegative, \.revisionHistoryLimit: .nonNegative]),
+    .check(DaemonSetSpec.self) { $0.checkDaemonSet($1) },
+  ]
 
   private static let templateCount = "deprecated.daemonset.template.generation"
 
@@ -109,14 +98,12 @@ extension RuleChecker {
 }
 
 extension DaemonSetStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<DaemonSet>] {
-    workloadCells([
-      "Desired": { object, _ in ByteString(object.status.desiredNumberScheduled) },
-      "Current": { object, _ in ByteString(object.status.currentNumberScheduled) },
-      "Ready": { object, _ in ByteString(object.status.numberReady) },
-      "Up-to-date": { object, _ in ByteString(object.status.updatedNumberScheduled) },
-      "Available": { object, _ in ByteString(object.status.numberAvailable) },
-      "Node Selector": { object, _ in Cells.labels(object[\.spec.template.spec.nodeSelector]) },
-    ])
-  }
+  static let cells = workloadCells([
+    "Desired": { object, _ in ByteString(object.status.desiredNumberScheduled) },
+    "Current": { object, _ in ByteString(object.status.currentNumberScheduled) },
+    "Ready": { object, _ in ByteString(object.status.numberReady) },
+    "Up-to-date": { object, _ in ByteString(object.status.updatedNumberScheduled) },
+    "Available": { object, _ in ByteString(object.status.numberAvailable) },
+    "Node Selector": { object, _ in Cells.labels(object[\.spec.template.spec.nodeSelector]) },
+  ])
 }

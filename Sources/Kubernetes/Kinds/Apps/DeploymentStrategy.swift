@@ -3,61 +3,50 @@ internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct DeploymentStrategy: SubresourceStrategy {
+struct DeploymentStrategy: RolloutStrategy {
   typealias Object = Deployment
 
-  var kinds: [ByteString] { ["apps/Deployment"] }
-
-  var traits: KindTraits {
-    KindTraits {
-      $0.useOfNameInDNS = "Pod names and hostnames"
-      $0.podTemplatePath = (\Deployment.spec.template).fieldNames
-      // Annotation changes increment the generation, because a Deployment's annotations are copied to its ReplicaSets.
-      $0.generation = .countsChangesAndAnnotations
-    }
+  static let traits = KindTraits {
+    $0.useOfNameInDNS = "Pod names and hostnames"
+    $0.podTemplatePath = (\Deployment.spec.template).fieldNames
+    // Annotation changes increment the generation, because a Deployment's annotations are copied to its ReplicaSets.
+    $0.generation = .countsChangesAndAnnotations
   }
 
-  var immutableFields: [ImmutableField<Deployment>] { [.init(\.spec.selector)] }
+  static let immutableFields: [Object.Field] = [\.spec.selector]
 
   func resetFields(for subresource: ByteString) -> [PartialKeyPath<Deployment>]? {
     subresource == "status" ? [\.spec, \.metadata.labels] : nil
   }
 
-  func validateStatus(of object: Deployment) -> [FieldError] {
-    validateReplicaCounts(
-      of: object, [\.status.updatedReplicas, \.status.readyReplicas, \.status.availableReplicas])
-      + validateCounters(of: object, [\.status.terminatingReplicas])
+  func validateStatus(of object: Deployment, _ checker: inout RuleChecker) {
+    checker.checkReplicaCounts(
+      \.status.updatedReplicas, \.status.readyReplicas, \.status.availableReplicas, of: object)
+    checker.checkCounters(\.status.terminatingReplicas, of: object)
   }
 
-  func validate(_ subresource: ByteString, from old: Deployment, to new: Deployment) -> [FieldError]
-  {
-    subresource == "status" ? validateCollisionCount(from: old, to: new) : []
-  }
-
-  var typeRules: [TypeRule] {
-    [
-      .defaults(
-        DeploymentSpec.self,
-        values: [\.replicas: 1, \.revisionHistoryLimit: 10, \.progressDeadlineSeconds: 600]),
-      .defaults(AppsV1DeploymentStrategy.self, values: [\.type: "RollingUpdate"]),
-      .computedDefaults(AppsV1DeploymentStrategy.self) { strategy, _ in
-        guard strategy.type == .rollingUpdate else { return }
-        strategy.setDefaults([
-          \.rollingUpdate?.maxSurge: "25%", \.rollingUpdate?.maxUnavailable: "25%",
-        ])
-      },
-      .fields(
-        DeploymentSpec.self,
-        rules: [
-          \.replicas: .nonNegative, \.minReadySeconds: .nonNegative,
-          \.revisionHistoryLimit: .nonNegative, \.progressDeadlineSeconds: .nonNegative,
-        ]),
-      .fields(
-        AppsV1DeploymentStrategy.self, also: StatefulSetUpdateStrategy.self,
-        DaemonSetUpdateStrategy.self, rules: [\.type: .custom]),
-      .check(DeploymentSpec.self) { $0.checkDeployment($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(
+      DeploymentSpec.self,
+      values: [\.replicas: 1, \.revisionHistoryLimit: 10, \.progressDeadlineSeconds: 600]),
+    .defaults(AppsV1DeploymentStrategy.self, values: [\.type: "RollingUpdate"]),
+    .computedDefaults(AppsV1DeploymentStrategy.self) { strategy, _ in
+      guard strategy.type == .rollingUpdate else { return }
+      strategy.setDefaults([
+        \.rollingUpdate?.maxSurge: "25%", \.rollingUpdate?.maxUnavailable: "25%",
+      ])
+    },
+    .fields(
+      DeploymentSpec.self,
+      rules: [
+        \.replicas: .nonNegative, \.minReadySeconds: .nonNegative,
+        \.revisionHistoryLimit: .nonNegative, \.progressDeadlineSeconds: .nonNegative,
+      ]),
+    .fields(
+      AppsV1DeploymentStrategy.self, also: StatefulSetUpdateStrategy.self,
+      DaemonSetUpdateStrategy.self, rules: [\.type: .custom]),
+    .check(DeploymentSpec.self) { $0.checkDeployment($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -70,11 +59,9 @@ extension RuleChecker {
     let update = strategy.rollingUpdate
     switch strategy.type {
     case .recreate:
-      if update != nil {
-        forbidden(
-          \DeploymentSpec.strategy.rollingUpdate,
-          "may not be specified when strategy `type` is 'Recreate'")
-      }
+      forbid(
+        \.strategy.rollingUpdate, of: spec,
+        "may not be specified when strategy `type` is 'Recreate'")
     case .rollingUpdate:
       check(\.strategy.rollingUpdate?.maxSurge, of: spec, .intOrPercent)
       check(\.strategy.rollingUpdate?.maxUnavailable, of: spec, .intOrCappedPercent)
@@ -91,11 +78,9 @@ extension RuleChecker {
 }
 
 extension DeploymentStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<Deployment>] {
-    workloadCells([
-      "Ready": { object, _ in "\(object.status.readyReplicas)/\(object.spec.replicas ?? 1)" },
-      "Up-to-date": { object, _ in ByteString(object.status.updatedReplicas) },
-      "Available": { object, _ in ByteString(object.status.availableReplicas) },
-    ])
-  }
+  static let cells = workloadCells([
+    "Ready": { object, _ in "\(object.status.readyReplicas)/\(object.spec.replicas ?? 1)" },
+    "Up-to-date": { object, _ in ByteString(object.status.updatedReplicas) },
+    "Available": { object, _ in ByteString(object.status.availableReplicas) },
+  ])
 }

@@ -6,36 +6,29 @@ internal import Primitives
 struct ReplicaSetStrategy: SubresourceStrategy {
   typealias Object = ReplicaSet
 
-  var kinds: [ByteString] { ["apps/ReplicaSet"] }
-
-  var traits: KindTraits {
-    KindTraits {
-      $0.generation = .countsChanges
-      $0.useOfNameInDNS = "Pod names and hostnames"
-      $0.podTemplatePath = (\ReplicaSet.spec.template).fieldNames
-    }
+  static let traits = KindTraits {
+    $0.generation = .countsChanges
+    $0.useOfNameInDNS = "Pod names and hostnames"
+    $0.podTemplatePath = (\ReplicaSet.spec.template).fieldNames
   }
 
-  var immutableFields: [ImmutableField<ReplicaSet>] { [.init(\.spec.selector)] }
+  static let immutableFields: [Object.Field] = [\.spec.selector]
 
-  func validateStatus(of object: ReplicaSet) -> [FieldError] {
-    validateReplicaCounts(
-      of: object,
-      [\.status.fullyLabeledReplicas, \.status.readyReplicas, \.status.availableReplicas])
-      + validateCounters(of: object, [\.status.terminatingReplicas])
+  func validateStatus(of object: ReplicaSet, _ checker: inout RuleChecker) {
+    checker.checkReplicaCounts(
+      \.status.fullyLabeledReplicas, \.status.readyReplicas, \.status.availableReplicas, of: object)
+    checker.checkCounters(\.status.terminatingReplicas, of: object)
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(ReplicaSetSpec.self, values: [\.replicas: 1]),
-      .fields(
-        ReplicaSetSpec.self, also: ReplicationControllerSpec.self,
-        rules: [\.replicas: .nonNegative, \.minReadySeconds: .nonNegative]),
-      .check(ReplicaSetSpec.self) { $0.checkReplicaSet($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(ReplicaSetSpec.self, values: [\.replicas: 1]),
+    .fields(
+      ReplicaSetSpec.self, also: ReplicationControllerSpec.self,
+      rules: [\.replicas: .nonNegative, \.minReadySeconds: .nonNegative]),
+    .check(ReplicaSetSpec.self) { $0.checkReplicaSet($1) },
+  ]
 }
 
 extension ReplicaSetStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<ReplicaSet>] { replicaCells }
+  static let cells = replicaCells
 }

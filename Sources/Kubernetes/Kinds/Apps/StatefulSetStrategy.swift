@@ -3,17 +3,13 @@ internal import APITypes
 internal import Documents
 internal import Primitives
 
-struct StatefulSetStrategy: SubresourceStrategy {
+struct StatefulSetStrategy: RolloutStrategy {
   typealias Object = StatefulSet
 
-  var kinds: [ByteString] { ["apps/StatefulSet"] }
-
-  var traits: KindTraits {
-    KindTraits {
-      $0.generation = .countsChanges
-      $0.nameRule = .label
-      $0.podTemplatePath = (\StatefulSet.spec.template).fieldNames
-    }
+  static let traits = KindTraits {
+    $0.generation = .countsChanges
+    $0.nameRule = .label
+    $0.podTemplatePath = (\StatefulSet.spec.template).fieldNames
   }
 
   /// Drops `maxUnavailable`, whose feature gate is off. This happens after defaulting, so its manager still owns it.
@@ -25,38 +21,29 @@ struct StatefulSetStrategy: SubresourceStrategy {
     prepareForCreate(&object, now: now)
   }
 
-  func validateUpdate(from old: StatefulSet, to new: StatefulSet) -> [FieldError] {
-    let changeable: [StatefulSetSpec.Field] = [
+  func validateUpdate(from old: StatefulSet, to new: StatefulSet, _ checker: inout RuleChecker) {
+    let changeable: [PartialKeyPath<StatefulSetSpec>] = [
       \.replicas, \.ordinals, \.template, \.updateStrategy, \.revisionHistoryLimit,
       \.persistentVolumeClaimRetentionPolicy, \.minReadySeconds,
     ]
-    let changed = changedFields(
-      old.spec.raw, new.spec.raw, except: Set(changeable.map { $0.fieldPath }))
-    if changed.isEmpty { return [] }
-    return forbiddenUpdate(
+    let changed = old.spec.changedFields(in: new.spec, except: changeable)
+    if changed.isEmpty { return }
+    checker.forbidden(
       \StatefulSet.spec,
       "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', "
         + "'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and "
         + "'minReadySeconds' are forbidden", changed: changed)
   }
 
-  func validateStatus(of object: StatefulSet) -> [FieldError] {
-    let errors =
-      validateReplicaCounts(
-        of: object, [\.status.readyReplicas, \.status.currentReplicas, \.status.updatedReplicas])
-      + validateCounters(of: object, [\.status.availableReplicas])
-    let available = object.status.availableReplicas
-    let bounds = [\Object.status.replicas, \.status.readyReplicas]
-    return errors
-      + bounds.filter { available > object.number($0) }.map {
-        .invalid(\Object.status.availableReplicas, available.raw, "cannot be greater than \($0)")
-      }
-  }
-
-  func validate(_ subresource: ByteString, from old: StatefulSet, to new: StatefulSet)
-    -> [FieldError]
-  {
-    subresource == "status" ? validateCollisionCount(from: old, to: new) : []
+  func validateStatus(of object: StatefulSet, _ checker: inout RuleChecker) {
+    checker.checkReplicaCounts(
+      \.status.readyReplicas, \.status.currentReplicas, \.status.updatedReplicas, of: object)
+    let (field, count) = (\Object.status.availableReplicas, object.status.availableReplicas)
+    checker.checkCounters(field, of: object)
+    for bound in [\Object.status.replicas, \.status.readyReplicas]
+    where count > object.number(bound) {
+      checker.invalid(field, count.raw, "cannot be greater than \(bound)")
+    }
   }
 
   func warnings(for object: StatefulSet, replacing old: StatefulSet?) -> [ByteString] {
@@ -66,44 +53,42 @@ struct StatefulSetStrategy: SubresourceStrategy {
     ]
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(
-        StatefulSetSpec.self,
-        values: [
-          \.replicas: 1, \.revisionHistoryLimit: 10, \.podManagementPolicy: "OrderedReady",
-          \.persistentVolumeClaimRetentionPolicy: .emptyObject,
-        ]),
-      .defaults(
-        StatefulSetPersistentVolumeClaimRetentionPolicy.self,
-        values: [\.whenDeleted: "Retain", \.whenScaled: "Retain"]),
-      .computedDefaults(StatefulSetUpdateStrategy.self) { strategy, _ in
-        // An explicit type without `rollingUpdate` stays as it is.
-        if strategy[\.type] != nil, strategy.rollingUpdate == nil { return }
-        strategy.setDefaults([\.type: "RollingUpdate"])
-        if strategy.type == .rollingUpdate { strategy.setDefaults([\.rollingUpdate?.partition: 0]) }
-      },
-      .computedDefaults(StatefulSetSpec.self) { set, _ in
-        // kube-apiserver's responses have these fields in the claim templates.
-        set.volumeClaimTemplates.updateEach {
-          ($0.apiVersion, $0.kind) = ("v1", "PersistentVolumeClaim")
-        }
-      },
-      .fields(StatefulSetOrdinals.self, rules: [\.start: .nonNegative]),
-      .fields(
-        StatefulSetSpec.self,
-        rules: [
-          \.replicas: .nonNegative, \.minReadySeconds: .nonNegative, \.podManagementPolicy: .custom,
-          \.serviceName: .custom,
-        ]),
-      .fields(
-        StatefulSetPersistentVolumeClaimRetentionPolicy.self,
-        rules: [
-          \.whenDeleted: .oneOf(["Retain", "Delete"]), \.whenScaled: .oneOf(["Retain", "Delete"]),
-        ]),
-      .check(StatefulSetSpec.self) { $0.checkStatefulSet($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(
+      StatefulSetSpec.self,
+      values: [
+        \.replicas: 1, \.revisionHistoryLimit: 10, \.podManagementPolicy: "OrderedReady",
+        \.persistentVolumeClaimRetentionPolicy: .emptyObject,
+      ]),
+    .defaults(
+      StatefulSetPersistentVolumeClaimRetentionPolicy.self,
+      values: [\.whenDeleted: "Retain", \.whenScaled: "Retain"]),
+    .computedDefaults(StatefulSetUpdateStrategy.self) { strategy, _ in
+      // An explicit type without `rollingUpdate` stays as it is.
+      if strategy[\.type] != nil, strategy.rollingUpdate == nil { return }
+      strategy.setDefaults([\.type: "RollingUpdate"])
+      if strategy.type == .rollingUpdate { strategy.setDefaults([\.rollingUpdate?.partition: 0]) }
+    },
+    .computedDefaults(StatefulSetSpec.self) { set, _ in
+      // kube-apiserver's responses have these fields in the claim templates.
+      set.volumeClaimTemplates.updateEach {
+        ($0.apiVersion, $0.kind) = ("v1", "PersistentVolumeClaim")
+      }
+    },
+    .fields(StatefulSetOrdinals.self, rules: [\.start: .nonNegative]),
+    .fields(
+      StatefulSetSpec.self,
+      rules: [
+        \.replicas: .nonNegative, \.minReadySeconds: .nonNegative, \.podManagementPolicy: .custom,
+        \.serviceName: .custom,
+      ]),
+    .fields(
+      StatefulSetPersistentVolumeClaimRetentionPolicy.self,
+      rules: [
+        \.whenDeleted: .oneOf(["Retain", "Delete"]), \.whenScaled: .oneOf(["Retain", "Delete"]),
+      ]),
+    .check(StatefulSetSpec.self) { $0.checkStatefulSet($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -139,7 +124,7 @@ extension RuleChecker {
 }
 
 extension StatefulSetStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<StatefulSet>] {
-    workloadCells(["Ready": { set, _ in "\(set.status.readyReplicas)/\(set.spec.replicas ?? 1)" }])
-  }
+  static let cells = workloadCells([
+    "Ready": { set, _ in "\(set.status.readyReplicas)/\(set.spec.replicas ?? 1)" }
+  ])
 }

@@ -33,15 +33,10 @@ extension RuleChecker {
 
   /// Rejects a pod template whose pods would terminate by themselves.
   mutating func checkPodsKeepRunning(_ spec: ReplicaSetSpec, of title: ByteString) {
-    let pod = spec.template.spec
-    if let policy = pod[\.restartPolicy], policy != "Always" {
-      unsupported(\ReplicaSetSpec.template.spec.restartPolicy, policy, ["Always"])
-    }
-    if pod.activeDeadlineSeconds != nil {
-      forbidden(
-        \ReplicaSetSpec.template.spec.activeDeadlineSeconds,
-        "activeDeadlineSeconds in \(title) is not Supported")
-    }
+    allowChoice(\.template.spec.restartPolicy, of: spec, ["Always"])
+    forbid(
+      \.template.spec.activeDeadlineSeconds, of: spec,
+      "activeDeadlineSeconds in \(title) is not Supported")
   }
 
   /// Returns a hint that lists the selector's labels that the pod template lacks.
@@ -53,66 +48,64 @@ extension RuleChecker {
     return missing.isEmpty ? "" : ": they lack \(missing.joined(separator: ", "))"
   }
 
-  static func isValidSelector(_ selector: MetaV1LabelSelector) -> Bool {
-    collect(selector) { $0.checkLabelSelector(selector) }.isEmpty
-  }
-
   /// Returns whether an int-or-percent value is absent, malformed, `0` or `0%`.
   static func countsAsZero(_ value: Value?) -> Bool {
     guard let text = value?.string else { return value == nil || value == 0 }
     return Int(text.hasSuffix("%") ? text.dropLast() : text[...]) ?? 0 == 0
   }
-}
 
-extension ResourceStrategy {
-  /// Rejects negative values of the given status fields.
-  func validateCounters<View: ObjectView>(of object: View, _ fields: [PartialKeyPath<View>])
-    -> [FieldError]
+  /// Rejects negative values of the fields.
+  mutating func checkCounters<View: ObjectView>(_ fields: PartialKeyPath<View>..., of object: View)
   {
-    fields.filter { object.number($0) < 0 }.map {
-      .invalid($0, object.number($0).raw, "must be greater than or equal to 0")
-    }
+    for field in fields { check(field, of: object, .nonNegative) }
   }
 
   /// Validates the status of a workload.
   /// - Parameter fields: its replica counts, none of which may exceed `status.replicas`.
-  func validateReplicaCounts(of object: Object, _ fields: [PartialKeyPath<Object>]) -> [FieldError]
-  {
+  mutating func checkReplicaCounts<View: ObjectView>(
+    _ fields: PartialKeyPath<View>..., of object: View
+  ) {
     let common = object.as(Deployment.self)
     let (status, available) = (common.status, \Deployment.status.availableReplicas)
-    var errors =
-      validateCounters(of: common, [\.status.replicas]) + validateCounters(of: object, fields)
-    errors += validateCounters(
-      of: common, [\.status.unavailableReplicas, \.status.observedGeneration])
+    checkCounters(\.status.replicas, of: common)
+    for field in fields { checkCounters(field, of: object) }
+    checkCounters(\.status.unavailableReplicas, \.status.observedGeneration, of: common)
     for field in fields where object.number(field) > status.replicas {
-      errors.append(
-        .invalid(field, object.number(field).raw, "cannot be greater than status.replicas"))
+      invalid(field, object.number(field).raw, "cannot be greater than status.replicas")
     }
     if status.availableReplicas > status.readyReplicas,
       fields.contains(where: { $0.fieldPath == available.fieldPath })
     {
-      errors.append(
-        .invalid(available, status.availableReplicas.raw, "cannot be greater than readyReplicas"))
+      invalid(available, status.availableReplicas.raw, "cannot be greater than readyReplicas")
     }
-    return errors
   }
+}
 
-  /// Validates a change of `status.collisionCount`, which is part of the names of revisions and can only grow.
-  func validateCollisionCount(from old: Object, to new: Object) -> [FieldError] {
-    let (old, new) = (old.as(Deployment.self), new.as(Deployment.self))
-    let (field, count) = (\Deployment.status.collisionCount, new.status.collisionCount)
-    let errors = validateCounters(of: new, [field])
-    guard let before = old.status.collisionCount, count ?? .min < before else { return errors }
-    return errors + [.invalid(field, .integer(count ?? 0), "cannot be decremented")]
+/// A workload with revisions, whose names include `status.collisionCount`. That can only grow.
+protocol RolloutStrategy: SubresourceStrategy {}
+
+extension RolloutStrategy {
+  func validate(
+    _ subresource: ByteString, from old: Object, to new: Object, _ checker: inout RuleChecker
+  ) {
+    guard subresource == "status" else { return }
+    let count = Deployment(new.raw).status.collisionCount
+    checker.checkCounters(\.status.collisionCount, of: Deployment(new.raw))
+    if let before = Deployment(old.raw).status.collisionCount, count ?? .min < before {
+      checker.invalid(
+        \Deployment.status.collisionCount, .integer(count ?? 0), "cannot be decremented")
+    }
   }
+}
 
+extension ResourceStrategy {
   /// Adds the columns that describe the pod template.
-  func workloadCells(_ own: [ByteString: CellOf<Object>]) -> [ByteString: CellOf<Object>] {
+  static func workloadCells(_ own: [ByteString: CellOf<Object>]) -> [ByteString: CellOf<Object>] {
     Cells.joined(own) { (ReplicaSet($0.raw).spec.template, ReplicaSet($0.raw).spec.selector) }
   }
 
   /// The columns of a ReplicaSet and a ReplicationController.
-  var replicaCells: [ByteString: CellOf<Object>] {
+  static var replicaCells: [ByteString: CellOf<Object>] {
     workloadCells([
       "Desired": { object, _ in ByteString(object.as(ReplicaSet.self).spec.replicas ?? 1) },
       "Current": { object, _ in ByteString(object.as(ReplicaSet.self).status.replicas) },

@@ -9,27 +9,24 @@ public enum ReviewSelector {
   public static func errors(in selector: Value, named name: ByteString) -> [FieldError] {
     let selector = LabelSelectorAttributes(selector)
     let path = "\(\SubjectAccessReview.spec.resourceAttributes).\(name)"
-    return RuleChecker.collect(selector) { checker in
-      checker.inside(.field(path)) { checker in
-        let raw = selector.rawSelector
-        if !raw.isEmpty, !selector.requirements.isEmpty {
-          checker.invalid(
-            \LabelSelectorAttributes.rawSelector, .string(raw),
-            "may not specified at the same time as requirements")
-        } else if raw.isEmpty, selector.requirements.isEmpty {
-          checker.required(
-            \LabelSelectorAttributes.requirements,
-            "when \(path) is specified, requirements or rawSelector is required")
-        }
-        checker.each(\.requirements, of: selector) { checker, _, requirement in
-          _ = checker.checkOperands(of: requirement)
-          if name == (\ResourceAttributes.labelSelector).fieldPath {
-            checker.checkLabelSyntax(of: requirement)
-          } else if requirement.key.isEmpty {
-            checker.required(\FieldSelectorRequirement.key, "must be specified")
-          }
-        }
+    var checker = RuleChecker(root: selector.raw)
+    checker.path.push(.field(path))
+    if selector.rawSelector.isEmpty {
+      checker.require(
+        \.requirements, of: selector,
+        "when \(path) is specified, requirements or rawSelector is required")
+    } else if !selector.requirements.isEmpty {
+      checker.invalid(
+        \.rawSelector, of: selector, "may not specified at the same time as requirements")
+    }
+    checker.each(\.requirements, of: selector) { checker, _, requirement in
+      _ = checker.checkOperands(of: requirement)
+      if name == (\ResourceAttributes.labelSelector).fieldPath {
+        checker.checkLabelSyntax(of: requirement)
+      } else {
+        checker.require(\.key, of: requirement, "must be specified")
       }
     }
+    return checker.errors
   }
 }

@@ -36,9 +36,8 @@ enum HPAConversion {
     let old = Older(hpa)
     var new = old.changed {
       $0.setDefaults([\.spec: .emptyObject])
-      ($0.spec.targetCPUUtilizationPercentage, $0.status.currentCPUUtilizationPercentage) = (
-        nil, nil
-      )
+      $0.spec.targetCPUUtilizationPercentage = nil
+      $0.status.currentCPUUtilizationPercentage = nil
     }.as(Newer.self)
     var metrics = (roundTripValue("metrics", of: old)?.elements ?? []).map {
       renamed($0, target, toNewer: true)

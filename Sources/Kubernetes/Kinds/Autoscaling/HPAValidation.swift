@@ -37,7 +37,7 @@ extension RuleChecker {
     requireName(\.kind, of: reference, .pathSegment)
     requireName(\.name, of: reference, .pathSegment)
     let (field, version) = (
-      \CrossVersionObjectReference.apiVersion, reference.printed(\.apiVersion)
+      \CrossVersionObjectReference.apiVersion, reference.text(\.apiVersion)
     )
     let parts = version.parts(separatedBy: "/")
     if parts.count > 2 {
@@ -73,7 +73,7 @@ extension RuleChecker {
 
   private mutating func checkMetricSource(_ source: ObjectMetricSource, of type: ByteString) {
     let resource = source.as(ContainerResourceMetricSource.self)
-    let (field, name) = (\ResourceMetricSource.name, resource.printed(\.name))
+    let (field, name) = (\ResourceMetricSource.name, resource.text(\.name))
     if !type.hasSuffix("Resource") {
       requireName(\.metric.name, of: source, .pathSegment, "must specify a metric name")
     } else if name.isEmpty {
@@ -94,13 +94,11 @@ extension RuleChecker {
       invalid(\MetricTarget.type, type, ["must be either Utilization, Value, or AverageValue"])
     }
     for field in [\MetricTarget.value, \.averageValue] {
-      if let quantity = Quantity(target.printed(field)), quantity.billionths <= 0 {
+      if let quantity = Quantity(target.text(field)), quantity.billionths <= 0 {
         invalid(field, target[field], "must be positive")
       }
     }
-    if let share = target[\.averageUtilization]?.integerValue, share < 1 {
-      invalid(\MetricTarget.averageUtilization, .integer(share), "must be greater than 0")
-    }
+    check(\.averageUtilization, of: target, min: 1, "must be greater than 0")
     let hasAverage = target[\.averageValue] != nil
     switch (source, hasAverage, target[\.value] != nil, target[\.averageUtilization] != nil) {
     case ("Pods", false, _, _):
@@ -128,24 +126,18 @@ extension RuleChecker {
 
   private mutating func checkScalingRules(_ rules: HPAScalingRules) {
     let window = \HPAScalingRules.stabilizationWindowSeconds
-    let seconds = rules.number(window)
-    if seconds < 0 { invalid(window, .integer(seconds), "must be greater than or equal to zero") }
-    if seconds > 3600 { invalid(window, .integer(seconds), "must be less than or equal to 3600") }
+    check(window, of: rules, min: 0, "must be greater than or equal to zero")
+    check(window, of: rules, max: 3600, "must be less than or equal to 3600")
     allowChoice(\.selectPolicy, of: rules, ["Disabled", "Max", "Min"])
     if rules.policies.isEmpty {
       required(\HPAScalingRules.policies, "must specify at least one Policy")
     }
     each(\.policies, of: rules) { checker, _, policy in
-      checker.checkMembers(
-        of: policy,
-        [
-          \.type: .alwaysOneOf(["Percent", "Pods"]), \.value: .positive, \.periodSeconds: .positive,
-        ])
-      if policy.periodSeconds > 1800 {
-        checker.invalid(\.periodSeconds, of: policy, "must be less than or equal to 1800")
-      }
+      checker.check(\.type, of: policy, .alwaysOneOf(["Percent", "Pods"]))
+      checker.checkMembers(of: policy, [\.value: .positive, \.periodSeconds: .positive])
+      checker.check(\.periodSeconds, of: policy, max: 1800, "must be less than or equal to 1800")
     }
-    if let tolerance = Quantity(rules.printed(\.tolerance)), tolerance.billionths < 0 {
+    if let tolerance = Quantity(rules.text(\.tolerance)), tolerance.billionths < 0 {
       invalid(\.tolerance, of: rules, "must be greater than or equal to 0")
     }
   }

@@ -7,29 +7,25 @@ struct HorizontalPodAutoscalerStrategy: SubresourceStrategy, RequestStrategy {
   typealias Object = HorizontalPodAutoscaler
   private typealias Older = HPAConversion.Older
 
-  var kinds: [ByteString] { ["autoscaling/HorizontalPodAutoscaler"] }
-
-  var typeRules: [TypeRule] {
-    [
-      .defaults(
-        AutoscalingV1HorizontalPodAutoscalerSpec.self, also: HorizontalPodAutoscalerSpec.self,
-        values: [\.minReplicas: 1]),
-      .computedDefaults(Older.self) { hpa, _ in HPAConversion.defaultTarget(&hpa) },
-      .computedDefaults(HorizontalPodAutoscalerSpec.self) { spec, _ in
-        defaultMetricsAndBehavior(&spec)
-      },
-      .fields(
-        AutoscalingV1CrossVersionObjectReference.self, also: CrossVersionObjectReference.self,
-        ContainerResourceMetricSource.self, HPAScalingPolicy.self, HPAScalingRules.self,
-        MetricIdentifier.self, MetricSpec.self, MetricTarget.self, ResourceMetricSource.self,
-        replacesSchema: true),
-      // Errors name the fields of v2, whatever the version of the request.
-      .check(Older.self) { checker, hpa in
-        checker.ifSet(\.spec, of: Object(HPAConversion.newer(hpa.raw))) { $0.checkHPA($1) }
-      },
-      .check(HorizontalPodAutoscalerSpec.self) { $0.checkHPA($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(
+      AutoscalingV1HorizontalPodAutoscalerSpec.self, also: HorizontalPodAutoscalerSpec.self,
+      values: [\.minReplicas: 1]),
+    .computedDefaults(Older.self) { hpa, _ in HPAConversion.defaultTarget(&hpa) },
+    .computedDefaults(HorizontalPodAutoscalerSpec.self) { spec, _ in
+      defaultMetricsAndBehavior(&spec)
+    },
+    .fields(
+      AutoscalingV1CrossVersionObjectReference.self, also: CrossVersionObjectReference.self,
+      ContainerResourceMetricSource.self, HPAScalingPolicy.self, HPAScalingRules.self,
+      MetricIdentifier.self, MetricSpec.self, MetricTarget.self, ResourceMetricSource.self,
+      replacesSchema: true),
+    // Errors name the fields of v2, whatever the version of the request.
+    .check(Older.self) { checker, hpa in
+      checker.ifSet(\.spec, of: Object(HPAConversion.newer(hpa.raw))) { $0.checkHPA($1) }
+    },
+    .check(HorizontalPodAutoscalerSpec.self) { $0.checkHPA($1) },
+  ]
 
   /// Makes a v1 status agree with the annotation that holds the current metrics, as a conversion to v2 and back does.
   func normalize(_ object: HorizontalPodAutoscaler) -> HorizontalPodAutoscaler {
@@ -58,11 +54,11 @@ struct HorizontalPodAutoscalerStrategy: SubresourceStrategy, RequestStrategy {
     HPAConversion.dropStatusAnnotations(&object)
   }
 
-  func validateStatus(of object: HorizontalPodAutoscaler) -> [FieldError] {
-    validateCounters(of: object, [\.status.currentReplicas, \.status.desiredReplicas])
+  func validateStatus(of object: HorizontalPodAutoscaler, _ checker: inout RuleChecker) {
+    checker.checkCounters(\.status.currentReplicas, \.status.desiredReplicas, of: object)
   }
 
-  private func defaultMetricsAndBehavior(_ spec: inout HorizontalPodAutoscalerSpec) {
+  private static func defaultMetricsAndBehavior(_ spec: inout HorizontalPodAutoscalerSpec) {
     if spec.metrics.isEmpty { spec.metrics = [HPAConversion.cpuMetric(target: 80)] }
     func policy(_ type: ByteString, _ value: Int64) -> Value {
       HPAScalingPolicy { ($0.type, $0.value, $0.periodSeconds) = (type, value, 15) }.raw
@@ -76,26 +72,20 @@ struct HorizontalPodAutoscalerStrategy: SubresourceStrategy, RequestStrategy {
 }
 
 extension HorizontalPodAutoscalerStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<HorizontalPodAutoscaler>] {
-    [
-      "Reference": { object, _ in
-        object.spec.scaleTargetRef.kind + "/" + object.spec.scaleTargetRef.name
-      },
-      "Targets": { object, _ in Self.targets(object) },
-      "MinPods": { object, _ in object.spec.printed(\.minReplicas, or: Cells.unset) },
-      "MaxPods": { object, _ in ByteString(object.spec.maxReplicas) },
-      "Replicas": { object, _ in ByteString(object.status.currentReplicas) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<HorizontalPodAutoscaler>] = [
+    "Reference": { object, _ in
+      object.spec.scaleTargetRef.kind + "/" + object.spec.scaleTargetRef.name
+    },
+    "Targets": { object, _ in Self.targets(object) },
+    "MinPods": { object, _ in object.spec.text(\.minReplicas, or: Cells.unset) },
+    "MaxPods": { object, _ in ByteString(object.spec.maxReplicas) },
+    "Replicas": { object, _ in ByteString(object.status.currentReplicas) },
+  ]
 
   /// Prints the first two metrics as `current/target`, followed by the number of further metrics.
   private static func targets(_ object: HorizontalPodAutoscaler) -> ByteString {
-    var texts: [ByteString] = []
-    let metrics = object.spec.metrics
-    let current = object.status.currentMetrics
-    for (index, metric) in metrics.enumerated() {
-      texts.append(target(metric, current.indices.contains(index) ? current[index] : nil))
-    }
+    let (metrics, current) = (object.spec.metrics, object.status.currentMetrics)
+    var texts = metrics.enumerated().map { target($1, current.dropFirst($0).first) }
     if metrics.isEmpty, let wanted = object.as(Older.self).spec.targetCPUUtilizationPercentage {
       let now = object.as(Older.self).status.currentCPUUtilizationPercentage
       texts.append("cpu: \(now.map { "\($0)%" } ?? Cells.unknown)/\(wanted)%")
@@ -123,6 +113,6 @@ extension HorizontalPodAutoscalerStrategy: TableStrategy {
     let isAverage = wanted.averageValue != nil || type == "Pods"
     let field: PartialKeyPath<MetricValueStatus> = isAverage ? \.averageValue : \.value
     let suffix = isAverage && (type == "External" || type == "Object") ? " (avg)" : ""
-    return "\(prefix)\(current.printed(field, or: Cells.unknown))/\(wanted.printed(field))\(suffix)"
+    return "\(prefix)\(current.text(field, or: Cells.unknown))/\(wanted.text(field))\(suffix)"
   }
 }

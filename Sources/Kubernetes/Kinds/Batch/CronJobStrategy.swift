@@ -6,37 +6,31 @@ internal import Primitives
 struct CronJobStrategy: ResourceStrategy {
   typealias Object = CronJob
 
-  var kinds: [ByteString] { ["batch/CronJob"] }
-
-  var traits: KindTraits {
-    KindTraits {
-      $0.generation = .countsChanges
-      $0.useOfNameInDNS = "Pod names and hostnames"
-      $0.podTemplatePath = (\CronJob.spec.jobTemplate).fieldNames
-    }
+  static let traits = KindTraits {
+    $0.generation = .countsChanges
+    $0.useOfNameInDNS = "Pod names and hostnames"
+    $0.podTemplatePath = (\CronJob.spec.jobTemplate).fieldNames
   }
 
   func warnings(for job: CronJob, replacing old: CronJob?) -> [ByteString] {
     JobStrategy.warnings(forSpec: job.spec.jobTemplate.spec, at: \CronJob.spec.jobTemplate.spec)
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(
-        CronJobSpec.self,
-        values: [
-          \.concurrencyPolicy: "Allow", \.suspend: false, \.successfulJobsHistoryLimit: 3,
-          \.failedJobsHistoryLimit: 1,
-        ]),
-      .fields(
-        CronJobSpec.self,
-        rules: [
-          \.successfulJobsHistoryLimit: .nonNegative, \.failedJobsHistoryLimit: .nonNegative,
-          \.startingDeadlineSeconds: .nonNegative,
-        ]),
-      .check(CronJobSpec.self) { $0.checkCronJob($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(
+      CronJobSpec.self,
+      values: [
+        \.concurrencyPolicy: "Allow", \.suspend: false, \.successfulJobsHistoryLimit: 3,
+        \.failedJobsHistoryLimit: 1,
+      ]),
+    .fields(
+      CronJobSpec.self,
+      rules: [
+        \.successfulJobsHistoryLimit: .nonNegative, \.failedJobsHistoryLimit: .nonNegative,
+        \.startingDeadlineSeconds: .nonNegative,
+      ]),
+    .check(CronJobSpec.self) { $0.checkCronJob($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -62,7 +56,7 @@ extension RuleChecker {
 }
 
 extension CronJobStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<CronJob>] {
+  static var cells: [ByteString: CellOf<CronJob>] {
     let own: [ByteString: CellOf<CronJob>] = [
       "Schedule": { job, _ in job.spec.schedule },
       "Timezone": { job, _ in Cells.text(job.spec.timeZone) },

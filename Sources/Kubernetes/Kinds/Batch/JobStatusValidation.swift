@@ -8,12 +8,8 @@ extension RuleChecker {
   /// Validates the status of a Job, which any controller named in `spec.managedBy` may write.
   mutating func checkJobStatus(of job: Job) {
     let status = job.status
-    for field: JobStatus.Field in [\.active, \.succeeded, \.failed, \.ready, \.terminating] {
-      check(status[field], .nonNegative, at: field)
-    }
-    if let ready = status.ready, ready > status.active {
-      invalid(\JobStatus.ready, .integer(ready), "cannot set more ready pods than active")
-    }
+    checkCounters(\.active, \.succeeded, \.failed, \.ready, \.terminating, of: status)
+    check(\.ready, of: status, max: status.active, "cannot set more ready pods than active")
     var seen: Set<ByteString> = []
     ifSet(\.uncountedTerminatedPods, of: status) { checker, pods in
       for list in [\UncountedTerminatedPods.succeeded, \.failed] {

@@ -6,24 +6,18 @@ internal import Primitives
 struct JobStrategy: SubresourceStrategy, SelectorStrategy {
   typealias Object = Job
 
-  var kinds: [ByteString] { ["batch/Job"] }
-
-  var traits: KindTraits {
-    KindTraits {
-      $0.generation = .countsChanges
-      $0.useOfNameInDNS = "Pod names and hostnames"
-      $0.podTemplatePath = (\Job.spec.template).fieldNames
-      $0.orphansDependentsByDefault = true
-      $0.hasMutableTemplate = false
-    }
+  static let traits = KindTraits {
+    $0.generation = .countsChanges
+    $0.useOfNameInDNS = "Pod names and hostnames"
+    $0.podTemplatePath = (\Job.spec.template).fieldNames
+    $0.orphansDependentsByDefault = true
+    $0.hasMutableTemplate = false
   }
 
-  var immutableFields: [ImmutableField<Job>] {
-    [
-      .init(\.spec.selector), .init(\.spec.completionMode), .init(\.spec.podFailurePolicy),
-      .init(\.spec.backoffLimitPerIndex), .init(\.spec.successPolicy), .init(\.spec.managedBy),
-    ]
-  }
+  static let immutableFields: [Object.Field] = [
+    \.spec.selector, \.spec.completionMode, \.spec.podFailurePolicy,
+    \.spec.backoffLimitPerIndex, \.spec.successPolicy, \.spec.managedBy,
+  ]
 
   func defaultMetadata(of job: Job) -> Job {
     job.changed { $0.shareLabels() }
@@ -44,25 +38,22 @@ struct JobStrategy: SubresourceStrategy, SelectorStrategy {
     job.shareLabels()
   }
 
-  func validateUpdate(from old: Job, to new: Job) -> [FieldError] {
+  func validateUpdate(from old: Job, to new: Job, _ checker: inout RuleChecker) {
     let (before, after) = (old.spec, new.spec)
-    guard before.isPresent, after.isPresent else { return [] }
-    return RuleChecker.collect(new, replacing: old) { checker in
-      if after.completionMode != .indexed {
-        checker.immutable(\.spec.completions, of: old, and: new)
-      } else if after.completions != nil, after.completions != before.completions, !after.isElastic
-      {
-        checker.invalid(
-          \.spec.completions, of: new, "can only be modified in tandem with spec.parallelism")
-      }
-      let isIdle =
-        before.suspend == true && old.status.active == 0
-        && (old.status.startTime == nil || old.hasCondition("Suspended"))
-      if !isIdle {
-        checker.immutable(\.spec.template, of: old, and: new)
-      } else if fixedPart(of: before.template.spec) != fixedPart(of: after.template.spec) {
-        checker.invalid(\.spec.template.spec, of: new, "field is immutable")
-      }
+    guard before.isPresent, after.isPresent else { return }
+    if after.completionMode != .indexed {
+      checker.immutable(\.spec.completions, of: old, and: new)
+    } else if after.completions != nil, after.completions != before.completions, !after.isElastic {
+      checker.invalid(
+        \.spec.completions, of: new, "can only be modified in tandem with spec.parallelism")
+    }
+    let isIdle =
+      before.suspend == true && old.status.active == 0
+      && (old.status.startTime == nil || old.hasCondition("Suspended"))
+    if !isIdle {
+      checker.immutable(\.spec.template, of: old, and: new)
+    } else if fixedPart(of: before.template.spec) != fixedPart(of: after.template.spec) {
+      checker.invalid(\.spec.template.spec, of: new, "field is immutable")
     }
   }
 
@@ -77,12 +68,11 @@ struct JobStrategy: SubresourceStrategy, SelectorStrategy {
     return pod
   }
 
-  func validate(_ subresource: ByteString, from old: Job, to new: Job) -> [FieldError] {
-    RuleChecker.collect(new, replacing: old) { checker in
-      checker.inside(\Job.status) {
-        $0.checkJobStatus(of: new)
-        $0.checkJobProgress(from: old, to: new)
-      }
+  func validate(_ subresource: ByteString, from old: Job, to new: Job, _ checker: inout RuleChecker)
+  {
+    checker.inside(\Job.status) {
+      $0.checkJobStatus(of: new)
+      $0.checkJobProgress(from: old, to: new)
     }
   }
 
@@ -108,25 +98,23 @@ struct JobStrategy: SubresourceStrategy, SelectorStrategy {
     "field label \(GoText.quoted(name)) not supported for batchv1.Job"
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(PodFailurePolicyOnPodConditionsPattern.self, values: [\.status: "True"]),
-      .computedDefaults(JobSpec.self) { spec, root in if root == .job { setDefaults(&spec) } },
-      .fields(
-        JobSpec.self, replacesSchema: true,
-        rules: [
-          \.parallelism: .nonNegative, \.completions: .nonNegative, \.backoffLimit: .nonNegative,
-          \.activeDeadlineSeconds: .nonNegative, \.ttlSecondsAfterFinished: .nonNegative,
-          \.backoffLimitPerIndex: .nonNegative, \.maxFailedIndexes: .nonNegative,
-        ]),
-      .fields(
-        PodFailurePolicyRule.self, also: PodFailurePolicyOnExitCodesRequirement.self,
-        PodFailurePolicyOnPodConditionsPattern.self, replacesSchema: true),
-      .check(JobSpec.self) { $0.checkJob($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(PodFailurePolicyOnPodConditionsPattern.self, values: [\.status: "True"]),
+    .computedDefaults(JobSpec.self) { spec, root in if root == .job { setDefaults(&spec) } },
+    .fields(
+      JobSpec.self, replacesSchema: true,
+      rules: [
+        \.parallelism: .nonNegative, \.completions: .nonNegative, \.backoffLimit: .nonNegative,
+        \.activeDeadlineSeconds: .nonNegative, \.ttlSecondsAfterFinished: .nonNegative,
+        \.backoffLimitPerIndex: .nonNegative, \.maxFailedIndexes: .nonNegative,
+      ]),
+    .fields(
+      PodFailurePolicyRule.self, also: PodFailurePolicyOnExitCodesRequirement.self,
+      PodFailurePolicyOnPodConditionsPattern.self, replacesSchema: true),
+    .check(JobSpec.self) { $0.checkJob($1) },
+  ]
 
-  private func setDefaults(_ spec: inout JobSpec) {
+  private static func setDefaults(_ spec: inout JobSpec) {
     if spec.completions == nil, spec.parallelism == nil { spec.completions = 1 }
     spec.setDefaults([
       \.parallelism: 1, \.backoffLimit: spec.backoffLimitPerIndex == nil ? 6 : 2_147_483_647,
@@ -175,7 +163,7 @@ extension Job {
 }
 
 extension JobStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<Job>] {
+  static var cells: [ByteString: CellOf<Job>] {
     let own: [ByteString: CellOf<Job>] = [
       "Status": { job, _ in
         if let end = ["Complete", "Failed"].first(where: { job.hasCondition($0) }) { return end }

@@ -14,7 +14,8 @@ extension RuleChecker {
     if spec.maxFailedIndexes != nil, spec.backoffLimitPerIndex == nil {
       required(\JobSpec.backoffLimitPerIndex, "when maxFailedIndexes is specified")
     }
-    if let manager = spec.managedBy { checkJobManager(manager) }
+    ifSet(\.managedBy, of: spec) { $0.checkDomainPrefixedPath($1, at: "") }
+    limit(\.managedBy, of: spec, bytes: 63)
     if spec.completionMode == .indexed {
       checkIndexedJob(spec)
     } else {
@@ -25,7 +26,7 @@ extension RuleChecker {
       }
     }
     ifSet(\.podFailurePolicy, of: spec) { checker, policy in
-      checker.limitJobRules(\.rules, of: policy)
+      checker.limit(\.rules, of: policy, items: 20)
       checker.each(\.rules, of: policy) { $0.checkFailureRule($2, of: spec) }
     }
     if kind == "batch/Job" { return checkJobSelector(spec) }
@@ -49,37 +50,11 @@ extension RuleChecker {
     }
   }
 
-  private mutating func checkJobManager(_ name: ByteString) {
-    let parts = name.parts(separatedBy: "/", maxSplits: 1)
-    if name.isEmpty {
-      required(\JobSpec.managedBy)
-    } else if parts.count != 2 || parts.contains("") {
-      invalid(
-        \JobSpec.managedBy, name, ["must be a domain-prefixed path (such as \"acme.io/foo\")"])
-    } else {
-      check(.string(parts[0]), .subdomain, at: \JobSpec.managedBy)
-      let isPath = parts[1].allSatisfy {
-        $0.isASCIIAlphanumeric || "/-._~%!$&'()*+,;=:".contains($0)
-      }
-      let rule = #"Invalid path (regex used for validation is '[A-Za-z0-9/\-._~%!$&'()*+,;=:]+')"#
-      if !isPath { invalid(\JobSpec.managedBy, parts[1], [rule]) }
-    }
-    if name.utf8.count > 63 { tooLong(\JobSpec.managedBy, bytesMax: 63) }
-  }
-
-  private mutating func limitJobRules<View: ObjectView>(
-    _ field: PartialKeyPath<View>, of owner: View, max: Int = 20
-  ) {
-    if let count = owner[field]?.elements?.count, count > max { tooMany(field, count, max: max) }
-  }
-
   // MARK: Indexed Jobs
 
   private mutating func checkIndexedJob(_ spec: JobSpec) {
     func limit(_ field: JobSpec.Field, to max: Int64, _ text: ByteString) {
-      if let number = spec[field]?.integerValue, number > max {
-        invalid(field, spec[field], "must be less than or equal to \(text)")
-      }
+      check(field, of: spec, max: max, "must be less than or equal to \(text)")
     }
     limit(\.parallelism, to: 100_000, "100000 when completion mode is Indexed")
     limit(\.maxFailedIndexes, to: 100_000, "100000")
@@ -88,9 +63,7 @@ extension RuleChecker {
     }
     limit(\.maxFailedIndexes, to: completions, "completions")
     if completions > 100_000, spec.backoffLimitPerIndex != nil {
-      if spec.maxFailedIndexes == nil {
-        required(\JobSpec.maxFailedIndexes, "must be specified when completions is above 100000")
-      }
+      require(\.maxFailedIndexes, of: spec, "must be specified when completions is above 100000")
       for field: JobSpec.Field in [\.parallelism, \.maxFailedIndexes] {
         limit(
           field, to: 10_000,
@@ -98,12 +71,10 @@ extension RuleChecker {
       }
     }
     ifSet(\.successPolicy, of: spec) { checker, policy in
-      if policy.rules.isEmpty {
-        checker.required(
-          \SuccessPolicy.rules,
-          "at least one rules must be specified when the successPolicy is specified")
-      }
-      checker.limitJobRules(\.rules, of: policy)
+      checker.require(
+        \.rules, of: policy,
+        "at least one rules must be specified when the successPolicy is specified")
+      checker.limit(\.rules, of: policy, items: 20)
       checker.each(\.rules, of: policy) { $0.checkSuccessRule($2, completions: completions) }
     }
     guard kind == "batch/Job", completions > 0 else { return }
@@ -126,11 +97,10 @@ extension RuleChecker {
     } else if rule.succeededCount == nil {
       required("", "at least one of succeededCount or succeededIndexes must be specified")
     }
-    guard let count = rule.succeededCount else { return }
-    check(.integer(count), .nonNegative, at: \SuccessPolicyRule.succeededCount)
-    for (max, title) in limits where count > max {
-      invalid(
-        \SuccessPolicyRule.succeededCount, .integer(count),
+    check(\.succeededCount, of: rule, .nonNegative)
+    for (max, title) in limits {
+      check(
+        \.succeededCount, of: rule, max: max,
         "must be less than or equal to \(max) (the number of \(title))")
     }
   }
@@ -156,7 +126,7 @@ extension RuleChecker {
       invalid(\.action, of: rule, "requires the backoffLimitPerIndex to be set")
     }
     ifSet(\.onExitCodes, of: rule) { $0.checkExitCodes($1, of: spec) }
-    limitJobRules(\.onPodConditions, of: rule)
+    limit(\.onPodConditions, of: rule, items: 20)
     each(\.onPodConditions, of: rule) { checker, _, pattern in
       checker.checkMembers(
         of: pattern, [\.type: .qualifiedName, \.status: .oneOf(["False", "True", "Unknown"])])
@@ -182,7 +152,7 @@ extension RuleChecker {
     }
     let values = codes.values
     if values.isEmpty { invalid(\ExitCodes.values, .array([]), "at least one value is required") }
-    limitJobRules(\.values, of: codes, max: 255)
+    limit(\.values, of: codes, items: 255)
     for (index, value) in values.enumerated() where value == 0 && codes.operator == .in {
       invalid(\ExitCodes.values[index], 0, "must not be 0 for the In operator")
     }

@@ -6,8 +6,7 @@ internal import Primitives
 struct CertificateSigningRequestStrategy: SubresourceStrategy, SelectorStrategy {
   typealias Object = CertificateSigningRequest
 
-  var kinds: [ByteString] { ["certificates.k8s.io/CertificateSigningRequest"] }
-  var traits: KindTraits { KindTraits { $0.nameRule = .pathSegment } }
+  static let traits = KindTraits { $0.nameRule = .pathSegment }
 
   func prepareForUpdate(_ request: inout Object, from old: Object, now: ByteString) {
     request.spec = old.spec
@@ -41,16 +40,18 @@ struct CertificateSigningRequestStrategy: SubresourceStrategy, SelectorStrategy 
     -> [FieldError]
   {
     guard let old else { return SigningRequestRules.errors(in: new) }
-    return SigningRequestRules.errors(from: old, to: new, subresource: subresource)
+    return RuleChecker.collect(new.raw) {
+      SigningRequestRules.checkStatus(from: old, to: new, subresource, &$0)
+    }
   }
 
   func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
     selectable(\.spec.signerName)
   }
 
-  var typeRules: [TypeRule] {
-    [.check(CertificateSigningRequestSpec.self) { $0.checkSigningRequest($1) }]
-  }
+  static let typeRules: [TypeRule] = [
+    .check(CertificateSigningRequestSpec.self) { $0.checkSigningRequest($1) }
+  ]
 }
 
 extension RuleChecker {
@@ -68,11 +69,9 @@ extension RuleChecker {
     checkRequestedSigner(spec.signerName)
     rejectRepeats(spec.usages.values, in: \CertificateSigningRequestSpec.usages)
     checkMembers(of: spec, [\.usages: .nonEmptyList, \.usages: .eachOf(Self.usages)])
-    if let seconds = spec.expirationSeconds, seconds < 600 {
-      invalid(
-        \.expirationSeconds, of: spec,
-        "may not specify a duration less than 600 seconds (10 minutes)")
-    }
+    check(
+      \.expirationSeconds, of: spec, min: 600,
+      "may not specify a duration less than 600 seconds (10 minutes)")
     let request = ByteString(decoding: Base64.decoded(spec.request) ?? [])
     if !request.contains("-----BEGIN CERTIFICATE REQUEST-----") {
       invalid(
@@ -109,19 +108,17 @@ extension RuleChecker {
 }
 
 extension CertificateSigningRequestStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<CertificateSigningRequest>] {
-    [
-      "SignerName": { request, _ in Cells.text(request.spec.signerName) },
-      "Requestor": { request, _ in request.spec.username },
-      "RequestedDuration": { request, _ in
-        request.spec.expirationSeconds.map(Age.text) ?? Cells.none
-      },
-      "Condition": { request, _ in
-        let has = SigningRequest(request.raw).has
-        let state = has("Denied") ? "Denied" : has("Approved") ? "Approved" : "Pending"
-        return state + (has("Failed") ? ",Failed" : "")
-          + (request.status.certificate.isEmpty ? "" : ",Issued")
-      },
-    ]
-  }
+  static let cells: [ByteString: CellOf<CertificateSigningRequest>] = [
+    "SignerName": { request, _ in Cells.text(request.spec.signerName) },
+    "Requestor": { request, _ in request.spec.username },
+    "RequestedDuration": { request, _ in
+      request.spec.expirationSeconds.map(Age.text) ?? Cells.none
+    },
+    "Condition": { request, _ in
+      let has = SigningRequest(request.raw).has
+      let state = has("Denied") ? "Denied" : has("Approved") ? "Approved" : "Pending"
+      return state + (has("Failed") ? ",Failed" : "")
+        + (request.status.certificate.isEmpty ? "" : ",Issued")
+    },
+  ]
 }

@@ -5,6 +5,6 @@ internal import Primitives
 struct ClusterTrustBundleStrategy: ResourceStrategy {
   typealias Object = GenericObject
 
-  var kinds: [ByteString] { ["certificates.k8s.io/ClusterTrustBundle"] }
-  var traits: KindTraits { KindTraits { $0.nameRule = .pathSegment } }
+  static let kinds = ["certificates.k8s.io/ClusterTrustBundle"]
+  static let traits = KindTraits { $0.nameRule = .pathSegment }
 }

@@ -48,34 +48,30 @@ enum SigningRequestRules {
   }
 
   /// Validates a change of the status through a subresource.
-  static func errors(from old: Request, to new: Request, subresource: ByteString?) -> [FieldError] {
-    guard old.status != new.status else { return [] }
-    let (before, after) = (SigningRequest(old.raw), SigningRequest(new.raw))
-    var errors = conditionErrors(new.status.conditions)
-    let field = \Request.status.conditions
+  static func checkStatus(
+    from old: Request, to new: Request, _ subresource: ByteString?, _ checker: inout RuleChecker
+  ) {
+    guard old.status != new.status else { return }
+    checkConditions(of: new, &checker)
+    let (field, certificate) = (\Request.status.conditions, \Request.status.certificate)
     func count(_ type: ByteString, in request: Request) -> Int {
       request.status.conditions.count { $0.type == type }
     }
     for type in final where count(type, in: new) < count(type, in: old) {
-      errors.append(
-        .forbidden(field, "updates may not remove a condition of type \(GoText.quoted(type))"))
+      checker.forbidden(field, "updates may not remove a condition of type \(GoText.quoted(type))")
     }
     for type in decisions
     where subresource != "approval" && count(type, in: new) > count(type, in: old) {
-      errors.append(
-        .forbidden(field, "updates may not add a condition of type \(GoText.quoted(type))"))
+      checker.forbidden(field, "updates may not add a condition of type \(GoText.quoted(type))")
     }
-    if !before.certificate.isEmpty, before.certificate != after.certificate {
-      errors.append(
-        .forbidden(
-          \Request.status.certificate, "updates may not modify existing certificate content"))
+    let (before, after) = (SigningRequest(old.raw).certificate, SigningRequest(new.raw).certificate)
+    if before == after { return }
+    if !before.isEmpty {
+      checker.forbidden(certificate, "updates may not modify existing certificate content")
     }
-    if before.certificate != after.certificate, !after.certificate.isEmpty,
-      let errorMessage = errorMessage(aboutCertificates: after.certificate)
-    {
-      errors.append(.invalid(\Request.status.certificate, "<certificate data>", errorMessage))
+    if !after.isEmpty, let errorMessage = errorMessage(aboutCertificates: after) {
+      checker.invalid(certificate, "<certificate data>", errorMessage)
     }
-    return errors
   }
 
   /// Returns why PEM data is not a certificate chain, with kube-apiserver's messages.
@@ -92,31 +88,18 @@ enum SigningRequestRules {
     return blocks.isEmpty ? "must contain at least one CERTIFICATE PEM block" : nil
   }
 
-  private static func conditionErrors(_ conditions: Conditions) -> [FieldError] {
-    var errors: [FieldError] = []
+  private static func checkConditions(of request: Request, _ checker: inout RuleChecker) {
     var seen: Set<ByteString> = []
-    for (index, condition) in conditions.enumerated() {
-      let field = "\(\Request.status.conditions)[\(index)]"
-      let (type, status) = (condition.type, condition.status)
-      let supported = final.contains(type) ? ["True"] : ["False", "True", "Unknown"]
-      if type.isEmpty { errors.append(.required("\(field).\(\Condition.type)")) }
-      if status.isEmpty {
-        errors.append(.required("\(field).\(\Condition.status)"))
-      } else if !supported.contains(status) {
-        errors.append(.unsupported("\(field).\(\Condition.status)", .string(status), supported))
-      }
+    checker.each(\.status.conditions, of: request) { checker, _, condition in
+      let type = condition.type
+      checker.require(\.type, of: condition)
+      checker.requireChoice(
+        \.status, of: condition, final.contains(type) ? ["True"] : ["False", "True", "Unknown"])
       if decisions.contains(type), seen.contains(type == "Denied" ? "Approved" : "Denied") {
-        errors.append(
-          .invalid(
-            \Request.status.conditions, .string(type),
-            "Approved and Denied conditions are mutually exclusive"))
+        let rule = "Approved and Denied conditions are mutually exclusive"
+        checker.outside { $0.invalid(\Request.status.conditions, type.raw, rule) }
       }
-      if !seen.insert(type).inserted {
-        errors.append(
-          FieldError(
-            .duplicate, "\(field).\(\Condition.type)", "Duplicate value: \(GoText.quoted(type))"))
-      }
+      if !seen.insert(type).inserted { checker.duplicate(\Condition.type, type.raw) }
     }
-    return errors
   }
 }

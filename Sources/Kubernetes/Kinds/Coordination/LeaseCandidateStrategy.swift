@@ -4,12 +4,10 @@ internal import Primitives
 struct LeaseCandidateStrategy: ResourceStrategy {
   typealias Object = GenericObject
 
-  var kinds: [ByteString] { ["coordination.k8s.io/LeaseCandidate"] }
+  static let kinds = ["coordination.k8s.io/LeaseCandidate"]
 
-  var traits: KindTraits {
-    KindTraits {
-      $0.allowsCreateOnUpdate = true
-      $0.allowsUnconditionalUpdate = false
-    }
+  static let traits = KindTraits {
+    $0.allowsCreateOnUpdate = true
+    $0.allowsUnconditionalUpdate = false
   }
 }

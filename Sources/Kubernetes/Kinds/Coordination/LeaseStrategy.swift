@@ -5,18 +5,15 @@ internal import Primitives
 struct LeaseStrategy: TableStrategy {
   typealias Object = Lease
 
-  var kinds: [ByteString] { ["coordination.k8s.io/Lease"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.allowsCreateOnUpdate = true
-      $0.allowsUnconditionalUpdate = false
-      $0.finalizerDomains = .optional
-    }
+  static let traits = KindTraits {
+    $0.allowsCreateOnUpdate = true
+    $0.allowsUnconditionalUpdate = false
+    $0.finalizerDomains = .optional
   }
 
-  var cells: [ByteString: CellOf<Lease>] {
-    ["Holder": { lease, _ in lease.spec.holderIdentity ?? "" }]
-  }
+  static let cells: [ByteString: CellOf<Lease>] = [
+    "Holder": { lease, _ in lease.spec.holderIdentity ?? "" }
+  ]
 
   func prepareForCreate(_ lease: inout Lease, now: ByteString) {
     prepareForUpdate(&lease, from: Lease(), now: now)
@@ -28,14 +25,12 @@ struct LeaseStrategy: TableStrategy {
     drop(disabled: \.spec.preferredHolder, of: &lease, old)
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .check(LeaseSpec.self) { checker, spec in
-        if let seconds = spec.leaseDurationSeconds, seconds <= 0 {
-          checker.invalid(\.leaseDurationSeconds, of: spec, "must be greater than 0")
-        }
-        checker.check(\.leaseTransitions, of: spec, .nonNegative)
+  static let typeRules: [TypeRule] = [
+    .check(LeaseSpec.self) { checker, spec in
+      if let seconds = spec.leaseDurationSeconds, seconds <= 0 {
+        checker.invalid(\.leaseDurationSeconds, of: spec, "must be greater than 0")
       }
-    ]
-  }
+      checker.check(\.leaseTransitions, of: spec, .nonNegative)
+    }
+  ]
 }

@@ -6,27 +6,23 @@ internal import Primitives
 struct ConfigMapStrategy: ResourceStrategy {
   typealias Object = ConfigMap
 
-  var kinds: [ByteString] { ["/ConfigMap"] }
-
-  func validateUpdate(from old: ConfigMap, to new: ConfigMap) -> [FieldError] {
-    validateImmutableData(old, new)
+  func validateUpdate(from old: ConfigMap, to new: ConfigMap, _ checker: inout RuleChecker) {
+    checker.checkImmutableData(old, new)
   }
 
-  var typeRules: [TypeRule] { [.check(ConfigMap.self) { $0.checkConfigMap($1) }] }
-}
-
-extension ResourceStrategy {
-  /// Validates the update of a ConfigMap or a Secret.
-  func validateImmutableData(_ old: ConfigMap, _ new: ConfigMap) -> [FieldError] {
-    guard old.immutable == true else { return [] }
-    let fields: [ConfigMap.Field] = [\.immutable, \.data, \.binaryData]
-    return fields.filter { old[$0] != new[$0] }.flatMap {
-      forbiddenUpdate($0, "field is immutable when `immutable` is set")
-    }
-  }
+  static let typeRules: [TypeRule] = [.check(ConfigMap.self) { $0.checkConfigMap($1) }]
 }
 
 extension RuleChecker {
+  /// Validates the update of a ConfigMap or a Secret.
+  mutating func checkImmutableData(_ old: ConfigMap, _ new: ConfigMap) {
+    guard old.immutable == true else { return }
+    for field: ConfigMap.Field in [\.immutable, \.data, \.binaryData] where old[field] != new[field]
+    {
+      forbidden(field, "field is immutable when `immutable` is set")
+    }
+  }
+
   mutating func checkConfigMap(_ map: ConfigMap) {
     let (texts, binaries) = (map.data, map.binaryData)
     for (key, _) in texts { checkDataKey(key, in: \ConfigMap.data) }
@@ -51,7 +47,7 @@ extension RuleChecker {
 }
 
 extension ConfigMapStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<ConfigMap>] {
-    ["Data": { map, _ in ByteString(map.data.count + map.binaryData.count) }]
-  }
+  static let cells: [ByteString: CellOf<ConfigMap>] = [
+    "Data": { map, _ in ByteString(map.data.count + map.binaryData.count) }
+  ]
 }

@@ -5,25 +5,24 @@ internal import Primitives
 struct EndpointsStrategy: ResourceStrategy {
   typealias Object = Endpoints
 
-  var kinds: [ByteString] { ["/Endpoints"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.allowsCreateOnUpdate = true
-      $0.warnsOnEveryUpdate = true
-    }
+  static let traits = KindTraits {
+    $0.allowsCreateOnUpdate = true
+    $0.warnsOnEveryUpdate = true
   }
 
   func warnings(for endpoints: Endpoints, replacing old: Endpoints?) -> [ByteString] {
     ["v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice"]
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(EndpointPort.self, values: [\.protocol: "TCP"]),
-      .fields(EndpointPort.self, also: EndpointAddress.self, replacesSchema: true),
-      .check(EndpointSubset.self) { $0.checkSubset($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(EndpointPort.self, values: [\.protocol: "TCP"]),
+    .fields(EndpointPort.self, also: EndpointAddress.self, replacesSchema: true),
+    .check(EndpointSubset.self) { $0.checkSubset($1) },
+  ]
+}
+
+extension FieldRule {
+  static let portProtocol = alwaysOneOf(["SCTP", "TCP", "UDP"])
 }
 
 extension RuleChecker {
@@ -48,16 +47,16 @@ extension RuleChecker {
 
   /// Validates what the ports of Endpoints and of a Service have in common.
   mutating func checkEndpointPort(_ port: EndpointPort, isOneOfMany: Bool) {
-    if isOneOfMany { require(strings: \.name, of: port) }
+    if isOneOfMany { require(\.name, of: port) }
     checkMembers(of: port, [\.name: .label, \.port: .port, \.protocol: .portProtocol])
     check(ifSet: \.appProtocol, of: port, .qualifiedName)
   }
 }
 
 extension EndpointsStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<Endpoints>] {
-    ["Endpoints": { endpoints, _ in Cells.endpoints(endpoints.raw) }]
-  }
+  static let cells: [ByteString: CellOf<Endpoints>] = [
+    "Endpoints": { endpoints, _ in Cells.endpoints(endpoints.raw) }
+  ]
 }
 
 extension Cells {

@@ -7,23 +7,21 @@ public import Primitives
 struct EventStrategy: SelectorStrategy, RequestStrategy {
   typealias Object = Event
 
-  var kinds: [ByteString] { ["/Event", "events.k8s.io/Event"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.allowsCreateOnUpdate = true
-      $0.isGarbageCollected = false
-      $0.errorGroup = ""
-      // Only `events.k8s.io` has the usual rules for names and finalizers.
-      $0.nameRule = .pathSegment
-      $0.finalizerDomains = .optional
-    }
+  static let kinds = ["/Event", "events.k8s.io/Event"]
+  static let traits = KindTraits {
+    $0.allowsCreateOnUpdate = true
+    $0.isGarbageCollected = false
+    $0.errorGroup = ""
+    // Only `events.k8s.io` has the usual rules for names and finalizers.
+    $0.nameRule = .pathSegment
+    $0.finalizerDomains = .optional
   }
 
   func validatesMetadataLast(in apiVersion: ByteString) -> Bool { apiVersion == "v1" }
 
   /// Through `events.k8s.io`, an update can change only the series. Errors use the field names of the core group.
-  func validateUpdate(from old: Event, to new: Event) -> [FieldError] {
-    guard new.apiVersion == "events.k8s.io/v1" else { return [] }
+  func validateUpdate(from old: Event, to new: Event, _ checker: inout RuleChecker) {
+    guard new.apiVersion == "events.k8s.io/v1" else { return }
     let (old, new) = (old.as(EventsV1Event.self), new.as(EventsV1Event.self))
     let fields: KeyValuePairs<PartialKeyPath<EventsV1Event>, AnyKeyPath?> = [
       \.regarding: \Event.involvedObject, \.note: \Event.message, \.deprecatedSource: \Event.source,
@@ -31,11 +29,8 @@ struct EventStrategy: SelectorStrategy, RequestStrategy {
       \.deprecatedLastTimestamp: \Event.lastTimestamp, \.reason: nil, \.type: nil, \.eventTime: nil,
       \.action: nil, \.related: nil, \.reportingController: nil, \.reportingInstance: nil,
     ]
-    return RuleChecker.collect(new) { checker in
-      for (field, name) in fields where !Value.isMissing(old[field]) || !Value.isMissing(new[field])
-      {
-        checker.immutable(name ?? field, from: old[field], to: new[field])
-      }
+    for (field, name) in fields where !Value.isMissing(old[field]) || !Value.isMissing(new[field]) {
+      checker.immutable(name ?? field, from: old[field], to: new[field])
     }
   }
 
@@ -59,14 +54,12 @@ struct EventStrategy: SelectorStrategy, RequestStrategy {
     return fields
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .check(Event.self) {
-        $0.checkEventOrigin($1, $1.involvedObject, \.reportingComponent, $1.message)
-      },
-      .check(EventsV1Event.self) { $0.checkEvent($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .check(Event.self) {
+      $0.checkEventOrigin($1, $1.involvedObject, \.reportingComponent, $1.message)
+    },
+    .check(EventsV1Event.self) { $0.checkEvent($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -76,10 +69,10 @@ extension RuleChecker {
     each(\.metadata.finalizers, of: event) { $0.checkQualifiedFinalizer($2, at: "") }
     ifSet(\.series, of: event) { checker, series in
       if series.count < 2 { checker.invalid(\EventSeries.count, "", ["should be at least 2"]) }
-      checker.require(strings: \.lastObservedTime, of: series)
+      checker.require(\.lastObservedTime, of: series)
     }
     guard isNew else { return }
-    require(strings: \.eventTime, of: event)
+    require(\.eventTime, of: event)
     if event.type != "Normal", event.type != "Warning" {
       invalid(\Event.type, "", ["has invalid value: \(event.type)"])
     }
@@ -109,7 +102,7 @@ extension RuleChecker {
     guard isModern else { return }
     checkMembers(of: view, [controller: .present, controller: .qualifiedName])
     for field in [\Event.reportingInstance, \.action, \.reason] {
-      require(strings: field, of: event)
+      require(field, of: event)
       if event.string(field).utf8.count > 128 {
         invalid(field, "", ["can have at most 128 characters"])
       }
@@ -121,22 +114,20 @@ extension RuleChecker {
 }
 
 extension EventStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<Event>] {
-    [
-      "Last Seen": { event, context in EventTimes(event.raw).last(context) },
-      "First Seen": { event, context in EventTimes(event.raw).first(context) },
-      "Count": { event, _ in ByteString(EventTimes(event.raw).count) },
-      "Type": { event, _ in event.type },
-      "Reason": { event, _ in event.reason },
-      "Object": { event, _ in
-        let (kind, name) = (event.subject.kind.lowercased(), event.subject.name)
-        return name.isEmpty ? kind : "\(kind)/\(name)"
-      },
-      "Subobject": { event, _ in event.subject.fieldPath },
-      "Source": { event, _ in Cells.source(ofEvent: event.raw) },
-      "Message": { event, _ in Cells.message(ofEvent: event.raw) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<Event>] = [
+    "Last Seen": { event, context in EventTimes(event.raw).last(context) },
+    "First Seen": { event, context in EventTimes(event.raw).first(context) },
+    "Count": { event, _ in ByteString(EventTimes(event.raw).count) },
+    "Type": { event, _ in event.type },
+    "Reason": { event, _ in event.reason },
+    "Object": { event, _ in
+      let (kind, name) = (event.subject.kind.lowercased(), event.subject.name)
+      return name.isEmpty ? kind : "\(kind)/\(name)"
+    },
+    "Subobject": { event, _ in event.subject.fieldPath },
+    "Source": { event, _ in Cells.source(ofEvent: event.raw) },
+    "Message": { event, _ in Cells.message(ofEvent: event.raw) },
+  ]
 }
 
 // Cells accept the field names of both the core group and `events.k8s.io`.

@@ -6,24 +6,23 @@ internal import Primitives
 struct LimitRangeStrategy: ResourceStrategy {
   typealias Object = LimitRange
 
-  var kinds: [ByteString] { ["/LimitRange"] }
-  var traits: KindTraits { KindTraits { $0.allowsCreateOnUpdate = true } }
+  static let traits = KindTraits { $0.allowsCreateOnUpdate = true }
 
-  var typeRules: [TypeRule] {
-    [
-      // A container's missing default limits and requests follow from the other bounds.
-      .computedDefaults(LimitRangeItem.self) { item, _ in
-        guard item.type == "Container" else { return }
-        item.default = filled(item.default, from: item.max)
-        item.defaultRequest = filled(
-          filled(item.defaultRequest, from: item.default), from: item.min)
-      },
-      .fields(LimitRangeItem.self, rules: [\.type: .custom]),
-      .check(LimitRangeSpec.self) { $0.checkLimitRange($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    // A container's missing default limits and requests follow from the other bounds.
+    .computedDefaults(LimitRangeItem.self) { item, _ in
+      guard item.type == "Container" else { return }
+      item.default = filled(item.default, from: item.max)
+      item.defaultRequest = filled(
+        filled(item.defaultRequest, from: item.default), from: item.min)
+    },
+    .fields(LimitRangeItem.self, rules: [\.type: .custom]),
+    .check(LimitRangeSpec.self) { $0.checkLimitRange($1) },
+  ]
 
-  private func filled(_ quantities: MapView<Value>, from other: MapView<Value>) -> MapView<Value> {
+  private static func filled(_ quantities: MapView<Value>, from other: MapView<Value>) -> MapView<
+    Value
+  > {
     other.reduce(into: quantities) { if $0[$1.key] == nil { $0[$1.key] = $1.value } }
   }
 }
@@ -106,7 +105,7 @@ extension RuleChecker {
           field, .string(text), "ratio \(text) is greater than max/min = \(Self.fixed(spread))")
       }
     }
-    if Self.isHugePages(name) || name.contains("/") && !name.contains("kubernetes.io/"),
+    if Self.isHugePages(name) || !Self.isNative(name),
       let limit = bounds[\.default], let request = bounds[\.defaultRequest],
       limit.billionths != request.billionths
     {

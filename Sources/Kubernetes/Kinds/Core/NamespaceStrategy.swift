@@ -6,8 +6,7 @@ internal import Primitives
 struct NamespaceStrategy: SubresourceStrategy, SelectorStrategy, DeletionStrategy {
   typealias Object = Namespace
 
-  var kinds: [ByteString] { ["/Namespace"] }
-  var traits: KindTraits { KindTraits { $0.nameRule = .label } }
+  static let traits = KindTraits { $0.nameRule = .label }
 
   /// Sets the label `kubernetes.io/metadata.name`.
   func defaultMetadata(of namespace: Namespace) -> Namespace {
@@ -39,30 +38,28 @@ struct NamespaceStrategy: SubresourceStrategy, SelectorStrategy, DeletionStrateg
     }
   }
 
-  func validate(_ subresource: ByteString, from old: Namespace, to new: Namespace) -> [FieldError] {
-    guard subresource == "finalize" else { return [] }
-    return RuleChecker.collect(new) { checker in
-      checker.each(\.spec.finalizers, of: new) { $0.checkNamespaceFinalizer($2, at: "") }
-    }
+  func validate(
+    _ subresource: ByteString, from old: Namespace, to new: Namespace, _ checker: inout RuleChecker
+  ) {
+    guard subresource == "finalize" else { return }
+    checker.each(\.spec.finalizers, of: new) { $0.checkNamespaceFinalizer($2, at: "") }
   }
 
-  func validateStatus(of namespace: Namespace) -> [FieldError] {
+  func validateStatus(of namespace: Namespace, _ checker: inout RuleChecker) {
     let isDeleted = namespace.metadata.deletionTimestamp != nil
     let (phase, state) = isDeleted ? ("Terminating", "not empty") : ("Active", "empty")
-    if namespace.status.phase.rawValue == phase { return [] }
+    if namespace.status.phase.rawValue == phase { return }
     // kube-apiserver capitalizes the field in this error.
-    return [
-      .invalid(
-        "\(\Namespace.status).Phase", namespace[\.status.phase],
-        "may only be '\(phase)' if `deletionTimestamp` is \(state)")
-    ]
+    checker.invalid(
+      "\(\Namespace.status).Phase", namespace[\.status.phase],
+      "may only be '\(phase)' if `deletionTimestamp` is \(state)")
   }
 
   func validateContent(of new: Namespace, replacing old: Namespace?, subresource: ByteString?)
     -> [FieldError]
   {
     func errors(in namespace: Namespace) -> [FieldError] {
-      RuleChecker.collect(namespace) { $0.checkSecurityLevels(namespace.metadata.labels) }
+      RuleChecker.collect(namespace.raw) { $0.checkSecurityLevels(namespace.metadata.labels) }
     }
     return errors(in: new).ratcheted { old.map(errors) ?? [] }
   }
@@ -84,16 +81,14 @@ struct NamespaceStrategy: SubresourceStrategy, SelectorStrategy, DeletionStrateg
     return .pending(namespace.raw)
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(NamespaceStatus.self, values: [\.phase: "Active"]),
-      .check(NamespaceSpec.self) { checker, spec in
-        for name in spec.finalizers where checker.isNew {
-          checker.checkNamespaceFinalizer(name, at: \NamespaceSpec.finalizers)
-        }
-      },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(NamespaceStatus.self, values: [\.phase: "Active"]),
+    .check(NamespaceSpec.self) { checker, spec in
+      for name in spec.finalizers where checker.isNew {
+        checker.checkNamespaceFinalizer(name, at: \NamespaceSpec.finalizers)
+      }
+    },
+  ]
 }
 
 extension RuleChecker {
@@ -104,7 +99,7 @@ extension RuleChecker {
 }
 
 extension NamespaceStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<Namespace>] {
-    ["Status": { namespace, _ in namespace.status.phase.rawValue }]
-  }
+  static let cells: [ByteString: CellOf<Namespace>] = [
+    "Status": { namespace, _ in namespace.status.phase.rawValue }
+  ]
 }

@@ -6,13 +6,10 @@ internal import Primitives
 struct NodeStrategy: SubresourceStrategy, SelectorStrategy, RequestStrategy {
   typealias Object = Node
 
-  var kinds: [ByteString] { ["/Node"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.warnsOnEveryUpdate = true
-      $0.keepsStatusOnCreate = true
-      $0.unreadByStatus = [(\Node.status.images).fieldNames]
-    }
+  static let traits = KindTraits {
+    $0.warnsOnEveryUpdate = true
+    $0.keepsStatusOnCreate = true
+    $0.unreadByStatus = [(\Node.status.images).fieldNames]
   }
 
   func prepareForCreate(_ node: inout Node, now: ByteString) {
@@ -34,12 +31,10 @@ struct NodeStrategy: SubresourceStrategy, SelectorStrategy, RequestStrategy {
     if node.spec.isPresent, !kept.isEmpty { node.spec.taints += kept }
   }
 
-  func validateUpdate(from old: Node, to new: Node) -> [FieldError] {
+  func validateUpdate(from old: Node, to new: Node, _ checker: inout RuleChecker) {
     let (before, spec) = (old.spec, new.spec)
-    var errors: [FieldError] = []
     func forbid(_ field: AnyKeyPath, _ name: ByteString) {
-      errors += forbiddenUpdate(
-        field, "node updates may not change \(name) except from \"\" to valid")
+      checker.forbidden(field, "node updates may not change \(name) except from \"\" to valid")
     }
     if !before.podCIDRs.isEmpty, before.podCIDRs != spec.podCIDRs {
       forbid(\Node.spec.podCIDRs, "podCIDR")
@@ -48,14 +43,14 @@ struct NodeStrategy: SubresourceStrategy, SelectorStrategy, RequestStrategy {
       forbid(\Node.spec.providerID, "providerID")
     }
     if before.externalID != spec.externalID {
-      errors += forbiddenUpdate(\Node.spec.externalID, "may not be updated")
+      checker.forbidden(\Node.spec.externalID, "may not be updated")
     }
-    return errors
   }
 
-  func validate(_ subresource: ByteString, from old: Node, to new: Node) -> [FieldError] {
-    guard subresource == "status" else { return [] }
-    return RuleChecker.collect(new) { $0.checkNodeStatus(of: new, replacing: old.status) }
+  func validate(
+    _ subresource: ByteString, from old: Node, to new: Node, _ checker: inout RuleChecker
+  ) {
+    if subresource == "status" { checker.checkNodeStatus(of: new, replacing: old.status) }
   }
 
   func warnings(for node: Node, replacing old: Node?) -> [ByteString] {
@@ -67,21 +62,19 @@ struct NodeStrategy: SubresourceStrategy, SelectorStrategy, RequestStrategy {
     ["\(\Node.spec.unschedulable)": SelectableField(\Node.spec.unschedulable, missing: "false")]
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .computedDefaults(NodeSpec.self) { spec, _ in
-        // `podCIDR` is the first element of `podCIDRs`, and wins if they disagree.
-        let (range, first) = (spec.podCIDR, spec.podCIDRs.first ?? "")
-        if range == first { return }
-        if range.isEmpty { spec.podCIDR = first } else { spec.podCIDRs = [range] }
-      },
-      .computedDefaults(NodeStatus.self) { status, _ in
-        if status.allocatable.isEmpty { status.allocatable = status.capacity }
-      },
-      .fields(Taint.self, also: ConfigMapNodeConfigSource.self, replacesSchema: true),
-      .check(Node.self) { $0.checkNode($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .computedDefaults(NodeSpec.self) { spec, _ in
+      // `podCIDR` is the first element of `podCIDRs`, and wins if they disagree.
+      let (range, first) = (spec.podCIDR, spec.podCIDRs.first ?? "")
+      if range == first { return }
+      if range.isEmpty { spec.podCIDR = first } else { spec.podCIDRs = [range] }
+    },
+    .computedDefaults(NodeStatus.self) { status, _ in
+      if status.allocatable.isEmpty { status.allocatable = status.capacity }
+    },
+    .fields(Taint.self, also: ConfigMapNodeConfigSource.self, replacesSchema: true),
+    .check(Node.self) { $0.checkNode($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -172,35 +165,33 @@ extension RuleChecker {
 }
 
 extension NodeStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<Node>] {
-    [
-      "Status": { node, _ in
-        let ready = node.status.conditions.first { $0.type == "Ready" }
-        let state = ready.map { $0.status == "True" ? "Ready" : "NotReady" } ?? "Unknown"
-        return node.spec.unschedulable ? state + ",SchedulingDisabled" : state
-      },
-      "Roles": { node, _ in
-        let mark = "node-role.kubernetes.io/"
-        var roles: Set = [node.metadata.labels["kubernetes.io/role"] ?? ""]
-        for key in node.metadata.labels.keys where key.hasPrefix(mark) {
-          roles.insert(ByteString(key.dropFirst(mark.count)))
-        }
-        return Cells.list(roles.subtracting([""]).sorted())
-      },
-      "Version": { node, _ in node.status.nodeInfo.kubeletVersion },
-      "Internal-IP": { node, _ in address(node, "InternalIP") },
-      "External-IP": { node, _ in address(node, "ExternalIP") },
-      "OS-Image": { node, _ in Cells.text(node.status.nodeInfo.osImage, or: Cells.unknown) },
-      "Kernel-Version": { node, _ in
-        Cells.text(node.status.nodeInfo.kernelVersion, or: Cells.unknown)
-      },
-      "Container-Runtime": { node, _ in
-        Cells.text(node.status.nodeInfo.containerRuntimeVersion, or: Cells.unknown)
-      },
-    ]
-  }
+  static let cells: [ByteString: CellOf<Node>] = [
+    "Status": { node, _ in
+      let ready = node.status.conditions.first { $0.type == "Ready" }
+      let state = ready.map { $0.status == "True" ? "Ready" : "NotReady" } ?? "Unknown"
+      return node.spec.unschedulable ? state + ",SchedulingDisabled" : state
+    },
+    "Roles": { node, _ in
+      let mark = "node-role.kubernetes.io/"
+      var roles: Set = [node.metadata.labels["kubernetes.io/role"] ?? ""]
+      for key in node.metadata.labels.keys where key.hasPrefix(mark) {
+        roles.insert(ByteString(key.dropFirst(mark.count)))
+      }
+      return Cells.list(roles.subtracting([""]).sorted())
+    },
+    "Version": { node, _ in node.status.nodeInfo.kubeletVersion },
+    "Internal-IP": { node, _ in address(node, "InternalIP") },
+    "External-IP": { node, _ in address(node, "ExternalIP") },
+    "OS-Image": { node, _ in Cells.text(node.status.nodeInfo.osImage, or: Cells.unknown) },
+    "Kernel-Version": { node, _ in
+      Cells.text(node.status.nodeInfo.kernelVersion, or: Cells.unknown)
+    },
+    "Container-Runtime": { node, _ in
+      Cells.text(node.status.nodeInfo.containerRuntimeVersion, or: Cells.unknown)
+    },
+  ]
 
-  private func address(_ node: Node, _ type: ByteString) -> ByteString {
+  private static func address(_ node: Node, _ type: ByteString) -> ByteString {
     node.status.addresses.first { $0.type == type }?.address ?? Cells.none
   }
 }

@@ -6,12 +6,9 @@ internal import Primitives
 struct PersistentVolumeClaimStrategy: SubresourceStrategy {
   typealias Object = PersistentVolumeClaim
 
-  var kinds: [ByteString] { ["/PersistentVolumeClaim"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.returnsDeletedObject = true
-      $0.warnsOnEveryUpdate = true
-    }
+  static let traits = KindTraits {
+    $0.returnsDeletedObject = true
+    $0.warnsOnEveryUpdate = true
   }
 
   func prepareForCreate(_ claim: inout PersistentVolumeClaim, now: ByteString) {
@@ -39,14 +36,11 @@ struct PersistentVolumeClaimStrategy: SubresourceStrategy {
 
   static let classAnnotation = "volume.beta.kubernetes.io/storage-class"
 
-  func validateUpdate(from old: PersistentVolumeClaim, to new: PersistentVolumeClaim)
-    -> [FieldError]
-  {
-    guard old.spec.isPresent, new.spec.isPresent else { return [] }
+  func validateUpdate(from old: Object, to new: Object, _ checker: inout RuleChecker) {
+    guard old.spec.isPresent, new.spec.isPresent else { return }
     let before = old.spec.withBothDataSources
     var spec = new.spec
-    var errors: [FieldError] = []
-    var changeable: [PersistentVolumeClaimSpec.Field] =
+    var changeable: [PartialKeyPath<PersistentVolumeClaimSpec>] =
       before.volumeName.isEmpty ? [\.volumeName] : []
     // A claim without a class can get one. If the legacy annotation names a class, the field can replace it.
     let legacy = old.metadata.annotations[Self.classAnnotation]
@@ -58,35 +52,34 @@ struct PersistentVolumeClaimStrategy: SubresourceStrategy {
     if legacy ?? "" != annotation ?? "", !(getsClass && annotation == nil), old.status == new.status
     {
       let field = "\(\Object.metadata.annotations).\(Self.classAnnotation)"
-      errors.append(.invalid(field, .string(annotation ?? ""), "field is immutable"))
+      checker.invalid(field, .string(annotation ?? ""), "field is immutable")
     }
     let (oldSize, size) = (before.resources.requests["storage"], spec.resources.requests["storage"])
     if old.status.phase == .bound {
       changeable.append(\.volumeAttributesClassName)
       spec[\.resources.requests] = spec[\.resources.requests]?.with("storage", oldSize)
     }
-    let changed = changedFields(before.raw, spec.raw, except: Set(changeable.map { $0.fieldPath }))
+    let changed = before.changedFields(in: spec, except: changeable)
     if !changed.isEmpty {
-      errors += forbiddenUpdate(
+      checker.forbidden(
         \Object.spec,
         "spec is immutable after creation except resources.requests and volumeAttributesClassName for "
           + "bound claims", changed: changed)
     }
     if isLess(size, than: oldSize), !isLess(old.status.capacity["storage"], than: size) {
-      errors += forbiddenUpdate(
+      checker.forbidden(
         "\(\Object.spec.resources.requests).storage", "field can not be less than status.capacity")
     }
-    errors += RuleChecker.collect(new) { $0.immutable(\.volumeMode, of: before, and: spec) }
+    checker.immutable(\.volumeMode, of: before, and: spec)
     let attributes = spec.volumeAttributesClassName
     if attributes ?? "" == "", attributes != before.volumeAttributesClassName,
       old.status.currentVolumeAttributesClassName != nil
     {
-      errors += forbiddenUpdate(
+      checker.forbidden(
         \Object.spec.volumeAttributesClassName,
         "update to \(attributes == nil ? "nil" : "empty string") is forbidden when "
           + "status.currentVolumeAttributesClassName is not nil")
     }
-    return errors
   }
 
   /// Compares two sizes. Update rules also see them as integer billionths, which can exceed the range of a Quantity.
@@ -97,8 +90,8 @@ struct PersistentVolumeClaimStrategy: SubresourceStrategy {
     return size?.quantityValue ?? 0 < other?.quantityValue ?? 0
   }
 
-  func validateStatus(of claim: PersistentVolumeClaim) -> [FieldError] {
-    RuleChecker.collect(claim) { $0.ifSet(\.status, of: claim) { $0.checkClaimStatus($1) } }
+  func validateStatus(of claim: PersistentVolumeClaim, _ checker: inout RuleChecker) {
+    checker.ifSet(\.status, of: claim) { $0.checkClaimStatus($1) }
   }
 
   func warnings(for claim: PersistentVolumeClaim, replacing old: PersistentVolumeClaim?)
@@ -122,23 +115,21 @@ struct PersistentVolumeClaimStrategy: SubresourceStrategy {
     ]
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(PersistentVolumeClaimSpec.self, values: [\.volumeMode: "Filesystem"]),
-      .defaults(
-        PersistentVolumeClaimStatus.self, also: PersistentVolumeStatus.self,
-        values: [\.phase: "Pending"]),
-      .fields(
-        PersistentVolumeClaimSpec.self,
-        rules: [
-          \.storageClassName: .subdomain, \.volumeAttributesClassName: .subdomain,
-          \.volumeMode: .alwaysOneOf(["Block", "Filesystem"]),
-        ]),
-      .fields(
-        TypedLocalObjectReference.self, also: TypedObjectReference.self, replacesSchema: true),
-      .check(PersistentVolumeClaimSpec.self) { $0.checkClaim($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(PersistentVolumeClaimSpec.self, values: [\.volumeMode: "Filesystem"]),
+    .defaults(
+      PersistentVolumeClaimStatus.self, also: PersistentVolumeStatus.self,
+      values: [\.phase: "Pending"]),
+    .fields(
+      PersistentVolumeClaimSpec.self,
+      rules: [
+        \.storageClassName: .subdomain, \.volumeAttributesClassName: .subdomain,
+        \.volumeMode: .alwaysOneOf(["Block", "Filesystem"]),
+      ]),
+    .fields(
+      TypedLocalObjectReference.self, also: TypedObjectReference.self, replacesSchema: true),
+    .check(PersistentVolumeClaimSpec.self) { $0.checkClaim($1) },
+  ]
 }
 
 extension PersistentVolumeClaimSpec {
@@ -171,7 +162,7 @@ extension RuleChecker {
     for field: PersistentVolumeClaimSpec.Field in [\.dataSource, \.dataSourceRef] {
       guard let source = spec[field].map(TypedObjectReference.init(raw:)) else { continue }
       inside(field) { checker in
-        checker.require(strings: \.name, \.kind, of: source)
+        checker.require(\.name, \.kind, of: source)
         if source.apiGroup ?? "" == "", source.kind != "PersistentVolumeClaim" {
           checker.invalid(
             "", source[\.kind],
@@ -233,7 +224,7 @@ extension RuleChecker {
   private mutating func checkClaimResource(_ name: ByteString, at field: AnyKeyPath) -> Bool {
     if !NameRules.isQualifiedName(name) {
       check(.string(name), .qualifiedName, at: field)
-    } else if name == "storage" || name.contains("/") && !name.contains("kubernetes.io/") {
+    } else if name == "storage" || !Self.isNative(name) {
       return true
     } else {
       unsupported(field, .string(name), ["storage"])
@@ -243,23 +234,21 @@ extension RuleChecker {
 }
 
 extension PersistentVolumeClaimStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<PersistentVolumeClaim>] {
-    [
-      "Status": { claim, _ in Cells.phase(claim.status.phase.rawValue, claim.metadata) },
-      "Volume": { claim, _ in claim.spec.volumeName },
-      // The bound volume's capacity, not the requested size.
-      "Capacity": { claim, _ in
-        claim.spec.volumeName.isEmpty ? "" : claim.status.capacity.raw.string("storage", or: "0")
-      },
-      "Access Modes": { claim, _ in
-        claim.spec.volumeName.isEmpty ? "" : Cells.modes(claim.status.accessModes)
-      },
-      "StorageClass": { claim, _ in Cells.storageClass(claim.spec.storageClassName, claim.metadata)
-      },
-      "VolumeAttributesClass": { claim, _ in
-        Cells.text(claim.spec.volumeAttributesClassName, or: Cells.unset)
-      },
-      "VolumeMode": { claim, _ in Cells.text(claim.spec.volumeMode?.rawValue, or: Cells.unset) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<PersistentVolumeClaim>] = [
+    "Status": { claim, _ in Cells.phase(claim.status.phase.rawValue, claim.metadata) },
+    "Volume": { claim, _ in claim.spec.volumeName },
+    // The bound volume's capacity, not the requested size.
+    "Capacity": { claim, _ in
+      claim.spec.volumeName.isEmpty ? "" : claim.status.capacity.raw.string("storage", or: "0")
+    },
+    "Access Modes": { claim, _ in
+      claim.spec.volumeName.isEmpty ? "" : Cells.modes(claim.status.accessModes)
+    },
+    "StorageClass": { claim, _ in Cells.storageClass(claim.spec.storageClassName, claim.metadata)
+    },
+    "VolumeAttributesClass": { claim, _ in
+      Cells.text(claim.spec.volumeAttributesClassName, or: Cells.unset)
+    },
+    "VolumeMode": { claim, _ in Cells.text(claim.spec.volumeMode?.rawValue, or: Cells.unset) },
+  ]
 }

@@ -6,12 +6,9 @@ internal import Primitives
 struct PersistentVolumeStrategy: ResourceStrategy {
   typealias Object = PersistentVolume
 
-  var kinds: [ByteString] { ["/PersistentVolume"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.returnsDeletedObject = true
-      $0.warnsOnEveryUpdate = true
-    }
+  static let traits = KindTraits {
+    $0.returnsDeletedObject = true
+    $0.warnsOnEveryUpdate = true
   }
 
   func prepareForCreate(_ volume: inout PersistentVolume, now: ByteString) {
@@ -27,26 +24,24 @@ struct PersistentVolumeStrategy: ResourceStrategy {
     volume.status.lastPhaseTransitionTime = volume.status.phase == old.status.phase ? before : now
   }
 
-  func validateUpdate(from old: PersistentVolume, to new: PersistentVolume) -> [FieldError] {
-    guard old.spec.isPresent, new.spec.isPresent else { return [] }
+  func validateUpdate(from old: Object, to new: Object, _ checker: inout RuleChecker) {
+    guard old.spec.isPresent, new.spec.isPresent else { return }
     let before = old.spec
     var spec = new.spec
     // The secret for expansion can be added to an existing volume.
     if before.csi?.controllerExpandSecretRef == nil { spec.csi?.controllerExpandSecretRef = nil }
-    return RuleChecker.collect(new) { checker in
-      if RuleChecker.persistentSources.contains(where: { before[$0] != spec[$0] }) {
-        let field = "\(\Object.spec).persistentvolumesource"
-        checker.forbidden(field, "\(field) is immutable after creation")
-      }
-      checker.immutable(\.volumeMode, of: before, and: spec)
-      if let affinity = before.nodeAffinity, !isSameAffinity(affinity.raw, spec.nodeAffinity?.raw) {
-        checker.invalid(
-          \.nodeAffinity, of: spec, "field is immutable, except for updating from beta label to GA")
-      }
-      if before.volumeAttributesClassName != nil, spec.volumeAttributesClassName == nil {
-        checker.forbidden(
-          \Object.spec.volumeAttributesClassName, "update from non-nil value to nil is forbidden")
-      }
+    if RuleChecker.persistentSources.contains(where: { before[$0] != spec[$0] }) {
+      let field = "\(\Object.spec).persistentvolumesource"
+      checker.forbidden(field, "\(field) is immutable after creation")
+    }
+    checker.immutable(\.volumeMode, of: before, and: spec)
+    if let affinity = before.nodeAffinity, !isSameAffinity(affinity.raw, spec.nodeAffinity?.raw) {
+      checker.invalid(
+        \.nodeAffinity, of: spec, "field is immutable, except for updating from beta label to GA")
+    }
+    if before.volumeAttributesClassName != nil, spec.volumeAttributesClassName == nil {
+      checker.forbidden(
+        \Object.spec.volumeAttributesClassName, "update from non-nil value to nil is forbidden")
     }
   }
 
@@ -92,52 +87,48 @@ struct PersistentVolumeStrategy: ResourceStrategy {
 
   private static let optionsAnnotation = "volume.beta.kubernetes.io/mount-options"
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(HostPathVolumeSource.self, values: [\.type: ""]),
-      .defaults(
-        AzureDiskVolumeSource.self,
-        values: [\.cachingMode: "ReadWrite", \.fsType: "ext4", \.kind: "Shared", \.readOnly: false]),
-      // These defaults do not apply to the same `spec` inside a VolumeAttachment.
-      .computedDefaults(PersistentVolume.self) { volume, _ in
-        guard volume.spec.isPresent else { return }
-        volume.spec.setDefaults([
-          \.volumeMode: "Filesystem", \.persistentVolumeReclaimPolicy: "Retain",
-        ])
-      },
-      .fields(
-        PersistentVolumeSpec.self, also: LocalVolumeSource.self,
-        AzureFilePersistentVolumeSource.self, CSIPersistentVolumeSource.self,
-        CinderPersistentVolumeSource.self, FlexPersistentVolumeSource.self,
-        GlusterfsPersistentVolumeSource.self, ISCSIPersistentVolumeSource.self,
-        RBDPersistentVolumeSource.self, ScaleIOPersistentVolumeSource.self, replacesSchema: true),
-      .check(PersistentVolume.self) { checker, volume in
-        checker.inside(\Object.spec) { $0.checkPersistentVolume(volume.spec) }
-      },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(HostPathVolumeSource.self, values: [\.type: ""]),
+    .defaults(
+      AzureDiskVolumeSource.self,
+      values: [\.cachingMode: "ReadWrite", \.fsType: "ext4", \.kind: "Shared", \.readOnly: false]),
+    // These defaults do not apply to the same `spec` inside a VolumeAttachment.
+    .computedDefaults(PersistentVolume.self) { volume, _ in
+      guard volume.spec.isPresent else { return }
+      volume.spec.setDefaults([
+        \.volumeMode: "Filesystem", \.persistentVolumeReclaimPolicy: "Retain",
+      ])
+    },
+    .fields(
+      PersistentVolumeSpec.self, also: LocalVolumeSource.self,
+      AzureFilePersistentVolumeSource.self, CSIPersistentVolumeSource.self,
+      CinderPersistentVolumeSource.self, FlexPersistentVolumeSource.self,
+      GlusterfsPersistentVolumeSource.self, ISCSIPersistentVolumeSource.self,
+      RBDPersistentVolumeSource.self, ScaleIOPersistentVolumeSource.self, replacesSchema: true),
+    .check(PersistentVolume.self) { checker, volume in
+      checker.inside(\Object.spec) { $0.checkPersistentVolume(volume.spec) }
+    },
+  ]
 }
 
 extension PersistentVolumeStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<PersistentVolume>] {
-    [
-      "Capacity": { volume, _ in volume.spec.capacity.raw.string("storage") },
-      "Access Modes": { volume, _ in Cells.modes(volume.spec.accessModes) },
-      "Reclaim Policy": { volume, _ in
-        Cells.text(volume.spec.persistentVolumeReclaimPolicy.rawValue, or: "Retain")
-      },
-      "Status": { volume, _ in Cells.phase(volume.status.phase.rawValue, volume.metadata) },
-      "Claim": { volume, _ in volume.spec.claimRef.map { "\($0.namespace)/\($0.name)" } ?? "" },
-      "StorageClass": { volume, _ in
-        Cells.storageClass(volume.spec.storageClassName, volume.metadata)
-      },
-      "VolumeAttributesClass": { volume, _ in
-        Cells.text(volume.spec.volumeAttributesClassName, or: Cells.unset)
-      },
-      "Reason": { volume, _ in volume.status.reason },
-      "VolumeMode": { volume, _ in Cells.text(volume.spec.volumeMode?.rawValue, or: Cells.unset) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<PersistentVolume>] = [
+    "Capacity": { volume, _ in volume.spec.capacity.raw.string("storage") },
+    "Access Modes": { volume, _ in Cells.modes(volume.spec.accessModes) },
+    "Reclaim Policy": { volume, _ in
+      Cells.text(volume.spec.persistentVolumeReclaimPolicy.rawValue, or: "Retain")
+    },
+    "Status": { volume, _ in Cells.phase(volume.status.phase.rawValue, volume.metadata) },
+    "Claim": { volume, _ in volume.spec.claimRef.map { "\($0.namespace)/\($0.name)" } ?? "" },
+    "StorageClass": { volume, _ in
+      Cells.storageClass(volume.spec.storageClassName, volume.metadata)
+    },
+    "VolumeAttributesClass": { volume, _ in
+      Cells.text(volume.spec.volumeAttributesClassName, or: Cells.unset)
+    },
+    "Reason": { volume, _ in volume.status.reason },
+    "VolumeMode": { volume, _ in Cells.text(volume.spec.volumeMode?.rawValue, or: Cells.unset) },
+  ]
 }
 
 extension Cells {

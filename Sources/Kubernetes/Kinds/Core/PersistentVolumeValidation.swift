@@ -26,8 +26,8 @@ extension RuleChecker {
     }
     let policy = \Spec.persistentVolumeReclaimPolicy
     check(policy, of: spec, .oneOf(["Delete", "Recycle", "Retain"]))
-    if let affinity = spec.nodeAffinity, affinity.required == nil {
-      required(\Spec.nodeAffinity?.required, "must specify required node constraints")
+    ifSet(\.nodeAffinity, of: spec) {
+      $0.require(\.required, of: $1, "must specify required node constraints")
     }
     checkPersistentSources(spec, hasAffinity: spec.nodeAffinity != nil)
     if spec.persistentVolumeReclaimPolicy == .recycle, Self.isRoot(spec.hostPath?.path ?? "") {
@@ -38,18 +38,15 @@ extension RuleChecker {
     guard let name = spec.volumeAttributesClassName else { return }
     if name.isEmpty { required(\Spec.volumeAttributesClassName, "an empty string is disallowed") }
     check(\.volumeAttributesClassName, of: spec, .subdomain)
-    if spec.csi == nil {
-      required(\Spec.csi, "has to be specified when using volumeAttributesClassName")
-    }
+    require(\.csi, of: spec, "has to be specified when using volumeAttributesClassName")
   }
 
   /// Validates the volume that a VolumeAttachment describes for a Pod's inline volume.
   mutating func checkInlineVolume(_ spec: PersistentVolumeSpec) {
     let context = "in the context of inline volumes"
-    for field: Spec.Field in [\.claimRef, \.capacity, \.nodeAffinity, \.storageClassName]
-    where spec[field] != nil {
-      forbidden(field, "may not be specified \(context)")
-    }
+    forbid(
+      \.claimRef, \.capacity, \.nodeAffinity, \.storageClassName, of: spec,
+      "may not be specified \(context)")
     if spec.csi == nil { required(\Spec.csi, "has to be specified \(context)") }
     checkVolumeAccess(spec.accessModes)
     if spec[\.persistentVolumeReclaimPolicy] ?? "Retain" != "Retain" {
@@ -88,24 +85,18 @@ extension RuleChecker {
   /// Validates a source whose type differs from that in a Pod.
   private mutating func checkOnlySource(of spec: Spec) {
     if let source = spec.azureFile {
-      require(strings: \.secretName, \.shareName, of: source)
+      require(\.secretName, \.shareName, of: source)
       check(ifSet: \.secretNamespace, of: source, .present)
     } else if let source = spec.cephfs {
-      check(\.monitors, of: source, .nonEmptyList)
+      require(\.monitors, of: source)
     } else if let source = spec.cinder {
-      require(strings: \.volumeID, of: source)
-      ifSet(\.secretRef, of: source) { $0.require(strings: \.name, \.namespace, of: $1) }
+      require(\.volumeID, of: source)
+      ifSet(\.secretRef, of: source) { $0.require(\.name, \.namespace, of: $1) }
     } else if let source = spec.csi {
       checkPersistentCSI(source)
     } else if let source = spec.flexVolume {
-      require(strings: \.driver, of: source)
-      for key in source.options.keys {
-        let domain = "." + key.prefix { $0 != "/" }.lowercased()
-        guard domain.hasSuffix(".kubernetes.io") || domain.hasSuffix(".k8s.io") else { continue }
-        invalid(
-          \FlexPersistentVolumeSource.options[key], .string(key),
-          "kubernetes.io and k8s.io namespaces are reserved")
-      }
+      require(\.driver, of: source)
+      checkDriverOptions(source.as(FlexVolumeSource.self))
     } else if let source = spec.glusterfs {
       checkMembers(
         of: source, [\.endpoints: .present, \.path: .present, \.endpointsNamespace: .label])
@@ -120,23 +111,23 @@ extension RuleChecker {
     } else if let source = spec.rbd {
       checkMembers(of: source, [\.monitors: .nonEmptyList, \.image: .present])
     } else if let source = spec.scaleIO {
-      require(strings: \.gateway, \.system, \.volumeName, of: source)
+      require(\.gateway, \.system, \.volumeName, of: source)
     } else if let source = spec.storageos {
       checkMembers(
         of: source, [\.volumeName: .present, \.volumeName: .label, \.volumeNamespace: .label])
-      ifSet(\.secretRef, of: source) { $0.require(strings: \.name, \.namespace, of: $1) }
+      ifSet(\.secretRef, of: source) { $0.require(\.name, \.namespace, of: $1) }
     }
   }
 
   private mutating func checkPersistentCSI(_ source: CSIPersistentVolumeSource) {
     checkDriverName(source.driver, at: \CSIPersistentVolumeSource.driver)
-    require(strings: \.volumeHandle, of: source)
+    require(\.volumeHandle, of: source)
     for field in [
       \CSIPersistentVolumeSource.controllerPublishSecretRef, \.controllerExpandSecretRef,
       \.nodePublishSecretRef, \.nodeExpandSecretRef,
     ] {
       ifSet(field, of: source) { checker, secret in
-        checker.require(strings: \.name, \.namespace, of: secret)
+        checker.require(\.name, \.namespace, of: secret)
         checker.checkMembers(of: secret, [\.name: .subdomain, \.namespace: .label])
       }
     }
@@ -147,7 +138,7 @@ extension RuleChecker {
     if !source.iqn.isEmpty, !Self.isISCSINodeName(source.iqn) {
       invalid(\.iqn, of: source, "must be valid format")
     }
-    ifSet(\.secretRef, of: source) { $0.require(strings: \.name, of: $1) }
+    ifSet(\.secretRef, of: source) { $0.require(\.name, of: $1) }
     if source.chapAuthDiscovery || source.chapAuthSession {
       check(\.secretRef, of: source, .present)
     }
@@ -170,10 +161,4 @@ extension RuleChecker {
     ["iqn", "eui", "naa"].contains(where: name.hasPrefix) && PodSyntax.iscsiName.matches(name)
   }
 
-  /// Validates the name of a CSI driver: a DNS subdomain of at most 63 characters, in any case.
-  mutating func checkDriverName(_ name: ByteString, at field: any FieldName) {
-    if name.isEmpty { return required(field) }
-    if name.utf8.count > 63 { tooLong(field, bytesMax: 63) }
-    invalid(field, name, NameRules.errorMessages(subdomain: name.lowercased()))
-  }
 }

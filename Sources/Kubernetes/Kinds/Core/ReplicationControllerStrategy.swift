@@ -6,38 +6,31 @@ internal import Primitives
 struct ReplicationControllerStrategy: SubresourceStrategy, SelectorStrategy {
   typealias Object = ReplicationController
 
-  var kinds: [ByteString] { ["/ReplicationController"] }
-
-  var traits: KindTraits {
-    KindTraits {
-      $0.generation = .countsChanges
-      $0.useOfNameInDNS = "Pod names and hostnames"
-      $0.podTemplatePath = (\ReplicationController.spec.template).fieldNames
-      $0.orphansDependentsByDefault = true
-    }
+  static let traits = KindTraits {
+    $0.generation = .countsChanges
+    $0.useOfNameInDNS = "Pod names and hostnames"
+    $0.podTemplatePath = (\ReplicationController.spec.template).fieldNames
+    $0.orphansDependentsByDefault = true
   }
 
-  func validateStatus(of object: ReplicationController) -> [FieldError] {
-    validateReplicaCounts(
-      of: object,
-      [\.status.fullyLabeledReplicas, \.status.readyReplicas, \.status.availableReplicas])
+  func validateStatus(of object: ReplicationController, _ checker: inout RuleChecker) {
+    checker.checkReplicaCounts(
+      \.status.fullyLabeledReplicas, \.status.readyReplicas, \.status.availableReplicas, of: object)
   }
 
   func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
     ["\(\Object.status.replicas)": SelectableField(\Object.status.replicas, missing: "0")]
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(ReplicationControllerSpec.self, values: [\.replicas: 1]),
-      .computedDefaults(ReplicationController.self) { controller, _ in
-        guard let labels = controller[\.spec.template?.metadata.labels] else { return }
-        controller.spec.setDefaults([\.selector: labels])
-        if controller.metadata.isPresent { controller.metadata.setDefaults([\.labels: labels]) }
-      },
-      .check(ReplicationControllerSpec.self) { $0.checkController($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(ReplicationControllerSpec.self, values: [\.replicas: 1]),
+    .computedDefaults(ReplicationController.self) { controller, _ in
+      guard let labels = controller[\.spec.template?.metadata.labels] else { return }
+      controller.spec.setDefaults([\.selector: labels])
+      if controller.metadata.isPresent { controller.metadata.setDefaults([\.labels: labels]) }
+    },
+    .check(ReplicationControllerSpec.self) { $0.checkController($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -52,7 +45,7 @@ extension RuleChecker {
 }
 
 extension ReplicationControllerStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<ReplicationController>] {
+  static var cells: [ByteString: CellOf<ReplicationController>] {
     var cells = replicaCells
     cells["Selector"] = { object, _ in Cells.labels(object[\.spec.selector]) }
     return cells

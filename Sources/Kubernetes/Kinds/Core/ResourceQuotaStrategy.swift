@@ -6,19 +6,16 @@ internal import Primitives
 struct ResourceQuotaStrategy: SubresourceStrategy {
   typealias Object = ResourceQuota
 
-  var kinds: [ByteString] { ["/ResourceQuota"] }
-  var traits: KindTraits { KindTraits { $0.returnsDeletedObject = true } }
+  static let traits = KindTraits { $0.returnsDeletedObject = true }
 
-  func validateUpdate(from old: ResourceQuota, to new: ResourceQuota) -> [FieldError] {
-    if Set(old.spec.scopes) == Set(new.spec.scopes) { return [] }
-    return [ImmutableField(\ResourceQuota.spec.scopes).error(new[\.spec.scopes])]
+  func validateUpdate(from old: Object, to new: Object, _ checker: inout RuleChecker) {
+    if Set(old.spec.scopes) == Set(new.spec.scopes) { return }
+    checker.immutable(\.spec.scopes, of: old, and: new)
   }
 
-  func validateStatus(of quota: ResourceQuota) -> [FieldError] {
-    RuleChecker.collect(quota) { checker in
-      checker.checkQuotaAmounts(quota.status.hard, at: \ResourceQuota.status.hard)
-      checker.checkQuotaAmounts(quota.status.used, at: \ResourceQuota.status.used)
-    }
+  func validateStatus(of quota: ResourceQuota, _ checker: inout RuleChecker) {
+    checker.checkQuotaAmounts(quota.status.hard, at: \ResourceQuota.status.hard)
+    checker.checkQuotaAmounts(quota.status.used, at: \ResourceQuota.status.used)
   }
 
   func warnings(for quota: ResourceQuota, replacing old: ResourceQuota?) -> [ByteString] {
@@ -35,15 +32,13 @@ struct ResourceQuotaStrategy: SubresourceStrategy {
     }
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .fields(ScopedResourceSelectorRequirement.self, replacesSchema: true),
-      .check(ResourceQuotaSpec.self) { checker, spec in
-        checker.checkQuotaAmounts(spec.hard, at: \ResourceQuotaSpec.hard)
-        checker.checkScopes(ofQuota: spec)
-      },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .fields(ScopedResourceSelectorRequirement.self, replacesSchema: true),
+    .check(ResourceQuotaSpec.self) { checker, spec in
+      checker.checkQuotaAmounts(spec.hard, at: \ResourceQuotaSpec.hard)
+      checker.checkScopes(ofQuota: spec)
+    },
+  ]
 }
 
 extension RuleChecker {
@@ -100,11 +95,9 @@ extension RuleChecker {
     }
     switch expression.operator {
     case .in, .notIn:
-      if expression.values.isEmpty {
-        required(
-          \ScopedResourceSelectorRequirement.values,
-          "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector")
-      }
+      require(
+        \.values, of: expression,
+        "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector")
     case .exists, .doesNotExist:
       if !expression.values.isEmpty {
         invalid(
@@ -154,14 +147,12 @@ extension RuleChecker {
 }
 
 extension ResourceQuotaStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<ResourceQuota>] {
-    [
-      "Request": { quota, _ in usage(quota.status) { !$0.hasPrefix("limits") } },
-      "Limit": { quota, _ in usage(quota.status) { $0.hasPrefix("limits") } },
-    ]
-  }
+  static let cells: [ByteString: CellOf<ResourceQuota>] = [
+    "Request": { quota, _ in usage(quota.status) { !$0.hasPrefix("limits") } },
+    "Limit": { quota, _ in usage(quota.status) { $0.hasPrefix("limits") } },
+  ]
 
-  private func usage(_ status: ResourceQuotaStatus, _ isIncluded: (ByteString) -> Bool)
+  private static func usage(_ status: ResourceQuotaStatus, _ isIncluded: (ByteString) -> Bool)
     -> ByteString
   {
     status.hard.filter { isIncluded($0.key) }

@@ -6,10 +6,8 @@ extension RuleChecker {
   /// The standard container resources, whose names have no domain prefix.
   static let containerResources: Set<ByteString> = ["cpu", "ephemeral-storage", "memory"]
 
-  static let standardResources: Set<ByteString> = containerResources.union([
-    "storage", "pods", "services", "replicationcontrollers", "resourcequotas", "secrets",
-    "configmaps", "persistentvolumeclaims", "services.nodeports", "services.loadbalancers",
-    "requests.cpu", "requests.memory", "requests.storage", "requests.ephemeral-storage",
+  static let standardResources = containerResources.union(counted).union([
+    "storage", "requests.cpu", "requests.memory", "requests.storage", "requests.ephemeral-storage",
     "limits.cpu", "limits.memory", "limits.ephemeral-storage",
   ])
 
@@ -20,7 +18,7 @@ extension RuleChecker {
   ]
 
   enum ResourceUse {
-    case container, quota, any
+    case container, any
   }
 
   /// Returns whether Kubernetes defines a resource.
@@ -56,9 +54,14 @@ extension RuleChecker {
     }
     if use == .container, !Self.isHugePages(name) {
       invalid(field, .string(name), "must be a standard resource for containers")
-    } else if use == .quota, !isStandard {
-      invalid(field, .string(name), "must be a standard resource for quota")
     }
+  }
+
+  /// Validates the name of a CSI or device driver: a DNS subdomain of at most 63 characters, in any case.
+  mutating func checkDriverName(_ name: ByteString, at field: any FieldName) {
+    if name.isEmpty { return required(field) }
+    if name.utf8.count > 63 { tooLong(field, bytesMax: 63) }
+    invalid(field, name, NameRules.errorMessages(subdomain: name.lowercased()))
   }
 
   mutating func checkQuantity(
@@ -74,4 +77,9 @@ extension RuleChecker {
       invalid(field(), value, "must be an integer")
     }
   }
+}
+
+extension Value {
+  /// The value of a Quantity in billionths, capped at the largest one. Anything else counts as zero.
+  var quantityValue: Int128 { Quantity(saturating: string ?? "")?.billionths ?? 0 }
 }

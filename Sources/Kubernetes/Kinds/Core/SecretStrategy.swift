@@ -7,9 +7,8 @@ internal import Primitives
 struct SecretStrategy: SelectorStrategy {
   typealias Object = Secret
 
-  var kinds: [ByteString] { ["/Secret"] }
-  var traits: KindTraits { KindTraits { $0.warnsOnEveryUpdate = true } }
-  var immutableFields: [ImmutableField<Secret>] { [.init(\.type)] }
+  static let traits = KindTraits { $0.warnsOnEveryUpdate = true }
+  static let immutableFields: [Object.Field] = [\.type]
 
   /// Merges the write-only `stringData` into `data`, overwriting keys that both have.
   func normalize(_ secret: Secret) -> Secret {
@@ -22,8 +21,8 @@ struct SecretStrategy: SelectorStrategy {
     return secret
   }
 
-  func validateUpdate(from old: Secret, to new: Secret) -> [FieldError] {
-    validateImmutableData(old.as(ConfigMap.self), new.as(ConfigMap.self))
+  func validateUpdate(from old: Secret, to new: Secret, _ checker: inout RuleChecker) {
+    checker.checkImmutableData(old.as(ConfigMap.self), new.as(ConfigMap.self))
   }
 
   func warnings(for secret: Secret, replacing old: Secret?) -> [ByteString] {
@@ -37,12 +36,10 @@ struct SecretStrategy: SelectorStrategy {
     selectable(\.type)
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(Secret.self, values: [\.type: "Opaque"]),
-      .check(Secret.self) { $0.checkSecret($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(Secret.self, values: [\.type: "Opaque"]),
+    .check(Secret.self) { $0.checkSecret($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -98,10 +95,8 @@ extension RuleChecker {
 }
 
 extension SecretStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<Secret>] {
-    [
-      "Type": { secret, _ in Cells.text(secret.type, or: "Opaque") },
-      "Data": { secret, _ in ByteString(secret.data.count) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<Secret>] = [
+    "Type": { secret, _ in Cells.text(secret.type, or: "Opaque") },
+    "Data": { secret, _ in ByteString(secret.data.count) },
+  ]
 }

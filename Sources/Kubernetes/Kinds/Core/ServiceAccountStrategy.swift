@@ -5,8 +5,7 @@ internal import Primitives
 struct ServiceAccountStrategy: ResourceStrategy {
   typealias Object = ServiceAccount
 
-  var kinds: [ByteString] { ["/ServiceAccount"] }
-  var traits: KindTraits { KindTraits { $0.returnsDeletedObject = true } }
+  static let traits = KindTraits { $0.returnsDeletedObject = true }
 
   /// Keeps only the names in `secrets`, because the Secrets must be in the same namespace.
   func prepareForCreate(_ account: inout ServiceAccount, now: ByteString) {

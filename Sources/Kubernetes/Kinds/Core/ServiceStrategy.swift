@@ -7,15 +7,12 @@ internal import Primitives
 struct ServiceStrategy: SubresourceStrategy, SelectorStrategy {
   typealias Object = Service
 
-  var kinds: [ByteString] { ["/Service"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.nameRule = .label
-      $0.allowsCreateOnUpdate = true
-      $0.returnsDeletedObject = true
-      $0.warnsOnEveryUpdate = true
-      $0.allocatesAddresses = true
-    }
+  static let traits = KindTraits {
+    $0.nameRule = .label
+    $0.allowsCreateOnUpdate = true
+    $0.returnsDeletedObject = true
+    $0.warnsOnEveryUpdate = true
+    $0.allocatesAddresses = true
   }
 
   func prepareForCreate(_ service: inout Service, now: ByteString) {
@@ -38,28 +35,25 @@ struct ServiceStrategy: SubresourceStrategy, SelectorStrategy {
     }
   }
 
-  func validateUpdate(from old: Service, to new: Service) -> [FieldError] {
-    let errors = RuleChecker.collect(new, replacing: old) { _ = $0.checkIPFamilies(new.spec) }
-    guard errors.isEmpty else { return [] }
-    return RuleChecker.collect(new) { checker in
-      checker.ifSet(\.spec, of: new) { $0.checkServiceUpdate(from: old.spec, to: $1) }
+  func validateUpdate(from old: Service, to new: Service, _ checker: inout RuleChecker) {
+    let errors = RuleChecker.collect(new.raw, replacing: old.raw) {
+      _ = $0.checkIPFamilies(new.spec)
     }
+    guard errors.isEmpty else { return }
+    checker.ifSet(\.spec, of: new) { $0.checkServiceUpdate(from: old.spec, to: $1) }
   }
 
-  func validateStatus(of service: Service) -> [FieldError] {
+  func validateStatus(of service: Service, _ checker: inout RuleChecker) {
     let field = \Service.status.loadBalancer.ingress
     if service[field] != nil, service.spec.type != .loadBalancer {
-      return forbiddenUpdate(field, "may only be used when `spec.type` is 'LoadBalancer'")
+      return checker.forbidden(field, "may only be used when `spec.type` is 'LoadBalancer'")
     }
-    return RuleChecker.collect(service) { checker in
-      checker.each(field, of: service) { checker, _, ingress in
-        checker.checkLoadBalancerIngress(ingress)
-        if !ingress.ip.isEmpty {
-          checker.check(\.ipMode, of: ingress, .alwaysOneOf(["Proxy", "VIP"]))
-        } else if ingress.ipMode != nil {
-          checker.forbidden(
-            \LoadBalancerIngress.ipMode, "may not be specified when `ip` is not set")
-        }
+    checker.each(field, of: service) { checker, _, ingress in
+      checker.checkLoadBalancerIngress(ingress)
+      if !ingress.ip.isEmpty {
+        checker.check(\.ipMode, of: ingress, .alwaysOneOf(["Proxy", "VIP"]))
+      } else {
+        checker.forbid(\.ipMode, of: ingress, "may not be specified when `ip` is not set")
       }
     }
   }
@@ -99,20 +93,18 @@ struct ServiceStrategy: SubresourceStrategy, SelectorStrategy {
     selectable(\.spec.clusterIP, \.spec.type)
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(ServiceSpec.self, values: [\.type: "ClusterIP", \.sessionAffinity: "None"]),
-      .defaults(ServicePort.self, values: [\.protocol: "TCP"]),
-      .computedDefaults(LoadBalancerIngress.self) { ingress, _ in
-        if !ingress.ip.isEmpty, ingress.ipMode == nil { ingress.ipMode = "VIP" }
-      },
-      .computedDefaults(ServiceSpec.self) { spec, _ in defaultService(&spec) },
-      .fields(ServicePort.self, also: ServiceSpec.self, replacesSchema: true),
-      .check(ServiceSpec.self) { $0.checkService($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(ServiceSpec.self, values: [\.type: "ClusterIP", \.sessionAffinity: "None"]),
+    .defaults(ServicePort.self, values: [\.protocol: "TCP"]),
+    .computedDefaults(LoadBalancerIngress.self) { ingress, _ in
+      if !ingress.ip.isEmpty, ingress.ipMode == nil { ingress.ipMode = "VIP" }
+    },
+    .computedDefaults(ServiceSpec.self) { spec, _ in defaultService(&spec) },
+    .fields(ServicePort.self, also: ServiceSpec.self, replacesSchema: true),
+    .check(ServiceSpec.self) { $0.checkService($1) },
+  ]
 
-  private func defaultService(_ spec: inout ServiceSpec) {
+  private static func defaultService(_ spec: inout ServiceSpec) {
     if spec.type == .clusterIP || spec.usesNodePorts, spec.internalTrafficPolicy == nil {
       spec.internalTrafficPolicy = .cluster
     }
@@ -132,42 +124,39 @@ struct ServiceStrategy: SubresourceStrategy, SelectorStrategy {
 }
 
 extension ServiceStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<Service>] {
-    [
-      "Type": { service, _ in Cells.text(service.spec.type.rawValue, or: "ClusterIP") },
-      "Cluster-IP": { service, _ in
-        service.spec.clusterIPs.first ?? Cells.text(service.spec.clusterIP)
-      },
-      "External-IP": { service, context in
-        let external = Array(service.spec.externalIPs)
-        switch service.spec.type {
-        case .clusterIP, .nodePort, ServiceType(""): return Cells.list(external)
-        case .externalName: return service.spec.externalName
-        case .loadBalancer:
-          let balancers = Cells.balancers(service.status.loadBalancer, context)
-          let all = (balancers.isEmpty ? [] : [balancers]) + external
-          return all.isEmpty ? "<pending>" : all.joined(separator: ",")
-        default: return Cells.unknown
-        }
-      },
-      "Port(s)": { service, _ in
-        Cells.list(
-          service.spec.ports.map { port in
-            let node = port.nodePort > 0 ? ":\(port.nodePort)" : ""
-            return "\(port.port)\(node)/\(Cells.text(port.protocol.rawValue, or: "TCP"))"
-          })
-      },
-      "Selector": { service, _ in Cells.labels(service.spec.selector.raw) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<Service>] = [
+    "Type": { service, _ in Cells.text(service.spec.type.rawValue, or: "ClusterIP") },
+    "Cluster-IP": { service, _ in
+      service.spec.clusterIPs.first ?? Cells.text(service.spec.clusterIP)
+    },
+    "External-IP": { service, context in
+      let external = Array(service.spec.externalIPs)
+      switch service.spec.type {
+      case .clusterIP, .nodePort, ServiceType(""): return Cells.list(external)
+      case .externalName: return service.spec.externalName
+      case .loadBalancer:
+        let balancers = Cells.balancers(service.status.loadBalancer, context)
+        let all = (balancers.isEmpty ? [] : [balancers]) + external
+        return all.isEmpty ? "<pending>" : all.joined(separator: ",")
+      default: return Cells.unknown
+      }
+    },
+    "Port(s)": { service, _ in
+      Cells.list(
+        service.spec.ports.map { port in
+          let node = port.nodePort > 0 ? ":\(port.nodePort)" : ""
+          return "\(port.port)\(node)/\(Cells.text(port.protocol.rawValue, or: "TCP"))"
+        })
+    },
+    "Selector": { service, _ in Cells.labels(service.spec.selector.raw) },
+  ]
 }
 
 extension Cells {
   /// Formats the load balancer's ingress addresses, truncated to 16 characters unless the table is wide.
   static func balancers(_ status: LoadBalancerStatus, _ context: CellContext) -> ByteString {
-    let addresses = Set(status.ingress.map { $0.ip.isEmpty ? $0.hostname : $0.ip }).subtracting([""]
-    )
-    let text = addresses.sorted().joined(separator: ",")
+    let addresses = Set(status.ingress.map { $0.ip.isEmpty ? $0.hostname : $0.ip })
+    let text = addresses.subtracting([""]).sorted().joined(separator: ",")
     return !context.isWide && text.count > 16 ? text.prefix(13) + "..." : text
   }
 }

@@ -35,8 +35,8 @@ extension RuleChecker {
   }
 
   private mutating func checkTopologyAnnotations() {
-    guard let mode = root.annotation(named: ServiceStrategy.topologyMode),
-      let hints = root.annotation(named: ServiceStrategy.topologyHints), mode != hints
+    guard let mode = root.metadata.annotations.object[ServiceStrategy.topologyMode],
+      let hints = root.metadata.annotations.object[ServiceStrategy.topologyHints], mode != hints
     else { return }
     outside {
       $0.invalid(
@@ -46,10 +46,9 @@ extension RuleChecker {
   }
 
   private mutating func checkExternalName(_ spec: ServiceSpec) {
-    for field: ServiceSpec.Field in [\.clusterIPs, \.ipFamilies, \.ipFamilyPolicy]
-    where spec[field] != nil {
-      forbidden(field, "may not be set for ExternalName services")
-    }
+    forbid(
+      \.clusterIPs, \.ipFamilies, \.ipFamilyPolicy, of: spec,
+      "may not be set for ExternalName services")
     var name = spec.externalName
     // A trailing dot marks a fully qualified name.
     if name.hasSuffix(".") { name.removeLast() }
@@ -101,10 +100,7 @@ extension RuleChecker {
       }
     }
     if isBalancer { return check(ifSet: \.loadBalancerClass, of: spec, .qualifiedName) }
-    for field: ServiceSpec.Field in [\.allocateLoadBalancerNodePorts, \.loadBalancerClass]
-    where spec[field] != nil {
-      forbidden(field, Self.onlyForBalancers)
-    }
+    forbid(\.allocateLoadBalancerNodePorts, \.loadBalancerClass, of: spec, Self.onlyForBalancers)
   }
 
   private mutating func checkTrafficPolicies(_ spec: ServiceSpec) {

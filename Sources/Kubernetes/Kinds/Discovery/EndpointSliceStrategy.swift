@@ -6,9 +6,8 @@ internal import Primitives
 struct EndpointSliceStrategy: ResourceStrategy {
   typealias Object = EndpointSlice
 
-  var kinds: [ByteString] { ["discovery.k8s.io/EndpointSlice"] }
-  var traits: KindTraits { KindTraits { $0.generation = .countsChanges } }
-  var immutableFields: [ImmutableField<EndpointSlice>] { [.init(\.addressType)] }
+  static let traits = KindTraits { $0.generation = .countsChanges }
+  static let immutableFields: [Object.Field] = [\.addressType]
 
   /// Drops `deprecatedTopology`, which only the removed version v1beta1 could write.
   func prepareForCreate(_ slice: inout EndpointSlice, now: ByteString) {
@@ -30,26 +29,24 @@ struct EndpointSliceStrategy: ResourceStrategy {
     return ["spec.addressType: FQDN endpoints are deprecated"]
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(DiscoveryV1EndpointPort.self, values: [\.protocol: "TCP", \.name: ""]),
-      .fields(DiscoveryV1EndpointPort.self, also: ForZone.self, ForNode.self, replacesSchema: true),
-      .check(EndpointSlice.self) { $0.checkEndpointSlice($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(DiscoveryV1EndpointPort.self, values: [\.protocol: "TCP", \.name: ""]),
+    .fields(DiscoveryV1EndpointPort.self, also: ForZone.self, ForNode.self, replacesSchema: true),
+    .check(EndpointSlice.self) { $0.checkEndpointSlice($1) },
+  ]
 }
 
 extension RuleChecker {
   fileprivate mutating func checkEndpointSlice(_ slice: EndpointSlice) {
     var names: Set<ByteString?> = []
-    each(\.ports, of: slice, atMost: 20_000) { checker, port in
+    eachLimited(\.ports, of: slice, max: 20_000) { checker, port in
       checker.check(\.name, of: port, .label)
       if !names.insert(port.name).inserted { checker.duplicate(\EndpointPort.name, port.name?.raw) }
       checker.check(\.protocol, of: port, .portProtocol)
       checker.check(ifSet: \.appProtocol, of: port, .qualifiedName)
     }
     if let old, slice.endpoints == EndpointSlice(old).endpoints { return }
-    each(\.endpoints, of: slice, atMost: 1_000) { checker, endpoint in
+    eachLimited(\.endpoints, of: slice, max: 1_000) { checker, endpoint in
       let (addresses, field) = (endpoint.addresses, \Endpoint.addresses)
       if addresses.isEmpty { checker.required(field, "must contain at least 1 address") }
       if addresses.count > 100 { checker.tooMany(field, addresses.count, max: 100) }
@@ -57,7 +54,7 @@ extension RuleChecker {
         checker.checkSliceAddress(address, slice.addressType, at: "\(field)[\(index)]")
       }
       checker.check(ifSet: \.nodeName, of: endpoint, .alwaysSubdomain)
-      checker.check(ifSet: \.hostname, of: endpoint, .label)
+      checker.check(ifSet: \.hostname, of: endpoint, .alwaysLabel)
       checker.ifSet(\.hints, of: endpoint) { checker, hints in
         checker.checkHints(\.forZones, of: hints, NameRules.errorMessages(labelValue:))
         checker.checkHints(\.forNodes, of: hints, NameRules.errorMessages(subdomain:))
@@ -65,22 +62,12 @@ extension RuleChecker {
     }
   }
 
-  /// Runs `body` for each element of a list, unless the list is too long.
-  private mutating func each<View: ObjectView, Element>(
-    _ field: KeyPath<View, ListView<Element>>, of owner: View, atMost most: Int,
-    _ body: (inout RuleChecker, Element) -> Void
-  ) {
-    let count = owner[keyPath: field].count
-    if count > most { return tooMany(field, count, max: most) }
-    each(field, of: owner) { body(&$0, $2) }
-  }
-
   private mutating func checkHints(
     _ field: KeyPath<EndpointHints, ListView<some ObjectView>>, of hints: EndpointHints,
     _ rule: (ByteString) -> [ByteString]
   ) {
     var names: Set<ByteString> = []
-    each(field, of: hints, atMost: 8) { checker, hint in
+    eachLimited(field, of: hints, max: 8) { checker, hint in
       let name = hint.as(ForZone.self).name
       if !names.insert(name).inserted { checker.duplicate(\ForZone.name, .string(name)) }
       checker.invalid(\ForZone.name, name, rule(name))
@@ -116,18 +103,16 @@ extension RuleChecker {
 }
 
 extension EndpointSliceStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<EndpointSlice>] {
-    [
-      "AddressType": { slice, _ in slice.addressType.rawValue },
-      "Ports": { slice, _ in
-        let ports = slice.ports.map {
-          $0.port.map { ByteString($0) } ?? Cells.text($0.name, or: "*")
-        }
-        return Cells.list(ports, atMost: 3, empty: Cells.unset)
-      },
-      "Endpoints": { slice, _ in
-        Cells.list(slice.endpoints.flatMap(\.addresses), atMost: 3, empty: Cells.unset)
-      },
-    ]
-  }
+  static let cells: [ByteString: CellOf<EndpointSlice>] = [
+    "AddressType": { slice, _ in slice.addressType.rawValue },
+    "Ports": { slice, _ in
+      let ports = slice.ports.map {
+        $0.port.map { ByteString($0) } ?? Cells.text($0.name, or: "*")
+      }
+      return Cells.list(ports, atMost: 3, empty: Cells.unset)
+    },
+    "Endpoints": { slice, _ in
+      Cells.list(slice.endpoints.flatMap(\.addresses), atMost: 3, empty: Cells.unset)
+    },
+  ]
 }

@@ -6,44 +6,37 @@ internal import Primitives
 struct FlowSchemaStrategy: SubresourceStrategy {
   typealias Object = FlowSchema
 
-  var kinds: [ByteString] { ["flowcontrol.apiserver.k8s.io/FlowSchema"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.statusWritesMetadata = false
-      $0.generation = .countsChanges
-    }
+  static let traits = KindTraits {
+    $0.statusWritesMetadata = false
+    $0.generation = .countsChanges
   }
 
-  func validateStatus(of schema: FlowSchema) -> [FieldError] {
-    RuleChecker.collect(schema) { checker in
-      let field = \FlowSchema.status.conditions
-      checker.rejectRepeats(
-        schema.status.conditions.map(\.type.raw), in: field, member: \FlowSchemaCondition.type)
-      checker.each(field, of: schema) { $0.require(strings: \.type, of: $2) }
-    }
+  func validateStatus(of schema: FlowSchema, _ checker: inout RuleChecker) {
+    let field = \FlowSchema.status.conditions
+    checker.rejectRepeats(
+      schema.status.conditions.map(\.type.raw), in: field, member: \FlowSchemaCondition.type)
+    checker.each(field, of: schema) { $0.require(\.type, of: $2) }
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(FlowSchemaSpec.self, values: [\.matchingPrecedence: 1000]),
-      .fields(
-        FlowDistinguisherMethod.self, rules: [\.type: .alwaysOneOf(["ByNamespace", "ByUser"])]),
-      .fields(
-        FlowcontrolV1Subject.self,
-        rules: [\.kind: .alwaysOneOf(["Group", "ServiceAccount", "User"])]),
-      .fields(
-        GroupSubject.self, also: PriorityLevelConfigurationReference.self,
-        ServiceAccountSubject.self, UserSubject.self, replacesSchema: true),
-      .check(FlowSchemaSpec.self) { $0.checkFlowSchema($1) },
-      .check(PriorityLevelConfigurationReference.self) {
-        $0.requireName(\.name, of: $1, .subdomain, "must reference a priority level")
-      },
-      .check(PolicyRulesWithSubjects.self) { $0.checkFlowRules($1) },
-      .check(FlowcontrolV1Subject.self) { $0.checkFlowSubject($1) },
-      .check(ResourcePolicyRule.self) { $0.checkFlowResources($1) },
-      .check(NonResourcePolicyRule.self) { $0.checkFlowURLs($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(FlowSchemaSpec.self, values: [\.matchingPrecedence: 1000]),
+    .fields(
+      FlowDistinguisherMethod.self, rules: [\.type: .alwaysOneOf(["ByNamespace", "ByUser"])]),
+    .fields(
+      FlowcontrolV1Subject.self,
+      rules: [\.kind: .alwaysOneOf(["Group", "ServiceAccount", "User"])]),
+    .fields(
+      GroupSubject.self, also: PriorityLevelConfigurationReference.self,
+      ServiceAccountSubject.self, UserSubject.self, replacesSchema: true),
+    .check(FlowSchemaSpec.self) { $0.checkFlowSchema($1) },
+    .check(PriorityLevelConfigurationReference.self) {
+      $0.requireName(\.name, of: $1, .subdomain, "must reference a priority level")
+    },
+    .check(PolicyRulesWithSubjects.self) { $0.checkFlowRules($1) },
+    .check(FlowcontrolV1Subject.self) { $0.checkFlowSubject($1) },
+    .check(ResourcePolicyRule.self) { $0.checkFlowResources($1) },
+    .check(NonResourcePolicyRule.self) { $0.checkFlowURLs($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -59,9 +52,7 @@ extension RuleChecker {
   }
 
   fileprivate mutating func checkFlowRules(_ rules: PolicyRulesWithSubjects) {
-    if rules.subjects.isEmpty {
-      required(\PolicyRulesWithSubjects.subjects, "subjects must contain at least one value")
-    }
+    require(\.subjects, of: rules, "subjects must contain at least one value")
     if rules.resourceRules.isEmpty, rules.nonResourceRules.isEmpty {
       required("", "at least one of resourceRules and nonResourceRules has to be non-empty")
     }
@@ -79,7 +70,7 @@ extension RuleChecker {
       return required(own, "\(own) is required when subject kind is '\(kind)'")
     }
     inside(own) { checker in
-      guard kind == "ServiceAccount" else { return checker.require(strings: \.name, of: member) }
+      guard kind == "ServiceAccount" else { return checker.require(\.name, of: member) }
       if member.name != "*" { checker.requireName(\.name, of: member, .subdomain) }
       checker.requireName(
         \.namespace, of: member, .label, "must specify namespace for service account")
@@ -139,14 +130,12 @@ extension RuleChecker {
 }
 
 extension FlowSchemaStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<FlowSchema>] {
-    [
-      "PriorityLevel": { schema, _ in Cells.text(schema.spec.priorityLevelConfiguration.name) },
-      "MatchingPrecedence": { schema, _ in ByteString(schema.spec.matchingPrecedence) },
-      "DistinguisherMethod": { schema, _ in Cells.text(schema.spec.distinguisherMethod?.type) },
-      "MissingPL": { schema, _ in
-        schema.status.conditions.first { $0.type == "Dangling" }?.status ?? "?"
-      },
-    ]
-  }
+  static let cells: [ByteString: CellOf<FlowSchema>] = [
+    "PriorityLevel": { schema, _ in Cells.text(schema.spec.priorityLevelConfiguration.name) },
+    "MatchingPrecedence": { schema, _ in ByteString(schema.spec.matchingPrecedence) },
+    "DistinguisherMethod": { schema, _ in Cells.text(schema.spec.distinguisherMethod?.type) },
+    "MissingPL": { schema, _ in
+      schema.status.conditions.first { $0.type == "Dangling" }?.status ?? "?"
+    },
+  ]
 }

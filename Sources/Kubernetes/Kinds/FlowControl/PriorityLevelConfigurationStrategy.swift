@@ -6,38 +6,32 @@ internal import Primitives
 struct PriorityLevelConfigurationStrategy: SubresourceStrategy {
   typealias Object = PriorityLevelConfiguration
 
-  var kinds: [ByteString] { ["flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.statusWritesMetadata = false
-      $0.generation = .countsChanges
-    }
+  static let traits = KindTraits {
+    $0.statusWritesMetadata = false
+    $0.generation = .countsChanges
   }
 
-  func validateStatus(of level: PriorityLevelConfiguration) -> [FieldError] {
-    FlowSchemaStrategy().validateStatus(of: level.as(FlowSchema.self))
+  func validateStatus(of level: PriorityLevelConfiguration, _ checker: inout RuleChecker) {
+    FlowSchemaStrategy().validateStatus(of: level.as(FlowSchema.self), &checker)
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(
-        LimitedPriorityLevelConfiguration.self,
-        values: [\.nominalConcurrencyShares: 30, \.lendablePercent: 0]),
-      .defaults(
-        ExemptPriorityLevelConfiguration.self,
-        values: [\.nominalConcurrencyShares: 0, \.lendablePercent: 0]),
-      .defaults(
-        QueuingConfiguration.self, values: [\.queues: 64, \.handSize: 8, \.queueLengthLimit: 50]),
-      .fields(LimitResponse.self, rules: [\.type: .custom]),
-      .fields(
-        PriorityLevelConfigurationSpec.self, rules: [\.type: .alwaysOneOf(["Exempt", "Limited"])]),
-      .check(PriorityLevelConfigurationSpec.self) { $0.checkPriorityLevel($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(
+      LimitedPriorityLevelConfiguration.self,
+      values: [\.nominalConcurrencyShares: 30, \.lendablePercent: 0]),
+    .defaults(
+      ExemptPriorityLevelConfiguration.self,
+      values: [\.nominalConcurrencyShares: 0, \.lendablePercent: 0]),
+    .defaults(
+      QueuingConfiguration.self, values: [\.queues: 64, \.handSize: 8, \.queueLengthLimit: 50]),
+    .fields(LimitResponse.self, rules: [\.type: .custom]),
+    .fields(
+      PriorityLevelConfigurationSpec.self, rules: [\.type: .alwaysOneOf(["Exempt", "Limited"])]),
+    .check(PriorityLevelConfigurationSpec.self) { $0.checkPriorityLevel($1) },
+  ]
 }
 
 extension RuleChecker {
-  private typealias Level = PriorityLevelConfigurationSpec
   private typealias Limited = LimitedPriorityLevelConfiguration
 
   mutating func checkPriorityLevel(_ spec: PriorityLevelConfigurationSpec) {
@@ -46,11 +40,11 @@ extension RuleChecker {
       invalid(\.type, of: spec, "must be 'Exempt' if and only if `name` is 'exempt'")
     }
     if isExempt {
-      if spec.limited != nil { forbidden(\Level.limited, "must be nil if the type is not Limited") }
+      forbid(\.limited, of: spec, "must be nil if the type is not Limited")
       ifSet(\.exempt, of: spec) { $0.checkConcurrencyShares($1.as(Limited.self)) }
     } else if spec.type == "Limited" {
-      if spec.exempt != nil { forbidden(\Level.exempt, "must be nil if the type is Limited") }
-      if spec.limited == nil { required(\Level.limited, "must not be empty when type is Limited") }
+      forbid(\.exempt, of: spec, "must be nil if the type is Limited")
+      require(\.limited, of: spec, "must not be empty when type is Limited")
       ifSet(\.limited, of: spec) { checker, limited in
         checker.checkConcurrencyShares(limited)
         checker.ifSet(\.limitResponse, of: limited) { $0.checkLimitResponse($1) }
@@ -59,12 +53,9 @@ extension RuleChecker {
   }
 
   private mutating func checkConcurrencyShares(_ level: Limited) {
-    for (field, prefix) in [
-      (\Limited.nominalConcurrencyShares, ""), (\.borrowingLimitPercent, "if specified, "),
-    ]
-    where level.number(field) < 0 {
-      invalid(field, of: level, prefix + "must be a non-negative integer")
-    }
+    let rule = "must be a non-negative integer"
+    check(\.nominalConcurrencyShares, of: level, min: 0, rule)
+    check(\.borrowingLimitPercent, of: level, min: 0, "if specified, \(rule)")
     check(\.lendablePercent, of: level, .within(0, 100))
   }
 
@@ -86,9 +77,7 @@ extension RuleChecker {
       invalid(field, of: queuing, "must be positive")
     }
     let (queues, hand) = (queuing.queues, queuing.handSize)
-    if queues > 10_000_000 {
-      invalid(\.queues, of: queuing, "must not be greater than 10000000")
-    }
+    check(\.queues, of: queuing, max: 10_000_000, "must not be greater than 10000000")
     guard hand > 0 else { return }
     // Shuffle sharding picks a hand of queues from 60 bits of a hash. Two queues or more exceed that within 61 draws.
     let hands = (0..<min(hand, 61)).reduce(1.0) { product, _ in product * Double(queues) }
@@ -104,23 +93,20 @@ extension RuleChecker {
 }
 
 extension PriorityLevelConfigurationStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<PriorityLevelConfiguration>] {
-    [
-      "Type": { level, _ in level.spec.type },
-      "NominalConcurrencyShares": { level, _ in
-        let shares =
-          level.spec.limited?.nominalConcurrencyShares
-          ?? level.spec.exempt?.nominalConcurrencyShares
-        return shares.map { ByteString($0) } ?? Cells.none
-      },
-      "Queues": { level, _ in queuing(level, \.queues) },
-      "HandSize": { level, _ in queuing(level, \.handSize) },
-      "QueueLengthLimit": { level, _ in queuing(level, \.queueLengthLimit) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<PriorityLevelConfiguration>] = [
+    "Type": { level, _ in level.spec.type },
+    "NominalConcurrencyShares": { level, _ in
+      let shares =
+        level.spec.limited?.nominalConcurrencyShares
+        ?? level.spec.exempt?.nominalConcurrencyShares
+      return shares.map { ByteString($0) } ?? Cells.none
+    },
+    "Queues": { level, _ in queuing(level, \.queues) },
+    "HandSize": { level, _ in queuing(level, \.handSize) },
+    "QueueLengthLimit": { level, _ in queuing(level, \.queueLengthLimit) },
+  ]
 
-  private func queuing(_ level: Object, _ field: QueuingConfiguration.Field) -> ByteString {
-    level.spec.limited?.limitResponse.queuing?[field]?.integerValue.map { ByteString($0) }
-      ?? Cells.none
+  private static func queuing(_ level: Object, _ field: QueuingConfiguration.Field) -> ByteString {
+    level.spec.limited?.limitResponse.queuing?.text(field, or: Cells.none) ?? Cells.none
   }
 }

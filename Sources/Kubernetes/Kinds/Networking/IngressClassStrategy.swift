@@ -6,40 +6,32 @@ internal import Primitives
 struct IngressClassStrategy: ResourceStrategy {
   typealias Object = IngressClass
 
-  var kinds: [ByteString] { ["networking.k8s.io/IngressClass"] }
-  var traits: KindTraits { KindTraits { $0.generation = .countsChanges } }
-  var immutableFields: [ImmutableField<IngressClass>] { [.init(\.spec.controller)] }
+  static let traits = KindTraits { $0.generation = .countsChanges }
+  static let immutableFields: [Object.Field] = [\.spec.controller]
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(IngressClassParametersReference.self, values: [\.scope: "Cluster"]),
-      .fields(IngressClassParametersReference.self, replacesSchema: true),
-      .check(IngressClassSpec.self) { $0.checkIngressController($1.controller) },
-      .check(IngressClassParametersReference.self) { $0.checkClassParameters($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(IngressClassParametersReference.self, values: [\.scope: "Cluster"]),
+    .fields(IngressClassParametersReference.self, replacesSchema: true),
+    .check(IngressClassSpec.self) { checker, spec in
+      checker.limit(\.controller, of: spec, bytes: 250)
+      checker.checkDomainPrefixedPath(spec.controller, at: \IngressClassSpec.controller)
+    },
+    .check(IngressClassParametersReference.self) { $0.checkClassParameters($1) },
+  ]
 }
 
 extension RuleChecker {
-  private static let pathCharacters = "/-._~%!$&'()*+,;=:"
-
-  fileprivate mutating func checkIngressController(_ name: ByteString) {
-    let field = \IngressClassSpec.controller
+  /// Validates the name of a controller, such as `acme.io/foo`.
+  mutating func checkDomainPrefixedPath(_ name: ByteString, at field: any FieldName) {
     if name.isEmpty { return required(field) }
-    if name.utf8.count > 250 { tooLong(field, bytesMax: 250) }
-    let parts = name.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
+    let parts = name.parts(separatedBy: "/", maxSplits: 1)
     guard parts.count == 2, !parts.contains("") else {
-      return invalid(
-        field, .string(name), "must be a domain-prefixed path (such as \"acme.io/foo\")")
+      return invalid(field, name.raw, "must be a domain-prefixed path (such as \"acme.io/foo\")")
     }
-    check(.string(ByteString(parts[0])), .subdomain, at: field)
-    let isPath = parts[1].allSatisfy {
-      $0.isASCIIAlphanumeric || Self.pathCharacters.contains($0)
-    }
-    if isPath { return }
-    invalid(
-      field, .string(ByteString(parts[1])),
-      #"Invalid path (regex used for validation is '[A-Za-z0-9/\-._~%!$&'()*+,;=:]+')"#)
+    check(parts[0].raw, .subdomain, at: field.fieldPath)
+    let isPath = parts[1].allSatisfy { $0.isASCIIAlphanumeric || "/-._~%!$&'()*+,;=:".contains($0) }
+    let rule = #"Invalid path (regex used for validation is '[A-Za-z0-9/\-._~%!$&'()*+,;=:]+')"#
+    if !isPath { invalid(field, parts[1].raw, rule) }
   }
 
   fileprivate mutating func checkClassParameters(_ parameters: IngressClassParametersReference) {
@@ -48,7 +40,7 @@ extension RuleChecker {
     let field = \IngressClassParametersReference.namespace
     switch (parameters.scope, parameters.namespace) {
     case ("Namespace", nil): required(field, "`parameters.scope` is set to 'Namespace'")
-    case ("Namespace", _): check(ifSet: field, of: parameters, .label)
+    case ("Namespace", _): check(ifSet: field, of: parameters, .alwaysLabel)
     case ("Cluster", _?): forbidden(field, "`parameters.scope` is set to 'Cluster'")
     default: break
     }
@@ -56,14 +48,12 @@ extension RuleChecker {
 }
 
 extension IngressClassStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<IngressClass>] {
-    [
-      "Controller": { type, _ in type.spec.controller },
-      "Parameters": { type, _ in
-        guard let parameters = type.spec.parameters else { return Cells.none }
-        let group = parameters.apiGroup ?? ""
-        return "\(parameters.kind)\(group.isEmpty ? "" : ".")\(group)/\(parameters.name)"
-      },
-    ]
-  }
+  static let cells: [ByteString: CellOf<IngressClass>] = [
+    "Controller": { type, _ in type.spec.controller },
+    "Parameters": { type, _ in
+      guard let parameters = type.spec.parameters else { return Cells.none }
+      let group = parameters.apiGroup ?? ""
+      return "\(parameters.kind)\(group.isEmpty ? "" : ".")\(group)/\(parameters.name)"
+    },
+  ]
 }

@@ -6,8 +6,7 @@ internal import Primitives
 struct IngressStrategy: SubresourceStrategy {
   typealias Object = Ingress
 
-  var kinds: [ByteString] { ["networking.k8s.io/Ingress"] }
-  var traits: KindTraits { KindTraits { $0.generation = .countsChanges } }
+  static let traits = KindTraits { $0.generation = .countsChanges }
 
   func warnings(for ingress: Ingress, replacing old: Ingress?) -> [ByteString] {
     guard old == nil, ingress.metadata.annotations["kubernetes.io/ingress.class"] != nil,
@@ -19,23 +18,19 @@ struct IngressStrategy: SubresourceStrategy {
     ]
   }
 
-  func validateStatus(of ingress: Ingress) -> [FieldError] {
-    RuleChecker.collect(ingress) { checker in
-      checker.each(\.status.loadBalancer.ingress, of: ingress) {
-        $0.checkLoadBalancerIngress($2.as(LoadBalancerIngress.self))
-      }
+  func validateStatus(of ingress: Ingress, _ checker: inout RuleChecker) {
+    checker.each(\.status.loadBalancer.ingress, of: ingress) {
+      $0.checkLoadBalancerIngress($2.as(LoadBalancerIngress.self))
     }
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .fields(HTTPIngressRuleValue.self, rules: [\.paths: .nonEmptyList]),
-      .fields(IngressServiceBackend.self, also: HTTPIngressPath.self, replacesSchema: true),
-      .fields(IngressTLS.self, rules: [\.secretName: .subdomain]),
-      .check(IngressSpec.self) { $0.checkIngress($1) },
-      .check(HTTPIngressPath.self) { $0.checkIngressPath($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .fields(HTTPIngressRuleValue.self, rules: [\.paths: .nonEmptyList]),
+    .fields(IngressServiceBackend.self, also: HTTPIngressPath.self, replacesSchema: true),
+    .fields(IngressTLS.self, rules: [\.secretName: .subdomain]),
+    .check(IngressSpec.self) { $0.checkIngress($1) },
+    .check(HTTPIngressPath.self) { $0.checkIngressPath($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -109,26 +104,24 @@ extension RuleChecker {
   /// Validates a reference to an object of any kind, from an Ingress or an IngressClass.
   mutating func checkIngressReference(_ reference: TypedLocalObjectReference) {
     check(ifSet: \.apiGroup, of: reference, .alwaysSubdomain)
-    require(strings: \.kind, \.name, of: reference)
+    require(\.kind, \.name, of: reference)
     check(pathSegments: \.kind, \.name, of: reference)
   }
 }
 
 extension IngressStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<Ingress>] {
-    [
-      "Class": { ingress, _ in Cells.text(ingress.spec.ingressClassName) },
-      "Hosts": { ingress, _ in
-        let rules = ingress.spec.rules
-        let hosts = rules.map(\.host).filter { !$0.isEmpty }
-        if hosts.isEmpty { return "*" }
-        let text = hosts.prefix(3).joined(separator: ",")
-        return hosts.count > 3 ? "\(text) + \(rules.count - 3) more..." : text
-      },
-      "Address": { ingress, context in
-        Cells.balancers(ingress.status.loadBalancer.as(LoadBalancerStatus.self), context)
-      },
-      "Ports": { ingress, _ in ingress.spec.tls.isEmpty ? "80" : "80, 443" },
-    ]
-  }
+  static let cells: [ByteString: CellOf<Ingress>] = [
+    "Class": { ingress, _ in Cells.text(ingress.spec.ingressClassName) },
+    "Hosts": { ingress, _ in
+      let rules = ingress.spec.rules
+      let hosts = rules.map(\.host).filter { !$0.isEmpty }
+      if hosts.isEmpty { return "*" }
+      let text = hosts.prefix(3).joined(separator: ",")
+      return hosts.count > 3 ? "\(text) + \(rules.count - 3) more..." : text
+    },
+    "Address": { ingress, context in
+      Cells.balancers(ingress.status.loadBalancer.as(LoadBalancerStatus.self), context)
+    },
+    "Ports": { ingress, _ in ingress.spec.tls.isEmpty ? "80" : "80, 443" },
+  ]
 }

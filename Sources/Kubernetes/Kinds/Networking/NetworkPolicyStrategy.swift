@@ -5,29 +5,26 @@ internal import Primitives
 struct NetworkPolicyStrategy: ResourceStrategy {
   typealias Object = NetworkPolicy
 
-  var kinds: [ByteString] { ["networking.k8s.io/NetworkPolicy"] }
-  var traits: KindTraits { KindTraits { $0.generation = .countsChangesAndEmptyValues } }
+  static let traits = KindTraits { $0.generation = .countsChangesAndEmptyValues }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(NetworkPolicyPort.self, values: [\.protocol: "TCP"]),
-      .computedDefaults(NetworkPolicySpec.self) { spec, _ in
-        guard spec.policyTypes.isEmpty else { return }
-        spec.policyTypes = spec.egress.isEmpty ? ["Ingress"] : ["Ingress", "Egress"]
-      },
-      .fields(NetworkPolicyPort.self, rules: [\.protocol: .alwaysOneOf(["TCP", "UDP", "SCTP"])]),
-      .check(NetworkPolicySpec.self) { checker, spec in
-        if spec.policyTypes.count > 2 {
-          checker.invalid(\.policyTypes, of: spec, "may not specify more than two policyTypes")
-        } else {
-          checker.check(\.policyTypes, of: spec, .eachOf(["Ingress", "Egress"]))
-        }
-      },
-      .check(NetworkPolicyPeer.self) { $0.checkPeer($1) },
-      .check(NetworkPolicyPort.self) { $0.checkPolicyPort($1) },
-      .check(IPBlock.self) { $0.checkBlock($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(NetworkPolicyPort.self, values: [\.protocol: "TCP"]),
+    .computedDefaults(NetworkPolicySpec.self) { spec, _ in
+      guard spec.policyTypes.isEmpty else { return }
+      spec.policyTypes = spec.egress.isEmpty ? ["Ingress"] : ["Ingress", "Egress"]
+    },
+    .fields(NetworkPolicyPort.self, rules: [\.protocol: .alwaysOneOf(["TCP", "UDP", "SCTP"])]),
+    .check(NetworkPolicySpec.self) { checker, spec in
+      if spec.policyTypes.count > 2 {
+        checker.invalid(\.policyTypes, of: spec, "may not specify more than two policyTypes")
+      } else {
+        checker.check(\.policyTypes, of: spec, .eachOf(["Ingress", "Egress"]))
+      }
+    },
+    .check(NetworkPolicyPeer.self) { $0.checkPeer($1) },
+    .check(NetworkPolicyPort.self) { $0.checkPolicyPort($1) },
+    .check(IPBlock.self) { $0.checkBlock($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -68,7 +65,7 @@ extension RuleChecker {
 }
 
 extension NetworkPolicyStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<NetworkPolicy>] {
-    ["Pod-Selector": { policy, _ in Cells.selector(policy.spec.podSelector.raw) }]
-  }
+  static let cells: [ByteString: CellOf<NetworkPolicy>] = [
+    "Pod-Selector": { policy, _ in Cells.selector(policy.spec.podSelector.raw) }
+  ]
 }

@@ -6,25 +6,22 @@ internal import Primitives
 struct ServiceCIDRStrategy: ResourceStrategy {
   typealias Object = ServiceCIDR
 
-  var kinds: [ByteString] { ["networking.k8s.io/ServiceCIDR"] }
-  var traits: KindTraits { KindTraits { $0.statusWritesMetadata = false } }
+  static let traits = KindTraits { $0.statusWritesMetadata = false }
 
   /// An update can only add a range of the second IP family.
-  func validateUpdate(from old: ServiceCIDR, to new: ServiceCIDR) -> [FieldError] {
+  func validateUpdate(from old: ServiceCIDR, to new: ServiceCIDR, _ checker: inout RuleChecker) {
     let (before, after) = (old.spec.cidrs, new.spec.cidrs)
-    return RuleChecker.collect(new) { checker in
-      let isExtended = before.count == 1 && after.count == 2
-      guard before.count == after.count || isExtended else {
-        return checker.immutable(\.spec.cidrs, of: old, and: new)
-      }
-      for index in before.indices { checker.immutable(\.spec.cidrs[index], of: old, and: new) }
-      if isExtended { checker.ifSet(\.spec, of: new) { $0.checkServiceCIDRs($1) } }
+    let isExtended = before.count == 1 && after.count == 2
+    guard before.count == after.count || isExtended else {
+      return checker.immutable(\.spec.cidrs, of: old, and: new)
     }
+    for index in before.indices { checker.immutable(\.spec.cidrs[index], of: old, and: new) }
+    if isExtended { checker.ifSet(\.spec, of: new) { $0.checkServiceCIDRs($1) } }
   }
 
-  var typeRules: [TypeRule] {
-    [.check(ServiceCIDRSpec.self) { if $0.isNew { $0.checkServiceCIDRs($1) } }]
-  }
+  static let typeRules: [TypeRule] = [
+    .check(ServiceCIDRSpec.self) { if $0.isNew { $0.checkServiceCIDRs($1) } }
+  ]
 }
 
 extension RuleChecker {
@@ -48,7 +45,7 @@ extension RuleChecker {
 }
 
 extension ServiceCIDRStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<ServiceCIDR>] {
-    ["CIDRs": { range, _ in range.spec.cidrs.joined(separator: ",") }]
-  }
+  static let cells: [ByteString: CellOf<ServiceCIDR>] = [
+    "CIDRs": { range, _ in range.spec.cidrs.joined(separator: ",") }
+  ]
 }

@@ -6,36 +6,30 @@ internal import Primitives
 struct RoleBindingStrategy: ResourceStrategy {
   typealias Object = RoleBinding
 
-  var kinds: [ByteString] {
-    ["rbac.authorization.k8s.io/RoleBinding", "rbac.authorization.k8s.io/ClusterRoleBinding"]
-  }
-  var traits: KindTraits {
-    KindTraits {
-      $0.nameRule = .pathSegment
-      $0.allowsCreateOnUpdate = true
-    }
+  static let kinds = [
+    "rbac.authorization.k8s.io/RoleBinding", "rbac.authorization.k8s.io/ClusterRoleBinding",
+  ]
+  static let traits = KindTraits {
+    $0.nameRule = .pathSegment
+    $0.allowsCreateOnUpdate = true
   }
 
-  func validateUpdate(from old: RoleBinding, to new: RoleBinding) -> [FieldError] {
-    if old.roleRef == new.roleRef { return [] }
+  func validateUpdate(from old: RoleBinding, to new: RoleBinding, _ checker: inout RuleChecker) {
+    if old.roleRef == new.roleRef { return }
     let role = GoStruct.text(new[\.roleRef] ?? .emptyObject, as: .roleReference)
-    return RuleChecker.collect(new) {
-      $0.invalid(\RoleBinding.roleRef, shown: role, "cannot change roleRef")
-    }
+    checker.invalid(\RoleBinding.roleRef, shown: role, "cannot change roleRef")
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(RoleRef.self, values: [\.apiGroup: RuleChecker.rbacGroup.raw]),
-      .computedDefaults(Subject.self) { subject, _ in
-        if subject.apiGroup.isEmpty, ["User", "Group"].contains(subject.kind) {
-          subject.apiGroup = RuleChecker.rbacGroup
-        }
-      },
-      .fields(RoleRef.self, also: Subject.self, rules: [\.kind: .custom]),
-      .check(RoleBinding.self, also: ClusterRoleBinding.self) { $0.checkBinding($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(RoleRef.self, values: [\.apiGroup: RuleChecker.rbacGroup.raw]),
+    .computedDefaults(Subject.self) { subject, _ in
+      if subject.apiGroup.isEmpty, ["User", "Group"].contains(subject.kind) {
+        subject.apiGroup = RuleChecker.rbacGroup
+      }
+    },
+    .fields(RoleRef.self, also: Subject.self, rules: [\.kind: .custom]),
+    .check(RoleBinding.self, also: ClusterRoleBinding.self) { $0.checkBinding($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -52,7 +46,7 @@ extension RuleChecker {
       case "ServiceAccount":
         checker.checkMembers(of: subject, [\.name: .subdomain, \.apiGroup: .alwaysOneOf([""])])
         // In a RoleBinding, the namespace defaults to that of the binding.
-        if !isNamespaced { checker.require(strings: \.namespace, of: subject) }
+        if !isNamespaced { checker.require(\.namespace, of: subject) }
       case "User", "Group": checker.check(\.apiGroup, of: subject, .alwaysOneOf([Self.rbacGroup]))
       case let other:
         checker.unsupported(\Subject.kind, other.raw, ["ServiceAccount", "User", "Group"])
@@ -62,16 +56,14 @@ extension RuleChecker {
 }
 
 extension RoleBindingStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<RoleBinding>] {
-    [
-      "Role": { binding, _ in "\(binding.roleRef.kind)/\(binding.roleRef.name)" },
-      "Users": { binding, _ in subjects(binding, "User") },
-      "Groups": { binding, _ in subjects(binding, "Group") },
-      "ServiceAccounts": { binding, _ in subjects(binding, "ServiceAccount") },
-    ]
-  }
+  static let cells: [ByteString: CellOf<RoleBinding>] = [
+    "Role": { binding, _ in "\(binding.roleRef.kind)/\(binding.roleRef.name)" },
+    "Users": { binding, _ in subjects(binding, "User") },
+    "Groups": { binding, _ in subjects(binding, "Group") },
+    "ServiceAccounts": { binding, _ in subjects(binding, "ServiceAccount") },
+  ]
 
-  private func subjects(_ binding: RoleBinding, _ kind: ByteString) -> ByteString {
+  private static func subjects(_ binding: RoleBinding, _ kind: ByteString) -> ByteString {
     binding.subjects.filter { $0.kind == kind }
       .map { kind == "ServiceAccount" ? "\($0.namespace)/\($0.name)" : $0.name }
       .joined(separator: ", ")

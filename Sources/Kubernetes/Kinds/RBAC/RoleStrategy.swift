@@ -6,29 +6,22 @@ internal import Primitives
 struct RoleStrategy: ResourceStrategy {
   typealias Object = ClusterRole
 
-  var kinds: [ByteString] {
-    ["rbac.authorization.k8s.io/Role", "rbac.authorization.k8s.io/ClusterRole"]
-  }
-  var traits: KindTraits {
-    KindTraits {
-      $0.nameRule = .pathSegment
-      $0.allowsCreateOnUpdate = true
-    }
+  static let kinds = ["rbac.authorization.k8s.io/Role", "rbac.authorization.k8s.io/ClusterRole"]
+  static let traits = KindTraits {
+    $0.nameRule = .pathSegment
+    $0.allowsCreateOnUpdate = true
   }
 
-  var typeRules: [TypeRule] {
-    [.check(ClusterRole.self, also: APITypes.Role.self) { $0.checkRole($1) }]
-  }
+  static let typeRules: [TypeRule] = [
+    .check(ClusterRole.self, also: APITypes.Role.self) { $0.checkRole($1) }
+  ]
 }
 
 extension RuleChecker {
   mutating func checkRole(_ role: ClusterRole) {
-    typealias Rule = RbacV1PolicyRule
     let isNamespaced = kind.hasSuffix("/Role")
     each(\.rules, of: role) { checker, _, rule in
-      if rule.verbs.isEmpty {
-        checker.required(\Rule.verbs, "verbs must contain at least one value")
-      }
+      checker.require(\.verbs, of: rule, "verbs must contain at least one value")
       if !rule.nonResourceURLs.isEmpty {
         if isNamespaced {
           checker.invalid(
@@ -41,17 +34,13 @@ extension RuleChecker {
         }
         return
       }
-      for (field, title) in [(\Rule.apiGroups, "api group"), (\Rule.resources, "resource")]
-      where rule[field] == nil {
-        checker.required(field, "resource rules must supply at least one \(title)")
-      }
+      checker.require(\.apiGroups, of: rule, "resource rules must supply at least one api group")
+      checker.require(\.resources, of: rule, "resource rules must supply at least one resource")
     }
     ifSet(\.aggregationRule, of: role) { checker, rule in
       let field = \AggregationRule.clusterRoleSelectors
-      if rule[field] == nil {
-        checker.required(
-          field, "at least one clusterRoleSelector required if aggregationRule is non-nil")
-      }
+      checker.require(
+        field, of: rule, "at least one clusterRoleSelector required if aggregationRule is non-nil")
       checker.each(field, of: rule) { checker, _, selector in
         if !Self.isValidSelector(selector) { checker.invalid("", nil, "invalid label selector.") }
       }

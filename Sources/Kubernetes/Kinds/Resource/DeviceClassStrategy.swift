@@ -6,25 +6,19 @@ internal import Primitives
 struct DeviceClassStrategy: ResourceStrategy {
   typealias Object = DeviceClass
 
-  var kinds: [ByteString] { ["resource.k8s.io/DeviceClass"] }
-
-  var traits: KindTraits {
-    KindTraits {
-      $0.returnsDeletedObject = true
-      $0.generation = .countsChanges
-    }
+  static let traits = KindTraits {
+    $0.returnsDeletedObject = true
+    $0.generation = .countsChanges
   }
 
-  var typeRules: [TypeRule] { [.check(DeviceClassSpec.self) { $0.checkDeviceClass($1) }] }
+  static let typeRules: [TypeRule] = [.check(DeviceClassSpec.self) { $0.checkDeviceClass($1) }]
 }
 
 extension RuleChecker {
   fileprivate mutating func checkDeviceClass(_ spec: DeviceClassSpec) {
     checkDeviceSelectors(of: spec)
     eachLimited(\.config, of: spec, max: 32) { $0.checkDeviceConfiguration($1) }
-    if let name = spec.extendedResourceName,
-      !Self.isExtended(name) || !NameRules.isQualifiedName("requests." + name)
-    {
+    if let name = spec.extendedResourceName, !Self.isExtended(name) {
       invalid(\.extendedResourceName, of: spec, "must be a valid extended resource name")
     }
   }

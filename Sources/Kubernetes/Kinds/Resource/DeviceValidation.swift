@@ -8,42 +8,11 @@ internal import Primitives
 extension RuleChecker {
   static let deviceTaintEffects = ["NoExecute", "NoSchedule", "None"]
 
-  /// Validates the elements of a list, unless there are too many. `key` returns what must be unique among them.
-  mutating func eachLimited<View: ObjectView, Element>(
-    _ field: KeyPath<View, ListView<Element>>, of owner: View, max: Int,
-    key: (Element) -> Value? = { _ in nil }, _ body: (inout RuleChecker, Element) -> Void
-  ) {
-    let elements = owner[keyPath: field]
-    if elements.count > max { return tooMany(field, elements.count, max: max) }
-    each(field, of: owner) { body(&$0, $2) }
-    rejectRepeats(elements.map(key), in: field)
-  }
-
-  mutating func limitLength<View: ObjectView>(
-    _ field: PartialKeyPath<View>, of owner: View, bytesMax: Int
-  ) {
-    if owner.string(field).utf8.count > bytesMax { tooLong(field, bytesMax: bytesMax) }
-  }
-
-  /// Validates the name of a driver, which may have upper-case letters.
-  mutating func checkDeviceDriver(
-    _ name: ByteString, at field: any FieldName = \ResourceSliceSpec.driver
-  ) {
-    if name.isEmpty { return required(field) }
-    if name.utf8.count > 63 { tooLong(field, bytesMax: 63) }
-    invalid(field, name, NameRules.errorMessages(subdomain: name.lowercased()))
-  }
-
   mutating func checkPoolName<View: ObjectView>(_ field: PartialKeyPath<View>, of owner: View) {
     let name = owner.string(field)
     if name.isEmpty { return required(field) }
-    limitLength(field, of: owner, bytesMax: 253)
+    limit(field, of: owner, bytes: 253)
     for part in name.parts(separatedBy: "/") { check(part.raw, .alwaysSubdomain, at: field) }
-  }
-
-  /// Validates a name that must be a DNS label. An empty one is invalid, rather than missing.
-  mutating func checkDeviceLabel(_ name: ByteString, at field: any FieldName) {
-    invalid(field, name, NameRules.errorMessages(label: name))
   }
 
   /// Validates the name of an attribute or a capacity: a C identifier with an optional domain.
@@ -54,7 +23,7 @@ extension RuleChecker {
       if parts[0].isEmpty {
         required(field, "the domain must not be empty")
       } else {
-        checkDeviceDriver(parts[0], at: field)
+        checkDriverName(parts[0], at: field)
       }
       if identifier.isEmpty { return invalid(field, "", ["the name must not be empty"]) }
     }
@@ -94,7 +63,7 @@ extension RuleChecker {
   mutating func checkDeviceConfiguration(_ configuration: DeviceClassConfiguration) {
     if configuration.opaque == nil { required(\DeviceClassConfiguration.opaque) }
     ifSet(\.opaque, of: configuration) { checker, opaque in
-      checker.checkDeviceDriver(opaque.driver)
+      checker.checkDriverName(opaque.driver, at: \OpaqueDeviceConfiguration.driver)
       checker.checkDriverData(opaque.parameters, at: \OpaqueDeviceConfiguration.parameters)
     }
   }

@@ -6,9 +6,8 @@ internal import Primitives
 struct ResourceClaimTemplateStrategy: RequestStrategy {
   typealias Object = ResourceClaimTemplate
 
-  var kinds: [ByteString] { ["resource.k8s.io/ResourceClaimTemplate"] }
-  var traits: KindTraits { KindTraits { $0.returnsDeletedObject = true } }
-  var immutableFields: [ImmutableField<ResourceClaimTemplate>] { [.init(\.spec)] }
+  static let traits = KindTraits { $0.returnsDeletedObject = true }
+  static let immutableFields: [Object.Field] = [\.spec]
 
   func validateEmptyLists(in request: ResourceClaimTemplate) -> [FieldError] {
     let fields: [Object.Field] = [
@@ -17,12 +16,10 @@ struct ResourceClaimTemplateStrategy: RequestStrategy {
     return fields.filter { request[$0] == .array([]) }.map { .forbidden($0, "cannot be set") }
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .check(ResourceClaimTemplateSpec.self) { checker, template in
-        checker.ifSet(\.metadata, of: template) { $0.checkClaimTemplateMetadata($1) }
-        checker.ifSet(\.spec, of: template) { $0.checkResourceClaim($1) }
-      }
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .check(ResourceClaimTemplateSpec.self) { checker, template in
+      checker.ifSet(\.metadata, of: template) { $0.checkClaimTemplateMetadata($1) }
+      checker.ifSet(\.spec, of: template) { $0.checkResourceClaim($1) }
+    }
+  ]
 }

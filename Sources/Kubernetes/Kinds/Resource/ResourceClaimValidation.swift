@@ -32,7 +32,7 @@ extension RuleChecker {
   }
 
   private mutating func checkDeviceRequest(_ request: DeviceRequest) {
-    checkDeviceLabel(request.name, at: \DeviceRequest.name)
+    check(\.name, of: request, .alwaysLabel)
     let rule = "exactly one of `exactly` or `firstAvailable` is required"
     switch (request.exactly, request[\.firstAvailable]) {
     case (nil, nil): required("", rule)
@@ -40,9 +40,8 @@ extension RuleChecker {
     default:
       ifSet(\.exactly, of: request) { $0.checkRequestedDevices($1) }
       eachLimited(\.firstAvailable, of: request, max: 8, key: { $0[\.name] }) {
-        checker, alternative in
-        checker.checkDeviceLabel(alternative.name, at: \DeviceSubRequest.name)
-        checker.checkRequestedDevices(alternative.as(ExactDeviceRequest.self))
+        $0.check(\.name, of: $1, .alwaysLabel)
+        $0.checkRequestedDevices($1.as(ExactDeviceRequest.self))
       }
     }
   }
@@ -60,11 +59,9 @@ extension RuleChecker {
       checker.checkMembers(
         of: toleration,
         [\.operator: .oneOf(["Equal", "Exists"]), \.effect: .oneOf(Self.deviceTaintEffects)])
-      let value = toleration.value
-      if toleration.operator == .equal {
-        checker.invalid(\DeviceToleration.value, value, NameRules.errorMessages(labelValue: value))
-      } else if toleration.operator == .exists, !value.isEmpty {
-        checker.invalid(\DeviceToleration.value, value, ["must be empty for operator `Exists`"])
+      if toleration.operator == .equal { checker.check(\.value, of: toleration, .labelValue) }
+      if toleration.operator == .exists, !toleration.value.isEmpty {
+        checker.invalid(\.value, of: toleration, "must be empty for operator `Exists`")
       }
     }
   }
@@ -96,7 +93,7 @@ extension RuleChecker {
     _ name: ByteString, at field: any FieldName, _ names: Set<ByteString>
   ) {
     let parts = name.parts(separatedBy: "/")
-    for part in parts where parts.count <= 2 { checkDeviceLabel(part, at: field) }
+    for part in parts where parts.count <= 2 { check(part.raw, .alwaysLabel, at: field.fieldPath) }
     if parts.count <= 2, names.contains(name) { return }
     invalid(
       field, name.raw,
@@ -121,8 +118,7 @@ extension RuleChecker {
     }
     let (consumers, stored) = (Set(status.reservedFor), ResourceClaim(old ?? .null).status)
     if !consumers.isEmpty, status.allocation == nil {
-      forbidden(
-        \ResourceClaimStatus.reservedFor, "may not be specified when `allocated` is not set")
+      forbid(\.reservedFor, of: status, "may not be specified when `allocated` is not set")
     } else if root.metadata.deletionTimestamp != nil, !consumers.isSubset(of: stored.reservedFor) {
       forbidden(
         \ResourceClaimStatus.reservedFor,
@@ -164,9 +160,9 @@ extension RuleChecker {
   }
 
   private mutating func checkDeviceID(of device: AllocatedDeviceStatus) {
-    checkDeviceDriver(device.driver)
+    checkDriverName(device.driver, at: \AllocatedDeviceStatus.driver)
     checkPoolName(\.pool, of: device)
-    checkDeviceLabel(device.device, at: \AllocatedDeviceStatus.device)
+    check(\.device, of: device, .alwaysLabel)
     guard let share = device.shareID else { return }
     if share.parts(separatedBy: "-").map(\.utf8.count) != [8, 4, 4, 4, 12]
       || !share.utf8.allSatisfy("-0123456789abcdef".utf8.contains)
@@ -180,14 +176,12 @@ extension RuleChecker {
 
   private mutating func checkDeviceStatus(_ device: AllocatedDeviceStatus) {
     checkDeviceID(of: device)
-    if device.conditions.count > 8 {
-      tooMany(\AllocatedDeviceStatus.conditions, device.conditions.count, max: 8)
-    }
+    limit(\.conditions, of: device, items: 8)
     checkConditions(\.conditions, of: device)
     if let data = device.data { checkDriverData(data, at: \AllocatedDeviceStatus.data) }
     ifSet(\.networkData, of: device) { checker, network in
-      checker.limitLength(\.interfaceName, of: network, bytesMax: 256)
-      checker.limitLength(\.hardwareAddress, of: network, bytesMax: 128)
+      checker.limit(\.interfaceName, of: network, bytes: 256)
+      checker.limit(\.hardwareAddress, of: network, bytes: 128)
       checker.eachLimited(\.ips, of: network, max: 16, key: \.raw) { checker, address in
         guard let range = IPRange(address) else {
           return checker.invalid(

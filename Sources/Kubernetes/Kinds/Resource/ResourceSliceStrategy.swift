@@ -6,18 +6,12 @@ internal import Primitives
 struct ResourceSliceStrategy: SelectorStrategy {
   typealias Object = ResourceSlice
 
-  var kinds: [ByteString] { ["resource.k8s.io/ResourceSlice"] }
-
-  var traits: KindTraits {
-    KindTraits {
-      $0.returnsDeletedObject = true
-      $0.generation = .countsChanges
-    }
+  static let traits = KindTraits {
+    $0.returnsDeletedObject = true
+    $0.generation = .countsChanges
   }
 
-  var immutableFields: [ImmutableField<ResourceSlice>] {
-    [.init(\.spec.pool.name), .init(\.spec.driver), .init(\.spec.nodeName)]
-  }
+  static let immutableFields: [Object.Field] = [\.spec.pool.name, \.spec.driver, \.spec.nodeName]
 
   /// Sets the time of the taints that have none.
   func prepareForCreate(_ object: inout ResourceSlice, now: ByteString) {
@@ -44,27 +38,23 @@ struct ResourceSliceStrategy: SelectorStrategy {
     "field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: \(name)"
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(Counter.self, also: DeviceCapacity.self, values: [\.value: "0"]),
-      .computedDefaults(Device.self) { device, _ in device[\.nodeAllocatableResourceMappings] = nil
-      },
-      .computedDefaults(DeviceAttribute.self) { attribute, _ in
-        for list: DeviceAttribute.Field in [\.bools, \.ints, \.strings, \.versions] {
-          attribute[list] = nil
-        }
-      },
-      .check(ResourceSliceSpec.self) { $0.checkResourceSlice($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(Counter.self, also: DeviceCapacity.self, values: [\.value: "0"]),
+    .computedDefaults(Device.self) { device, _ in device[\.nodeAllocatableResourceMappings] = nil
+    },
+    .computedDefaults(DeviceAttribute.self) { attribute, _ in
+      for list: DeviceAttribute.Field in [\.bools, \.ints, \.strings, \.versions] {
+        attribute[list] = nil
+      }
+    },
+    .check(ResourceSliceSpec.self) { $0.checkResourceSlice($1) },
+  ]
 }
 
 extension ResourceSliceStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<ResourceSlice>] {
-    [
-      "Node": { object, _ in Cells.text(object.spec.nodeName, or: Cells.unset) },
-      "Driver": { object, _ in object.spec.driver },
-      "Pool": { object, _ in object.spec.pool.name },
-    ]
-  }
+  static let cells: [ByteString: CellOf<ResourceSlice>] = [
+    "Node": { object, _ in Cells.text(object.spec.nodeName, or: Cells.unset) },
+    "Driver": { object, _ in object.spec.driver },
+    "Pool": { object, _ in object.spec.pool.name },
+  ]
 }

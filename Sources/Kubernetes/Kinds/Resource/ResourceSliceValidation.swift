@@ -5,13 +5,11 @@ internal import Primitives
 
 extension RuleChecker {
   mutating func checkResourceSlice(_ spec: ResourceSliceSpec) {
-    checkDeviceDriver(spec.driver)
+    checkDriverName(spec.driver, at: \ResourceSliceSpec.driver)
     ifSet(\.pool, of: spec) { checker, pool in
       checker.checkPoolName(\.name, of: pool)
       checker.check(\.resourceSliceCount, of: pool, .positive)
-      if pool.generation < 0 {
-        checker.invalid(\.generation, of: pool, "must be greater than or equal to zero")
-      }
+      checker.check(\.generation, of: pool, min: 0, "must be greater than or equal to zero")
     }
     checkNodeAccess(
       of: spec,
@@ -64,12 +62,12 @@ extension RuleChecker {
       let (map, counters) = (\CounterSet.counters, set.as(CounterSet.self).counters)
       if counters.isEmpty { checker.required(map) }
       if counters.count > 32 { return checker.tooMany(map, counters.count, max: 32) }
-      for counter in counters { checker.checkDeviceLabel(counter.key, at: map) }
+      for counter in counters { checker.check(counter.key.raw, .alwaysLabel, at: map) }
     }
   }
 
   private mutating func checkDevice(_ device: Device, selectsNodes: Bool) {
-    checkDeviceLabel(device.name, at: \Device.name)
+    check(\.name, of: device, .alwaysLabel)
     let count = device.attributes.count + device.capacity.count
     if count > 32 {
       invalid(
@@ -86,9 +84,7 @@ extension RuleChecker {
       }
     }
     eachLimited(\.taints, of: device, max: 16) { checker, taint in
-      checker.check(\.key, of: taint, .qualifiedName)
-      checker.invalid(
-        \DeviceTaint.value, taint.value, NameRules.errorMessages(labelValue: taint.value))
+      checker.checkMembers(of: taint, [\.key: .qualifiedName, \.value: .labelValue])
       checker.requireChoice(\.effect, of: taint, Self.deviceTaintEffects)
     }
     checkCounterSets(\.consumesCounters, of: device, max: 2, key: \.counterSet)
@@ -122,8 +118,8 @@ extension RuleChecker {
     if let version = attribute.version, !Self.isSemanticVersion(version) {
       invalid(\.version, of: attribute, "must be a string compatible with semver.org spec 2.0.0")
     }
-    limitLength(\.string, of: attribute, bytesMax: 64)
-    limitLength(\.version, of: attribute, bytesMax: 64)
+    limit(\.string, of: attribute, bytes: 64)
+    limit(\.version, of: attribute, bytes: 64)
   }
 
   /// Source: https://semver.org/spec/v2.0.0.html.

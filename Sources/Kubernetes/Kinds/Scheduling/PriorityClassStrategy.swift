@@ -6,19 +6,20 @@ internal import Primitives
 struct PriorityClassStrategy: ResourceStrategy {
   typealias Object = PriorityClass
 
-  var kinds: [ByteString] { ["scheduling.k8s.io/PriorityClass"] }
-  var traits: KindTraits { KindTraits { $0.generation = .constant } }
-  var immutableFields: [ImmutableField<PriorityClass>] {
-    [.init(\.value, .forbidden), .init(\.preemptionPolicy)]
+  static let traits = KindTraits { $0.generation = .constant }
+
+  func validateUpdate(from old: Object, to new: Object, _ checker: inout RuleChecker) {
+    if old[\.value] != new[\.value] {
+      checker.forbidden(\Object.value, "may not be changed in an update.")
+    }
+    checker.immutable(\.preemptionPolicy, of: old, and: new)
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(PriorityClass.self, values: [\.preemptionPolicy: "PreemptLowerPriority"]),
-      .fields(PriorityClass.self, rules: [\.preemptionPolicy: .custom]),
-      .check(PriorityClass.self) { $0.checkPriority($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(PriorityClass.self, values: [\.preemptionPolicy: "PreemptLowerPriority"]),
+    .fields(PriorityClass.self, rules: [\.preemptionPolicy: .custom]),
+    .check(PriorityClass.self) { $0.checkPriority($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -50,13 +51,11 @@ extension RuleChecker {
 }
 
 extension PriorityClassStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<PriorityClass>] {
-    [
-      "Value": { object, _ in ByteString(object.value) },
-      "Global-Default": { object, _ in ByteString(object.globalDefault) },
-      "PreemptionPolicy": { object, _ in
-        object.printed(\.preemptionPolicy, or: "PreemptLowerPriority")
-      },
-    ]
-  }
+  static let cells: [ByteString: CellOf<PriorityClass>] = [
+    "Value": { object, _ in ByteString(object.value) },
+    "Global-Default": { object, _ in ByteString(object.globalDefault) },
+    "PreemptionPolicy": { object, _ in
+      object.text(\.preemptionPolicy, or: "PreemptLowerPriority")
+    },
+  ]
 }

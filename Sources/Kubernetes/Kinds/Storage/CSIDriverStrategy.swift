@@ -6,12 +6,9 @@ internal import Primitives
 struct CSIDriverStrategy: ResourceStrategy {
   typealias Object = CSIDriver
 
-  var kinds: [ByteString] { ["storage.k8s.io/CSIDriver"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.allowsUnconditionalUpdate = false
-      $0.returnsDeletedObject = true
-    }
+  static let traits = KindTraits {
+    $0.allowsUnconditionalUpdate = false
+    $0.returnsDeletedObject = true
   }
 
   /// Drops the field behind the gate VolumeLimitScaling.
@@ -25,13 +22,11 @@ struct CSIDriverStrategy: ResourceStrategy {
     if driver.spec != old.spec { incrementGeneration(of: &driver, from: old) }
   }
 
-  func validateUpdate(from old: CSIDriver, to new: CSIDriver) -> [FieldError] {
-    RuleChecker.collect(new) { checker in
-      // kube-apiserver misspells the first field in its error.
-      let field = \CSIDriver.spec.attachRequired
-      checker.immutable("\(\CSIDriver.spec).attachedRequired", from: old[field], to: new[field])
-      checker.immutable(\.spec.volumeLifecycleModes, of: old, and: new)
-    }
+  func validateUpdate(from old: CSIDriver, to new: CSIDriver, _ checker: inout RuleChecker) {
+    // kube-apiserver misspells the first field in its error.
+    let field = \CSIDriver.spec.attachRequired
+    checker.immutable("\(\CSIDriver.spec).attachedRequired", from: old[field], to: new[field])
+    checker.immutable(\.spec.volumeLifecycleModes, of: old, and: new)
   }
 
   func warnings(for driver: CSIDriver, replacing old: CSIDriver?) -> [ByteString] {
@@ -44,25 +39,23 @@ struct CSIDriverStrategy: ResourceStrategy {
     ]
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(
-        CSIDriverSpec.self,
-        values: [
-          \.attachRequired: true, \.podInfoOnMount: false, \.storageCapacity: false,
-          \.fsGroupPolicy: "ReadWriteOnceWithFSType", \.requiresRepublish: false,
-          \.volumeLifecycleModes: .array(["Persistent"]), \.seLinuxMount: false,
-        ]),
-      .fields(StorageV1TokenRequest.self, rules: [\.audience: .custom]),
-      .fields(
-        CSIDriverSpec.self,
-        rules: [
-          \.fsGroupPolicy: .alwaysOneOf(["File", "None", "ReadWriteOnceWithFSType"]),
-          \.volumeLifecycleModes: .listOf(["Persistent", "Ephemeral"]),
-        ]),
-      .check(CSIDriverSpec.self) { $0.checkCSIDriver($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(
+      CSIDriverSpec.self,
+      values: [
+        \.attachRequired: true, \.podInfoOnMount: false, \.storageCapacity: false,
+        \.fsGroupPolicy: "ReadWriteOnceWithFSType", \.requiresRepublish: false,
+        \.volumeLifecycleModes: .array(["Persistent"]), \.seLinuxMount: false,
+      ]),
+    .fields(StorageV1TokenRequest.self, rules: [\.audience: .custom]),
+    .fields(
+      CSIDriverSpec.self,
+      rules: [
+        \.fsGroupPolicy: .alwaysOneOf(["File", "None", "ReadWriteOnceWithFSType"]),
+        \.volumeLifecycleModes: .listOf(["Persistent", "Ephemeral"]),
+      ]),
+    .check(CSIDriverSpec.self) { $0.checkCSIDriver($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -72,16 +65,11 @@ extension RuleChecker {
       guard audiences.insert(request.audience).inserted else {
         return checker.duplicate(\StorageV1TokenRequest.audience, request.audience.raw)
       }
-      guard let seconds = request.expirationSeconds, !(600...1 << 32).contains(seconds)
-      else { return }
-      let bound = seconds < 600 ? "less than 10 minutes" : "larger than 2^32 seconds"
-      checker.invalid(\.expirationSeconds, of: request, "may not specify a duration \(bound)")
+      checker.ifSet(\.expirationSeconds, of: request) { $0.checkTokenLifetime($1, at: "") }
     }
-    if let seconds = spec.nodeAllocatableUpdatePeriodSeconds, seconds < 10 {
-      invalid(
-        \.nodeAllocatableUpdatePeriodSeconds, of: spec,
-        "must be greater than or equal to 10 seconds")
-    }
+    check(
+      \.nodeAllocatableUpdatePeriodSeconds, of: spec, min: 10,
+      "must be greater than or equal to 10 seconds")
     let secrets = \CSIDriverSpec.serviceAccountTokenInSecrets
     if spec[secrets] != nil, spec.tokenRequests.isEmpty {
       invalid(secrets, of: spec, "\(secrets) is set but no tokenRequests are specified")
@@ -90,17 +78,15 @@ extension RuleChecker {
 }
 
 extension CSIDriverStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<CSIDriver>] {
-    [
-      "AttachRequired": { driver, _ in ByteString(driver.spec.attachRequired ?? true) },
-      "PodInfoOnMount": { driver, _ in ByteString(driver.spec.podInfoOnMount ?? false) },
-      "StorageCapacity": { driver, _ in ByteString(driver.spec.storageCapacity ?? false) },
-      "TokenRequests": { driver, _ in
-        let audiences = driver.spec.tokenRequests.map(\.audience)
-        return audiences.isEmpty ? Cells.unset : audiences.joined(separator: ",")
-      },
-      "RequiresRepublish": { driver, _ in ByteString(driver.spec.requiresRepublish ?? false) },
-      "Modes": { driver, _ in Cells.list(Array(driver.spec.volumeLifecycleModes)) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<CSIDriver>] = [
+    "AttachRequired": { driver, _ in ByteString(driver.spec.attachRequired ?? true) },
+    "PodInfoOnMount": { driver, _ in ByteString(driver.spec.podInfoOnMount ?? false) },
+    "StorageCapacity": { driver, _ in ByteString(driver.spec.storageCapacity ?? false) },
+    "TokenRequests": { driver, _ in
+      let audiences = driver.spec.tokenRequests.map(\.audience)
+      return audiences.isEmpty ? Cells.unset : audiences.joined(separator: ",")
+    },
+    "RequiresRepublish": { driver, _ in ByteString(driver.spec.requiresRepublish ?? false) },
+    "Modes": { driver, _ in Cells.list(Array(driver.spec.volumeLifecycleModes)) },
+  ]
 }

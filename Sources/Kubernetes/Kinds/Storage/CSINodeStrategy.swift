@@ -6,33 +6,26 @@ internal import Primitives
 struct CSINodeStrategy: ResourceStrategy {
   typealias Object = CSINode
 
-  var kinds: [ByteString] { ["storage.k8s.io/CSINode"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.allowsUnconditionalUpdate = false
-      $0.returnsDeletedObject = true
-    }
+  static let traits = KindTraits {
+    $0.allowsUnconditionalUpdate = false
+    $0.returnsDeletedObject = true
   }
 
   /// Drivers can be added and removed, but of an existing one only `allocatable` can change.
-  func validateUpdate(from old: CSINode, to new: CSINode) -> [FieldError] {
+  func validateUpdate(from old: CSINode, to new: CSINode, _ checker: inout RuleChecker) {
     let known = Dictionary(old.spec.drivers.map { ($0.name, $0) }) { $1 }
-    return RuleChecker.collect(new) { checker in
-      for var driver in new.spec.drivers {
-        guard var before = known[driver.name] else { continue }
-        (before.allocatable, driver.allocatable) = (nil, nil)
-        checker.immutable(\CSINode.spec.drivers, from: before.raw, to: driver.raw)
-      }
+    for var driver in new.spec.drivers {
+      guard var before = known[driver.name] else { continue }
+      (before.allocatable, driver.allocatable) = (nil, nil)
+      checker.immutable(\CSINode.spec.drivers, from: before.raw, to: driver.raw)
     }
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .fields(CSINodeDriver.self, rules: [\.name: .custom]),
-      .fields(VolumeNodeResources.self, rules: [\.count: .nonNegative]),
-      .check(CSINodeSpec.self) { $0.checkNodeDrivers($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .fields(CSINodeDriver.self, rules: [\.name: .custom]),
+    .fields(VolumeNodeResources.self, rules: [\.count: .nonNegative]),
+    .check(CSINodeSpec.self) { $0.checkNodeDrivers($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -58,7 +51,7 @@ extension RuleChecker {
 }
 
 extension CSINodeStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<CSINode>] {
-    ["Drivers": { node, _ in ByteString(node.spec.drivers.count) }]
-  }
+  static let cells: [ByteString: CellOf<CSINode>] = [
+    "Drivers": { node, _ in ByteString(node.spec.drivers.count) }
+  ]
 }

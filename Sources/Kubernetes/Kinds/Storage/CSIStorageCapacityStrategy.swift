@@ -5,19 +5,14 @@ internal import Primitives
 struct CSIStorageCapacityStrategy: ResourceStrategy {
   typealias Object = CSIStorageCapacity
 
-  var kinds: [ByteString] { ["storage.k8s.io/CSIStorageCapacity"] }
-  var traits: KindTraits { KindTraits { $0.allowsUnconditionalUpdate = false } }
-  var immutableFields: [ImmutableField<Object>] {
-    [.init(\.nodeTopology), .init(\.storageClassName)]
-  }
+  static let traits = KindTraits { $0.allowsUnconditionalUpdate = false }
+  static let immutableFields: [Object.Field] = [\.nodeTopology, \.storageClassName]
 
-  var typeRules: [TypeRule] {
-    [
-      .fields(CSIStorageCapacity.self, rules: [\.storageClassName: .alwaysSubdomain]),
-      .check(CSIStorageCapacity.self) { checker, storage in
-        guard let capacity = storage.capacity, capacity.quantityValue < 0 else { return }
-        checker.invalid(\.capacity, of: storage, "must be greater than or equal to 0")
-      },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .fields(CSIStorageCapacity.self, rules: [\.storageClassName: .alwaysSubdomain]),
+    .check(CSIStorageCapacity.self) { checker, storage in
+      guard let capacity = storage.capacity, capacity.quantityValue < 0 else { return }
+      checker.invalid(\.capacity, of: storage, "must be greater than or equal to 0")
+    },
+  ]
 }

@@ -6,31 +6,28 @@ internal import Primitives
 struct StorageClassStrategy: ResourceStrategy {
   typealias Object = StorageClass
 
-  var kinds: [ByteString] { ["storage.k8s.io/StorageClass"] }
-  var traits: KindTraits { KindTraits { $0.returnsDeletedObject = true } }
-  var immutableFields: [ImmutableField<StorageClass>] {
-    [.init(\.provisioner), .init(\.parameters), .init(\.reclaimPolicy), .init(\.volumeBindingMode)]
-  }
+  static let traits = KindTraits { $0.returnsDeletedObject = true }
+  static let immutableFields: [Object.Field] = [
+    \.provisioner, \.parameters, \.reclaimPolicy, \.volumeBindingMode,
+  ]
 
-  var typeRules: [TypeRule] {
-    [
-      .defaults(
-        StorageClass.self, values: [\.reclaimPolicy: "Delete", \.volumeBindingMode: "Immediate"]),
-      .fields(
-        StorageClass.self,
-        rules: [
-          \.reclaimPolicy: .oneOf(["Delete", "Retain"]),
-          \.volumeBindingMode: .alwaysOneOf(["Immediate", "WaitForFirstConsumer"]),
-        ]),
-      .fields(
-        TopologySelectorLabelRequirement.self,
-        rules: [\.key: .qualifiedName, \.values: .nonEmptyList]),
-      .check(StorageClass.self) { checker, type in
-        checker.checkProvisioning(by: \.provisioner, of: type)
-        checker.checkAllowedTopologies(type)
-      },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .defaults(
+      StorageClass.self, values: [\.reclaimPolicy: "Delete", \.volumeBindingMode: "Immediate"]),
+    .fields(
+      StorageClass.self,
+      rules: [
+        \.reclaimPolicy: .oneOf(["Delete", "Retain"]),
+        \.volumeBindingMode: .alwaysOneOf(["Immediate", "WaitForFirstConsumer"]),
+      ]),
+    .fields(
+      TopologySelectorLabelRequirement.self,
+      rules: [\.key: .qualifiedName, \.values: .nonEmptyList]),
+    .check(StorageClass.self) { checker, type in
+      checker.checkProvisioning(by: \.provisioner, of: type)
+      checker.checkAllowedTopologies(type)
+    },
+  ]
 }
 
 extension RuleChecker {
@@ -72,17 +69,15 @@ extension RuleChecker {
 }
 
 extension StorageClassStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<StorageClass>] {
-    [
-      "Name": { type, _ in Cells.withDefault(type.metadata, "storageclass") },
-      "Provisioner": { type, _ in type.provisioner },
-      "ReclaimPolicy": { type, _ in Cells.text(type.reclaimPolicy?.rawValue, or: "Delete") },
-      "VolumeBindingMode": { type, _ in
-        Cells.text(type.volumeBindingMode?.rawValue, or: "Immediate")
-      },
-      "AllowVolumeExpansion": { type, _ in ByteString(type.allowVolumeExpansion ?? false) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<StorageClass>] = [
+    "Name": { type, _ in Cells.withDefault(type.metadata, "storageclass") },
+    "Provisioner": { type, _ in type.provisioner },
+    "ReclaimPolicy": { type, _ in Cells.text(type.reclaimPolicy?.rawValue, or: "Delete") },
+    "VolumeBindingMode": { type, _ in
+      Cells.text(type.volumeBindingMode?.rawValue, or: "Immediate")
+    },
+    "AllowVolumeExpansion": { type, _ in ByteString(type.allowVolumeExpansion ?? false) },
+  ]
 }
 
 extension Cells {

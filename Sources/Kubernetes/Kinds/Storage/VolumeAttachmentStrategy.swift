@@ -6,42 +6,35 @@ internal import Primitives
 struct VolumeAttachmentStrategy: SubresourceStrategy {
   typealias Object = VolumeAttachment
 
-  var kinds: [ByteString] { ["storage.k8s.io/VolumeAttachment"] }
-  var traits: KindTraits {
-    KindTraits {
-      $0.statusWritesMetadata = false
-      $0.allowsUnconditionalUpdate = false
-      $0.returnsDeletedObject = true
-    }
+  static let traits = KindTraits {
+    $0.statusWritesMetadata = false
+    $0.allowsUnconditionalUpdate = false
+    $0.returnsDeletedObject = true
   }
-  var immutableFields: [ImmutableField<VolumeAttachment>] { [.init(\.spec)] }
+  static let immutableFields: [Object.Field] = [\.spec]
 
-  func validateStatus(of attachment: VolumeAttachment) -> [FieldError] {
-    RuleChecker.collect(attachment) { checker in
-      checker.checkMapSize(
-        attachment.status.attachmentMetadata, at: \Object.status.attachmentMetadata)
-      for field in [\Object.status.attachError, \.status.detachError] {
-        checker.ifSet(field, of: attachment) { checker, error in
-          // kube-apiserver's message names the limit of the metadata instead.
-          if error.message.utf8.count > 1_024 {
-            checker.tooLong(\VolumeError.message, bytesMax: 256 * 1024)
-          }
-          checker.check(\.errorCode, of: error, .within(0, Int64(Int32.max)))
+  func validateStatus(of attachment: VolumeAttachment, _ checker: inout RuleChecker) {
+    checker.checkMapSize(
+      attachment.status.attachmentMetadata, at: \Object.status.attachmentMetadata)
+    for field in [\Object.status.attachError, \.status.detachError] {
+      checker.ifSet(field, of: attachment) { checker, error in
+        // kube-apiserver's message names the limit of the metadata instead.
+        if error.message.utf8.count > 1_024 {
+          checker.tooLong(\VolumeError.message, bytesMax: 256 * 1024)
         }
+        checker.check(\.errorCode, of: error, .within(0, Int64(Int32.max)))
       }
     }
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .fields(
-        VolumeAttachmentSpec.self, rules: [\.attacher: .custom, \.nodeName: .alwaysSubdomain]),
-      .check(VolumeAttachmentSpec.self) {
-        $0.checkDriverName($1.attacher, at: \VolumeAttachmentSpec.attacher)
-      },
-      .check(VolumeAttachmentSource.self) { $0.checkAttachmentSource($1) },
-    ]
-  }
+  static let typeRules: [TypeRule] = [
+    .fields(
+      VolumeAttachmentSpec.self, rules: [\.attacher: .custom, \.nodeName: .alwaysSubdomain]),
+    .check(VolumeAttachmentSpec.self) {
+      $0.checkDriverName($1.attacher, at: \VolumeAttachmentSpec.attacher)
+    },
+    .check(VolumeAttachmentSource.self) { $0.checkAttachmentSource($1) },
+  ]
 }
 
 extension RuleChecker {
@@ -52,8 +45,7 @@ extension RuleChecker {
     case (_?, _?): forbidden("", rule)
     case (_?, nil): ifSet(\.inlineVolumeSpec, of: source) { $0.checkInlineVolume($1) }
     case (nil, ""):
-      required(
-        \VolumeAttachmentSource.persistentVolumeName, "must specify non empty persistentVolumeName")
+      require(\.persistentVolumeName, of: source, "must specify non empty persistentVolumeName")
     default: break
     }
     check(ifSet: \.persistentVolumeName, of: source, .alwaysSubdomain)
@@ -61,12 +53,10 @@ extension RuleChecker {
 }
 
 extension VolumeAttachmentStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<VolumeAttachment>] {
-    [
-      "Attacher": { attachment, _ in attachment.spec.attacher },
-      "PV": { attachment, _ in attachment.spec.source.persistentVolumeName ?? "" },
-      "Node": { attachment, _ in attachment.spec.nodeName },
-      "Attached": { attachment, _ in ByteString(attachment.status.attached) },
-    ]
-  }
+  static let cells: [ByteString: CellOf<VolumeAttachment>] = [
+    "Attacher": { attachment, _ in attachment.spec.attacher },
+    "PV": { attachment, _ in attachment.spec.source.persistentVolumeName ?? "" },
+    "Node": { attachment, _ in attachment.spec.nodeName },
+    "Attached": { attachment, _ in ByteString(attachment.status.attached) },
+  ]
 }

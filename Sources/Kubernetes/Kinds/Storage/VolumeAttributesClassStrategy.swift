@@ -6,35 +6,27 @@ internal import Primitives
 struct VolumeAttributesClassStrategy: ResourceStrategy {
   typealias Object = VolumeAttributesClass
 
-  var kinds: [ByteString] { ["storage.k8s.io/VolumeAttributesClass"] }
-  var traits: KindTraits { KindTraits { $0.returnsDeletedObject = true } }
+  static let traits = KindTraits { $0.returnsDeletedObject = true }
 
-  func validateUpdate(from old: VolumeAttributesClass, to new: VolumeAttributesClass)
-    -> [FieldError]
-  {
-    let fields: [PartialKeyPath<Object>] = [\.driverName, \.parameters]
-    return fields.filter { old[$0] != new[$0] }.map {
-      .forbidden($0, "updates to \($0) are forbidden.")
+  func validateUpdate(from old: Object, to new: Object, _ checker: inout RuleChecker) {
+    for field: Object.Field in [\.driverName, \.parameters] where old[field] != new[field] {
+      checker.forbidden(field, "updates to \(field) are forbidden.")
     }
   }
 
-  var typeRules: [TypeRule] {
-    [
-      .check(VolumeAttributesClass.self) { checker, type in
-        checker.checkProvisioning(by: \.driverName, of: type)
-        if type.parameters.isEmpty {
-          checker.required(\Object.parameters, "must contain at least one key/value pair")
-        }
+  static let typeRules: [TypeRule] = [
+    .check(VolumeAttributesClass.self) { checker, type in
+      checker.checkProvisioning(by: \.driverName, of: type)
+      if type.parameters.isEmpty {
+        checker.required(\Object.parameters, "must contain at least one key/value pair")
       }
-    ]
-  }
+    }
+  ]
 }
 
 extension VolumeAttributesClassStrategy: TableStrategy {
-  var cells: [ByteString: CellOf<VolumeAttributesClass>] {
-    [
-      "Name": { type, _ in Cells.withDefault(type.metadata, "volumeattributesclass") },
-      "DriverName": { type, _ in type.driverName },
-    ]
-  }
+  static let cells: [ByteString: CellOf<VolumeAttributesClass>] = [
+    "Name": { type, _ in Cells.withDefault(type.metadata, "volumeattributesclass") },
+    "DriverName": { type, _ in type.driverName },
+  ]
 }

@@ -7,13 +7,13 @@ package import Primitives
 package final class AnyStrategy: Sendable {
   package let traits: KindTraits
   private let base: any ResourceStrategy
-  private let immutableFields: [ImmutableField<GenericObject>]
+  private let immutableFields: [[ByteString]]
   private let requests: (any RequestStrategy)?
   private let subresources: (any SubresourceStrategy)?
 
-  package init(_ strategy: some ResourceStrategy) {
-    (base, traits) = (strategy, strategy.traits)
-    immutableFields = strategy.immutableFields.map(ImmutableField.init)
+  init<Strategy: ResourceStrategy>(_ strategy: Strategy) {
+    (base, traits) = (strategy, Strategy.traits)
+    immutableFields = Strategy.immutableFields.map { $0.fieldNames }
     requests = strategy as? any RequestStrategy
     subresources = strategy as? any SubresourceStrategy
   }
@@ -46,10 +46,15 @@ package final class AnyStrategy: Sendable {
 
   /// Includes the changes of immutable fields.
   package func validateUpdate(from old: Value, to new: Value) -> [FieldError] {
-    func call(_ kind: some ResourceStrategy) -> [FieldError] {
-      kind.validateUpdate(from: .init(old), to: .init(new))
+    var checker = RuleChecker(root: new, replacing: old)
+    for path in immutableFields where old.value(at: path) != new.value(at: path) {
+      checker.invalid(path.joined(separator: "."), new.value(at: path), "field is immutable")
     }
-    return immutableFields.compactMap { $0.validate(from: .init(old), to: .init(new)) } + call(base)
+    func call(_ kind: some ResourceStrategy) {
+      kind.validateUpdate(from: .init(old), to: .init(new), &checker)
+    }
+    call(base)
+    return checker.errors
   }
 
   package func validateContent(of new: Value, replacing old: Value?, subresource: ByteString?)
@@ -129,14 +134,16 @@ package final class AnyStrategy: Sendable {
 
   package func validateStatus(of object: Value) -> [FieldError] {
     func call(_ kind: some SubresourceStrategy) -> [FieldError] {
-      kind.validateStatus(of: .init(object))
+      RuleChecker.collect(object) { kind.validateStatus(of: .init(object), &$0) }
     }
     return subresources.map { call($0) } ?? []
   }
 
   package func validate(_ subresource: ByteString, from old: Value, to new: Value) -> [FieldError] {
     func call(_ kind: some SubresourceStrategy) -> [FieldError] {
-      kind.validate(subresource, from: .init(old), to: .init(new))
+      RuleChecker.collect(new, replacing: old, rules: Strategies.validation) {
+        kind.validate(subresource, from: .init(old), to: .init(new), &$0)
+      }
     }
     return subresources.map { call($0) } ?? []
   }
@@ -159,7 +166,7 @@ package final class AnyStrategy: Sendable {
 
   package func cell(_ title: ByteString) -> Cell? {
     func call(_ kind: some TableStrategy) -> Cell? {
-      guard let cell = kind.cells[title] else { return nil }
+      guard let cell = type(of: kind).cells[title] else { return nil }
       return { cell(.init($0), $1) }
     }
     return (base as? any TableStrategy).flatMap { call($0) }

@@ -12,7 +12,8 @@ extension Cells {
       "Containers": { object, _ in
         parts(object).0.spec.containers.map(\.name).joined(separator: ",")
       },
-      "Images": { object, _ in parts(object).0.spec.containers.map(\.image).joined(separator: ",")
+      "Images": { object, _ in
+        parts(object).0.spec.containers.map(\.image).joined(separator: ",")
       },
       "Selector": { object, _ in selector(parts(object).1?.raw) },
     ]

@@ -34,6 +34,9 @@ public indirect enum FieldRule: Hashable, Sendable {
   case portName
   /// A DNS label (RFC 1123), or unset.
   case label
+  /// A DNS label. An unset field is invalid.
+  case alwaysLabel
+  case labelValue
   /// A DNS subdomain (RFC 1123), or unset.
   case subdomain
   /// A DNS subdomain. An unset field is invalid.
@@ -58,18 +61,17 @@ public indirect enum FieldRule: Hashable, Sendable {
   case intOrPercent
   /// Like `intOrPercent`, but at most `100%`.
   case intOrCappedPercent
-  case quantities
 
   /// Whether the rule reports an empty or absent string itself, which replaces the schema's `Required` error.
   var checksEmptyString: Bool {
     switch self {
-    case .custom, .alwaysOneOf, .alwaysSubdomain, .qualifiedName, .address, .topologyKey: true
+    case .custom, .alwaysOneOf, .alwaysLabel, .alwaysSubdomain, .qualifiedName, .address,
+      .topologyKey:
+      true
     default: false
     }
   }
-}
 
-extension FieldRule {
   /// Whether the rule must also run for an absent field.
   var rejectsAbsence: Bool {
     switch self {
@@ -103,12 +105,6 @@ extension RuleChecker {
     case .nonEmptyList:
       if (value?.elements ?? []).isEmpty { required(field) }
     case .labels: checkLabels(MapView(raw: value ?? .null), at: field)
-    case .quantities:
-      for member in value?.object?.members ?? [] {
-        if let quantity = Quantity(member.value.string ?? ""), quantity.billionths < 0 {
-          invalid("\(field)[\(member.name)]", member.value, "must be greater than or equal to 0")
-        }
-      }
     case .topologyKey:
       if Value.isMissing(value) { required(field, "can not be empty") }
       check(value, .qualifiedName, at: field)
@@ -161,9 +157,7 @@ extension RuleChecker {
   }
 
   private mutating func checkPercent(_ text: ByteString, isCapped: Bool, at field: ByteString) {
-    guard text.utf8.last == UInt8(ascii: "%"), text.utf8.count > 1,
-      text.utf8.dropLast().allSatisfy({ (0x30...0x39).contains($0) })
-    else {
+    guard text.hasSuffix("%"), text.count > 1, text.dropLast().allSatisfy(\.isASCIIDigit) else {
       return invalid(
         field, .string(text),
         "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or "
@@ -178,7 +172,8 @@ extension RuleChecker {
     if text.isEmpty, !rule.checksEmptyString { return }
     switch rule {
     case .portName: invalid(field, text, NameRules.errorMessages(portName: text))
-    case .label: invalid(field, text, NameRules.errorMessages(label: text))
+    case .labelValue: invalid(field, text, NameRules.errorMessages(labelValue: text))
+    case .label, .alwaysLabel: invalid(field, text, NameRules.errorMessages(label: text))
     case .subdomain, .alwaysSubdomain:
       invalid(field, text, NameRules.errorMessages(subdomain: text))
     case .qualifiedName: invalid(field, text, NameRules.errorMessages(qualifiedName: text))
@@ -191,20 +186,12 @@ extension RuleChecker {
       }
     case .dataKey: invalid(field, text, NameRules.errorMessages(dataKey: text))
     case .absolutePath:
-      if text.utf8.first != UInt8(ascii: "/") {
-        invalid(field, .string(text), "must be an absolute path")
-      }
+      if !text.hasPrefix("/") { invalid(field, .string(text), "must be an absolute path") }
     case .relativePath:
-      if text.utf8.first == UInt8(ascii: "/") {
-        invalid(field, .string(text), "must be a relative path")
-      }
+      if text.hasPrefix("/") { invalid(field, .string(text), "must be a relative path") }
       checkText(text, .noBacksteps, at: field)
     case .noBacksteps:
-      if Self.hasDots(text),
-        text.utf8.split(separator: UInt8(ascii: "/")).contains(where: {
-          $0.elementsEqual("..".utf8)
-        })
-      {
+      if text.contains(".."), text.split(separator: "/").contains("..") {
         invalid(field, .string(text), "must not contain '..'")
       }
     case .address:
@@ -213,16 +200,6 @@ extension RuleChecker {
       }
     default: break
     }
-  }
-
-  /// Returns whether a string contains `..`. This cheap test avoids splitting most paths.
-  private static func hasDots(_ text: ByteString) -> Bool {
-    var last: UInt8 = 0
-    for byte in text.utf8 {
-      if byte == UInt8(ascii: "."), last == byte { return true }
-      last = byte
-    }
-    return false
   }
 
   /// Validates label keys and values. Errors name the whole map, as in kube-apiserver.

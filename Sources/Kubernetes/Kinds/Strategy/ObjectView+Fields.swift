@@ -8,18 +8,18 @@ extension ObjectView {
     fields.map { $0.fieldPath }
   }
 
-  /// Prints a direct member that may be a string or a number, or returns `missing` if it is absent or empty.
-  func printed(_ field: PartialKeyPath<Self>, or missing: ByteString = "") -> ByteString {
-    raw.string(field.fieldPath, or: missing)
-  }
-
   /// Returns a copy with these fields as they are in `other`.
   func taking(_ fields: PartialKeyPath<Self>..., from other: Self) -> Self {
     fields.reduce(into: self) { $0[$1] = other[$1] }
   }
-}
 
-extension ObjectView {
+  /// Returns the sorted names of the members that differ in `other`, except the changeable ones.
+  func changedFields(in other: Self, except changeable: [PartialKeyPath<Self>]) -> [ByteString] {
+    let names = Set([raw, other.raw].flatMap { $0.object?.members ?? [] }.map(\.name))
+    return names.subtracting(changeable.map { $0.fieldPath }).filter { raw[$0] != other.raw[$0] }
+      .sorted()
+  }
+
   static var schemaType: SchemaType {
     guard let type = Schema.type(named: ByteString(schemaName.description)) else {
       fatalError("the schema has no type \(schemaName)")

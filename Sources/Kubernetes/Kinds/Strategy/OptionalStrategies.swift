@@ -5,7 +5,7 @@ package import Primitives
 /// A kind with columns besides the name and the age.
 package protocol TableStrategy<Object>: ResourceStrategy {
   /// The table cells by column name. The schema lists the columns.
-  var cells: [ByteString: CellOf<Object>] { get }
+  static var cells: [ByteString: CellOf<Object>] { get }
 }
 
 /// A kind with field selectors besides `metadata.name` and `metadata.namespace`.
@@ -24,8 +24,9 @@ package protocol SubresourceStrategy<Object>: ResourceStrategy {
     -> Object?
   /// Returns the fields of `spec` that are immutable except through this subresource.
   func specFields(writtenBy subresource: ByteString) -> [PartialKeyPath<Object>]
-  func validateStatus(of object: Object) -> [FieldError]
-  func validate(_ subresource: ByteString, from old: Object, to new: Object) -> [FieldError]
+  func validateStatus(of object: Object, _ checker: inout RuleChecker)
+  func validate(
+    _ subresource: ByteString, from old: Object, to new: Object, _ checker: inout RuleChecker)
 }
 
 /// A kind whose deletion waits for more than `metadata.finalizers`.
@@ -61,9 +62,10 @@ extension SubresourceStrategy {
     -> Object?
   { nil }
   package func specFields(writtenBy subresource: ByteString) -> [PartialKeyPath<Object>] { [] }
-  package func validateStatus(of object: Object) -> [FieldError] { [] }
-  package func validate(_ subresource: ByteString, from old: Object, to new: Object) -> [FieldError]
-  { [] }
+  package func validateStatus(of object: Object, _ checker: inout RuleChecker) {}
+  package func validate(
+    _ subresource: ByteString, from old: Object, to new: Object, _ checker: inout RuleChecker
+  ) {}
 }
 
 extension DeletionStrategy {

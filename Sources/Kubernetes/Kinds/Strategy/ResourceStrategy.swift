@@ -2,7 +2,7 @@ package import APIMachinery
 package import Documents
 package import Primitives
 
-/// How the objects of one kind are created and updated. Every requirement but `kinds` has a default.
+/// How the objects of one kind are created and updated. Every requirement has a default.
 ///
 /// To add a kind, add its schema (scripts/tables/README.md), write a strategy in the folder of its API group, and list
 /// it in `Strategies.all`. A kind that needs more also adopts the protocols in `OptionalStrategies.swift`.
@@ -10,10 +10,11 @@ package protocol ResourceStrategy<Object>: Sendable {
   associatedtype Object: ObjectView
 
   /// The kinds that the strategy applies to, each with its group: `apps/Deployment`, `/Pod`.
-  var kinds: [ByteString] { get }
-  var traits: KindTraits { get }
+  /// By default, the kind of `Object`.
+  static var kinds: [ByteString] { get }
+  static var traits: KindTraits { get }
   /// Defaults and validation of schema types, wherever they occur: those of `PodSpec` also apply to templates.
-  var typeRules: [TypeRule] { get }
+  static var typeRules: [TypeRule] { get }
 
   /// Converts write-only input fields to their stored form.
   func normalize(_ object: Object) -> Object
@@ -24,9 +25,9 @@ package protocol ResourceStrategy<Object>: Sendable {
   /// Sets or restores server-owned fields of an updated object, after defaulting and mutating admission.
   func prepareForUpdate(_ object: inout Object, from old: Object, now: ByteString)
 
-  var immutableFields: [ImmutableField<Object>] { get }
-  /// Returns the forbidden changes that `immutableFields` cannot express. Both objects have their defaults.
-  func validateUpdate(from old: Object, to new: Object) -> [FieldError]
+  static var immutableFields: [Object.Field] { get }
+  /// Reports the forbidden changes that `immutableFields` cannot express. Both objects have their defaults.
+  func validateUpdate(from old: Object, to new: Object, _ checker: inout RuleChecker)
   /// Validates embedded data, such as PEM blocks. It runs only for an object without other errors.
   func validateContent(of new: Object, replacing old: Object?, subresource: ByteString?)
     -> [FieldError]
@@ -34,14 +35,19 @@ package protocol ResourceStrategy<Object>: Sendable {
 }
 
 extension ResourceStrategy {
-  package var traits: KindTraits { KindTraits() }
-  package var typeRules: [TypeRule] { [] }
+  package static var kinds: [ByteString] {
+    guard let kind = Object.schemaType.kind else { fatalError("\(Object.self) is not a kind") }
+    return ["\(ResourceTable.groupAndVersion(kind.apiVersion).group)/\(kind.kind)"]
+  }
+
+  package static var traits: KindTraits { KindTraits() }
+  package static var typeRules: [TypeRule] { [] }
   package func normalize(_ object: Object) -> Object { object }
   package func defaultMetadata(of object: Object) -> Object { object }
   package func prepareForCreate(_ object: inout Object, now: ByteString) {}
   package func prepareForUpdate(_ object: inout Object, from old: Object, now: ByteString) {}
-  package var immutableFields: [ImmutableField<Object>] { [] }
-  package func validateUpdate(from old: Object, to new: Object) -> [FieldError] { [] }
+  package static var immutableFields: [Object.Field] { [] }
+  package func validateUpdate(from old: Object, to new: Object, _ checker: inout RuleChecker) {}
   package func validateContent(of new: Object, replacing old: Object?, subresource: ByteString?)
     -> [FieldError]
   { [] }

@@ -14,16 +14,11 @@ extension RuleChecker {
       if !types.insert(type).inserted { checker.duplicate(\Condition.type, type) }
       checker.check(type, .qualifiedName, at: \Condition.type)
       checker.check(\.status, of: condition, .alwaysOneOf(["False", "True", "Unknown"]))
-      if condition.observedGeneration < 0 {
-        checker.invalid(
-          \.observedGeneration, of: condition,
-          "must be greater than or equal to zero")
-      }
+      checker.check(
+        \.observedGeneration, of: condition, min: 0, "must be greater than or equal to zero")
       if condition.lastTransitionTime == nil { checker.required(\Condition.lastTransitionTime) }
       checker.checkConditionReason(condition.reason)
-      if condition.message.utf8.count > 32_768 {
-        checker.tooLong(\Condition.message, bytesMax: 32_768)
-      }
+      checker.limit(\.message, of: condition, bytes: 32_768)
     }
   }
 

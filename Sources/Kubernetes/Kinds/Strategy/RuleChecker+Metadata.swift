@@ -4,11 +4,10 @@ internal import Documents
 internal import Primitives
 
 extension RuleChecker {
-  static let annotationBytesMax = LastApplied.annotationBytesMax
 
-  mutating func checkMetadata(_ strategy: AnyStrategy) {
-    checkMetadata(strategy.traits.nameRule)
-    let domains = strategy.traits.finalizerDomains
+  mutating func checkMetadata(_ traits: KindTraits) {
+    checkMetadata(traits.nameRule)
+    let domains = traits.finalizerDomains
     guard domains == .required || domains == .requiredOnCreate && isNew else { return }
     for (index, finalizer) in root.metadata.finalizers.enumerated() {
       checkQualifiedFinalizer(finalizer, at: \GenericObject.metadata.finalizers[index])
@@ -47,9 +46,8 @@ extension RuleChecker {
     }
     checkAnnotations(metadata.annotations, at: \GenericObject.metadata.annotations)
     let finalizers = metadata.finalizers
-    for text in finalizers {
-      invalid(
-        \GenericObject.metadata.finalizers, text, NameRules.errorMessages(qualifiedName: text))
+    for name in finalizers {
+      check(name.raw, .qualifiedName, at: \GenericObject.metadata.finalizers)
     }
     if finalizers.contains("orphan"), finalizers.contains("foregroundDeletion") {
       invalid(
@@ -96,7 +94,8 @@ extension RuleChecker {
       }
       bytes += member.name.utf8.count + (member.value.string?.utf8.count ?? 0)
     }
-    if bytes > Self.annotationBytesMax { tooLong(field, bytesMax: Self.annotationBytesMax) }
+    let bytesMax = LastApplied.annotationBytesMax
+    if bytes > bytesMax { tooLong(field, bytesMax: bytesMax) }
   }
 
   /// Validates the metadata of a template for claims, which can have only labels and annotations.
@@ -140,31 +139,24 @@ extension RuleChecker {
   mutating func checkOperands(of requirement: LabelSelectorRequirement) -> Bool {
     switch requirement.operator {
     case "In", "NotIn":
-      if requirement.values.isEmpty {
-        required(
-          \LabelSelectorRequirement.values, "must be specified when `operator` is 'In' or 'NotIn'")
-      }
-    case "Exists", "DoesNotExist": forbidValues(requirement.values.values)
+      require(\.values, of: requirement, "must be specified when `operator` is 'In' or 'NotIn'")
+    case "Exists", "DoesNotExist":
+      if requirement.values.isEmpty { break }
+      forbid(
+        \.values, of: requirement,
+        "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")
     default: return false
     }
     return true
   }
 
   mutating func checkLabelSyntax(of requirement: LabelSelectorRequirement) {
-    let key = requirement.key
-    invalid(\LabelSelectorRequirement.key, key, NameRules.errorMessages(qualifiedName: key))
-    for (index, value) in requirement.values.enumerated() {
-      for message in NameRules.errorMessages(labelValue: value) {
-        invalid(\LabelSelectorRequirement.values[index], value.raw, message)
-      }
-    }
+    check(\.key, of: requirement, .qualifiedName)
+    each(\.values, of: requirement) { $0.check($2.raw, .labelValue, at: "") }
   }
 
-  mutating func forbidValues(_ values: [Value]) {
-    if values.isEmpty { return }
-    forbidden(
-      \LabelSelectorRequirement.values,
-      "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")
+  static func isValidSelector(_ selector: MetaV1LabelSelector) -> Bool {
+    collect(selector.raw) { $0.checkLabelSelector(selector) }.isEmpty
   }
 
   /// Returns whether a label selector matches the labels. A nil selector matches nothing.

@@ -31,14 +31,24 @@ extension RuleChecker {
     _ body: (inout RuleChecker, Int, Element) -> Void
   ) {
     guard let elements = owner[field]?.elements else { return }
-    each(elements, at: field.fieldPath) { body(&$0, $1, Element(raw: $2)) }
+    each(elements, at: field) { body(&$0, $1, Element(raw: $2)) }
   }
 
-  @inline(never)
-  mutating func each(
-    _ elements: [Value], at field: ByteString, _ body: (inout RuleChecker, Int, Value) -> Void
+  /// Like `each`, unless there are too many elements. `key` returns what must be unique among them.
+  mutating func eachLimited<View: ObjectView, Element>(
+    _ field: KeyPath<View, ListView<Element>>, of owner: View, max: Int,
+    key: (Element) -> Value? = { _ in nil }, _ body: (inout RuleChecker, Element) -> Void
   ) {
-    path.push(.field(field))
+    let elements = owner[field]?.elements ?? []
+    if elements.count > max { return tooMany(field, elements.count, max: max) }
+    each(elements, at: field) { body(&$0, Element(raw: $2)) }
+    rejectRepeats(elements.map { key(Element(raw: $0)) }, in: field)
+  }
+
+  mutating func each(
+    _ elements: [Value], at field: any FieldName, _ body: (inout RuleChecker, Int, Value) -> Void
+  ) {
+    path.push(.field(field.fieldPath))
     for (index, element) in elements.enumerated() {
       guard WorkBudget.spend(steps: 20) else { break }
       path.push(.element(index))
@@ -78,11 +88,25 @@ extension RuleChecker {
   mutating func check<View: ObjectView>(
     ifSet field: PartialKeyPath<View>, of owner: View, _ rule: @autoclosure () -> FieldRule
   ) {
-    guard let value = owner[field] else { return }
-    switch rule() {
-    case .label:
-      invalid(field, value.string ?? "", NameRules.errorMessages(label: value.string ?? ""))
-    case let rule: check(value, rule, at: field)
+    if let value = owner[field] { check(value, rule(), at: field) }
+  }
+
+  /// Rejects an integer outside the bounds. An absent one is valid.
+  mutating func check<View: ObjectView>(
+    _ field: PartialKeyPath<View>, of owner: View, min: Int64 = .min, max: Int64 = .max,
+    _ detail: ByteString
+  ) {
+    guard let number = owner[field]?.integerValue, number < min || number > max else { return }
+    invalid(field, of: owner, detail)
+  }
+
+  mutating func limit<View: ObjectView>(_ field: PartialKeyPath<View>, of owner: View, bytes: Int) {
+    if owner.string(field).utf8.count > bytes { tooLong(field, bytesMax: bytes) }
+  }
+
+  mutating func limit<View: ObjectView>(_ field: PartialKeyPath<View>, of owner: View, items: Int) {
+    if let count = owner[field]?.elements?.count, count > items {
+      tooMany(field, count, max: items)
     }
   }
 
@@ -94,9 +118,9 @@ extension RuleChecker {
 
   /// Validates an optional enumeration, for which an empty string is not the same as no value.
   mutating func allowChoice<View: ObjectView>(
-    _ field: PartialKeyPath<View>, of owner: View, _ supported: [ByteString]
+    _ field: PartialKeyPath<View>, of owner: View, _ supported: @autoclosure () -> [ByteString]
   ) {
-    if let value = owner[field] { check(value, .alwaysOneOf(supported), at: field) }
+    check(ifSet: field, of: owner, .alwaysOneOf(supported()))
   }
 
   mutating func requireChoice<View: ObjectView>(
@@ -115,9 +139,20 @@ extension RuleChecker {
     invalid(field, name, NameRules.errorMessages(name: name, rule: rule))
   }
 
-  /// Reports each of the string fields that is absent or empty.
-  mutating func require<View: ObjectView>(strings fields: PartialKeyPath<View>..., of owner: View) {
-    for field in fields where Value.isMissing(owner[field]) { required(field) }
+  /// Reports each of the fields that is absent, an empty string or an empty list.
+  mutating func require<View: ObjectView>(
+    _ fields: PartialKeyPath<View>..., of owner: View, _ detail: ByteString = ""
+  ) {
+    for field in fields where owner[field]?.elements?.isEmpty ?? Value.isMissing(owner[field]) {
+      required(field, detail)
+    }
+  }
+
+  /// Reports each of the fields that is set.
+  mutating func forbid<View: ObjectView>(
+    _ fields: PartialKeyPath<View>..., of owner: View, _ detail: ByteString
+  ) {
+    for field in fields where owner[field]?.isNull == false { forbidden(field, detail) }
   }
 
   /// Validates fields that become segments of a URL path.

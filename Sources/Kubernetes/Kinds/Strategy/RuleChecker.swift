@@ -13,25 +13,25 @@ public struct RuleChecker {
   let kind: ByteString
   /// The stored object, with its defaults; nil on create.
   let old: Value?
+  /// The rules of all schema types, from `TypeRules.table`. Only a checker that traverses needs them.
+  let rules: [TypeRules?]
   var pod = PodScope()
   /// The fields whose contents the traversal does not validate. A type rule may add fields of its own type.
   var skippedFields: [ByteString] = []
 
-  init(root: Value, kind: ByteString, replacing old: Value? = nil) {
-    self.root = root
-    self.kind = kind
-    self.old = old
+  init(root: Value, kind: ByteString = "", replacing old: Value? = nil, rules: [TypeRules?] = []) {
+    (self.root, self.kind, self.old, self.rules) = (root, kind, old, rules)
   }
 
   /// Whether the object is being created. Some rules apply only then.
   var isNew: Bool { old == nil }
 
   /// Returns the errors that `body` reports, for rules that run outside the traversal of an object.
-  static func collect<View: FieldContent>(
-    _ root: View, replacing old: View? = nil, kind: ByteString = "",
+  static func collect(
+    _ root: Value, replacing old: Value? = nil, kind: ByteString = "", rules: [TypeRules?] = [],
     _ body: (inout RuleChecker) -> Void
   ) -> [FieldError] {
-    var checker = RuleChecker(root: root.raw, kind: kind, replacing: old?.raw)
+    var checker = RuleChecker(root: root, kind: kind, replacing: old, rules: rules)
     body(&checker)
     return checker.errors
   }
@@ -59,7 +59,7 @@ public struct RuleChecker {
     hint: ByteString = "",
     badValue: Value? = nil
   ) {
-    if errors.count == FieldError.countMax || WorkBudget.isExceeded { return }
+    if errors.count >= FieldError.countMax || WorkBudget.isExceeded { return }
     let (base, field) = (path.text, field.fieldPath)
     let isJoined = base.isEmpty || field.isEmpty || field.hasPrefix("[")
     errors.append(
@@ -67,6 +67,9 @@ public struct RuleChecker {
         reason: reason, field: isJoined ? base + field : "\(base).\(field)", message: message,
         hint: hint, badValue: badValue?.string))
   }
+
+  /// Records errors whose fields are complete.
+  mutating func report(_ found: [FieldError]) { errors += found }
 
   mutating func discardErrors(first count: Int) { errors.removeFirst(count) }
 
@@ -91,8 +94,19 @@ public struct RuleChecker {
     for detail in details { invalid(field, .string(value), detail) }
   }
 
-  mutating func forbidden(_ field: any FieldName, _ detail: ByteString) {
-    report(.forbidden, field, "Forbidden: \(detail)")
+  /// Reports one error that lists all of `details`, unless there are none.
+  mutating func invalid(
+    _ field: any FieldName, _ value: ByteString, joining details: [ByteString],
+    with separator: ByteString = ","
+  ) {
+    if !details.isEmpty { invalid(field, .string(value), details.joined(separator: separator)) }
+  }
+
+  /// - Parameter changed: the members that make an update forbidden, for a hint.
+  mutating func forbidden(_ field: any FieldName, _ detail: ByteString, changed: [ByteString] = [])
+  {
+    let hint = changed.isEmpty ? "" : "; changed: \(changed.joined(separator: ", "))"
+    report(.forbidden, field, "Forbidden: \(detail)", hint: hint)
   }
 
   mutating func duplicate(_ field: any FieldName, _ value: Value?) {

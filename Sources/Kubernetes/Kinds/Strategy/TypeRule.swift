@@ -59,6 +59,12 @@ package struct TypeRule: Sendable {
   }
 }
 
+/// Validates several fields of a type together. A bare closure would be reabstracted each time it passes through a
+/// generic container.
+package struct TypeCheck: Sendable {
+  let body: @Sendable (inout RuleChecker, Value) -> Void
+}
+
 /// The object that is being defaulted. Some defaults apply to a Pod or a Job, but not to a template of one.
 public enum DefaultingRoot: Sendable {
   case pod, job, other
