@@ -189,9 +189,22 @@ let package = Package(
     module("Kubernetes/APITypes", ["Primitives", "Documents"], settings: unoptimized),
     module("Kubernetes/CEL", ["Primitives", "Documents"]),
     module("Kubernetes/APIMachinery", ["Certificates", "Primitives", "Documents", "CEL"]),
+    module("Kubernetes/KindRules", ["APITypes", "Primitives", "Documents", "APIMachinery"]),
+    module(
+      "Kubernetes/PodKinds",
+      ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "KindRules"]),
+    module(
+      "Kubernetes/WorkloadKinds",
+      ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "Certificates", "KindRules"]),
+    module(
+      "Kubernetes/ClusterKinds",
+      ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "Certificates", "KindRules"]),
     module(
       "Kubernetes/Kinds",
-      ["APITypes", "Certificates", "Primitives", "Documents", "APIMachinery", "CEL"]),
+      [
+        "APITypes", "Primitives", "Documents", "APIMachinery", "KindRules", "PodKinds",
+        "WorkloadKinds", "ClusterKinds",
+      ]),
     module("Kubernetes/Serialization", ["Primitives", "Documents", "APIMachinery", "Kinds"]),
     module(
       "Kubernetes/Requests",
@@ -520,7 +533,8 @@ let package = Package(
       "Kubernetes/Registry",
       [
         "APITypes", "Registry", "Primitives", "Certificates", "KubernetesRecordings", "Documents",
-        "APIMachinery", "Kinds", "Serialization", "Requests", "FieldManager", "Encoding",
+        "APIMachinery", "Kinds", "WorkloadKinds", "Serialization", "Requests", "FieldManager",
+        "Encoding",
         "Authorization", "Admission", "Controllers", "Manifests",
       ]),
     support("TestPeers", ["ProcessHarness", "TestSupport"]),

@@ -1,40 +1,16 @@
+// Other modules import only this one. Its parts are separate so that they compile in parallel.
+@_exported public import ClusterKinds
+@_exported public import KindRules
+@_exported public import PodKinds
+@_exported public import WorkloadKinds
 package import APIMachinery
 internal import APITypes
 internal import Documents
 internal import Primitives
 
 enum Strategies {
-  static let all: [any ResourceStrategy] = [
-    CustomResourceDefinitionStrategy(),
-    APIServiceStrategy(),
-    StorageVersionStrategy(),
-    AdmissionPolicyBindingStrategy(), MutatingAdmissionPolicyStrategy(),
-    ValidatingAdmissionPolicyStrategy(), WebhookConfigurationStrategy(),
-    ControllerRevisionStrategy(), DaemonSetStrategy(), DeploymentStrategy(), ReplicaSetStrategy(),
-    StatefulSetStrategy(),
-    HorizontalPodAutoscalerStrategy(),
-    CronJobStrategy(), JobStrategy(),
-    CertificateSigningRequestStrategy(), ClusterTrustBundleStrategy(),
-    LeaseStrategy(), LeaseCandidateStrategy(),
-    ConfigMapStrategy(), EndpointsStrategy(), EventStrategy(), LimitRangeStrategy(),
-    NamespaceStrategy(), NodeStrategy(), PersistentVolumeStrategy(),
-    PersistentVolumeClaimStrategy(), PodStrategy(), PodTemplateStrategy(),
-    ReplicationControllerStrategy(), ResourceQuotaStrategy(), SecretStrategy(), ServiceStrategy(),
-    ServiceAccountStrategy(),
-    EndpointSliceStrategy(),
-    FlowSchemaStrategy(), PriorityLevelConfigurationStrategy(),
-    IPAddressStrategy(), IngressStrategy(), IngressClassStrategy(), NetworkPolicyStrategy(),
-    ServiceCIDRStrategy(),
-    RuntimeClassStrategy(),
-    PodDisruptionBudgetStrategy(),
-    RoleStrategy(), RoleBindingStrategy(),
-    DeviceClassStrategy(), ResourceClaimStrategy(), ResourceClaimTemplateStrategy(),
-    ResourceSliceStrategy(),
-    PriorityClassStrategy(),
-    CSIDriverStrategy(), CSINodeStrategy(), CSIStorageCapacityStrategy(), StorageClassStrategy(),
-    VolumeAttachmentStrategy(), VolumeAttributesClassStrategy(),
-    DefaultStrategy(),
-  ]
+  static let all: [any ResourceStrategy] =
+    ClusterStrategies.all + PodStrategies.all + WorkloadStrategies.all + [DefaultStrategy()]
 
   private static let named = all.map { (kinds: type(of: $0).kinds, strategy: $0) }
 

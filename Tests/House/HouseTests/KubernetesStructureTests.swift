@@ -25,11 +25,14 @@ struct KubernetesStructureTests {
     "Webhook": "the configuration's own `kind`", "ObjectDifference": "the manifest's own `kind`",
   ]
 
+  private static let kindModules = [
+    "Kinds", "KindRules", "PodKinds", "WorkloadKinds", "ClusterKinds",
+  ]
+
   /// Modules whose job is about particular resources, as that of an admission plugin or a controller is. They may match a
   /// `ResourceType` against constants such as `.pods`. All others must use `ResourceStrategy`.
-  private static let resourceSpecificModules: Set = [
-    "Kinds", "Admission", "Authorization", "Controllers", "Manifests", "AccessReview",
-  ]
+  private static let resourceSpecificModules =
+    kindModules + ["Admission", "Authorization", "Controllers", "Manifests", "AccessReview"]
 
   /// Exceptions in the other modules.
   private static let allowedTypeComparisons = [
@@ -140,7 +143,7 @@ struct KubernetesStructureTests {
     let fields = Set(
       try Self.captures(#"^\S+\t(\S+)"#, in: String(contentsOf: table, encoding: .utf8)))
     let files = try Self.sources().filter {
-      try ["Kinds", "Admission", "Authorization", "Controllers"].contains($0.module)
+      try (Self.kindModules + ["Admission", "Authorization", "Controllers"]).contains($0.module)
         && !fields.isDisjoint(with: Self.fieldStrings(in: $0.code))
     }
     let allowed = Self.untypedDocuments.values.flatMap { $0.split(separator: " ") }.map(String.init)
@@ -175,7 +178,8 @@ struct KubernetesStructureTests {
   func kindNameComparisons() throws {
     let kinds = try Self.kindNames()
     let files = try Self.sources().filter {
-      try $0.module != "Kinds" && !Self.nameComparisons(in: $0.code, kinds: kinds).isEmpty
+      try !Self.kindModules.contains($0.module)
+        && !Self.nameComparisons(in: $0.code, kinds: kinds).isEmpty
     }
     #expect(files.map(\.name).sorted() == Self.allowedNameComparisons.keys.sorted())
   }

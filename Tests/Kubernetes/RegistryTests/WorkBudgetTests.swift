@@ -6,6 +6,7 @@ import Testing
 @testable import Documents
 @testable import Encoding
 @testable import Kinds
+@testable import WorkloadKinds
 @testable import Registry
 @testable import Requests
 @testable import Serialization

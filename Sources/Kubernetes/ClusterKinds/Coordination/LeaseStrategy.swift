@@ -1,0 +1,36 @@
+internal import APITypes
+internal import Documents
+internal import Primitives
+
+struct LeaseStrategy: TableStrategy {
+  typealias Object = Lease
+
+  static let traits = KindTraits {
+    $0.allowsCreateOnUpdate = true
+    $0.allowsUnconditionalUpdate = false
+    $0.finalizerDomains = .optional
+  }
+
+  static let cells: [ByteString: CellOf<Lease>] = [
+    "Holder": { lease, _ in lease.spec.holderIdentity ?? "" }
+  ]
+
+  func prepareForCreate(_ lease: inout Lease, now: ByteString) {
+    prepareForUpdate(&lease, from: Lease(), now: now)
+  }
+
+  /// Drops the fields behind the gate CoordinatedLeaderElection.
+  func prepareForUpdate(_ lease: inout Lease, from old: Lease, now: ByteString) {
+    lease.drop(disabled: \.spec.strategy, unlessIn: old)
+    lease.drop(disabled: \.spec.preferredHolder, unlessIn: old)
+  }
+
+  static let typeRules: [TypeRule] = [
+    .check(LeaseSpec.self) { checker, spec in
+      if let seconds = spec.leaseDurationSeconds, seconds <= 0 {
+        checker.invalid(\.leaseDurationSeconds, of: spec, "must be greater than 0")
+      }
+      checker.check(\.leaseTransitions, of: spec, .nonNegative)
+    }
+  ]
+}

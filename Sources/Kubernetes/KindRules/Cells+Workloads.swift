@@ -1,0 +1,23 @@
+package import APITypes
+package import Documents
+package import Primitives
+
+extension Cells {
+  /// Adds the columns that describe a workload's pod template, unless `own` has them.
+  package static func joined<Object: ObjectView>(
+    _ own: [ByteString: CellOf<Object>],
+    withTemplate parts: @escaping @Sendable (Object) -> (PodTemplateSpec, MetaV1LabelSelector?)
+  ) -> [ByteString: CellOf<Object>] {
+    let template: [ByteString: CellOf<Object>] = [
+      "Containers": { object, _ in
+        parts(object).0.spec.containers.map(\.name).joined(separator: ",")
+      },
+      "Images": { object, _ in
+        parts(object).0.spec.containers.map(\.image).joined(separator: ",")
+      },
+      "Selector": { object, _ in selector(parts(object).1?.raw) },
+    ]
+    return template.merging(own) { $1 }
+  }
+
+}

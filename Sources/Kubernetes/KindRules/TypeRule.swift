@@ -1,0 +1,84 @@
+internal import APIMachinery
+public import Documents
+public import Primitives
+
+/// Defaults or validation for a schema type, wherever it occurs. `also` lists other types with the same fields.
+@usableFromInline package struct TypeRule: Sendable {
+  @usableFromInline package enum Content: Sendable {
+    case defaults(Value.Object, isForPodsOnly: Bool)
+    case computedDefaults(@Sendable (inout Value.Object, DefaultingRoot) -> Void)
+    case fields([ByteString: FieldRule], replacesSchema: Bool)
+    case check(TypeCheck)
+  }
+
+  /// The names of the types in the schema.
+  package var types: [ByteString]
+  package let content: Content
+
+  @usableFromInline package init(_ types: [any ObjectView.Type], _ content: Content) {
+    self.types = types.map { ByteString($0.schemaName.description) }
+    self.content = content
+  }
+
+  /// Constant defaults.
+  /// - Parameter forPodsOnly: whether they apply only in a Pod, and not in a template of one.
+  package static func defaults<View: ObjectView>(
+    _ type: View.Type, also others: any ObjectView.Type..., forPodsOnly: Bool = false,
+    values: KeyValuePairs<PartialKeyPath<View>, Value>
+  ) -> TypeRule {
+    let members = values.map { Value.Object.Member($0.fieldPath, $1) }
+    return TypeRule(
+      [type] + others, .defaults(Value.Object(keepingLast: members), isForPodsOnly: forPodsOnly))
+  }
+
+  /// Defaults that depend on other fields, and the removal of fields whose feature gates are off by default.
+  @inlinable package static func computedDefaults<View: ObjectView>(
+    _ type: View.Type, also others: any ObjectView.Type...,
+    body: @escaping @Sendable (inout View, DefaultingRoot) -> Void
+  ) -> TypeRule {
+    TypeRule(
+      [type] + others, .computedDefaults { object, root in object.change { body(&$0, root) } })
+  }
+
+  /// Validation of single fields. Required strings and enumerations need no entry: the schema has them.
+  /// - Parameter replacesSchema: disables those for all of the type's fields.
+  package static func fields<View: ObjectView>(
+    _ type: View.Type, also others: any ObjectView.Type..., replacesSchema: Bool = false,
+    rules: KeyValuePairs<PartialKeyPath<View>, FieldRule> = [:]
+  ) -> TypeRule {
+    let byName = Dictionary(uniqueKeysWithValues: rules.map { ($0.fieldPath, $1) })
+    return TypeRule([type] + others, .fields(byName, replacesSchema: replacesSchema))
+  }
+
+  /// Validation that involves several fields.
+  @inlinable package static func check<View: ObjectView>(
+    _ type: View.Type, also others: any ObjectView.Type...,
+    body: @escaping @Sendable (inout RuleChecker, View) -> Void
+  ) -> TypeRule {
+    TypeRule([type] + others, .check(TypeCheck { body(&$0, View($1)) }))
+  }
+}
+
+/// Validates several fields of a type together. A bare closure would be reabstracted each time it passes through a
+/// generic container.
+@usableFromInline package struct TypeCheck: Sendable {
+  package let body: @Sendable (inout RuleChecker, Value) -> Void
+
+  @usableFromInline
+  package init(body: @escaping @Sendable (inout RuleChecker, Value) -> Void) { self.body = body }
+}
+
+/// The object that is being defaulted. Some defaults apply to a Pod or a Job, but not to a template of one.
+public enum DefaultingRoot: Sendable {
+  case pod, job, other
+}
+
+extension Value.Object {
+  /// Changes the object through a view, without copying its members.
+  @inlinable @inline(__always)
+  package mutating func change<View: ObjectView>(_ body: (inout View) -> Void) {
+    var view = View(.object(exchange(&self, with: Self())))
+    body(&view)
+    self = view.raw.object ?? Self()
+  }
+}
