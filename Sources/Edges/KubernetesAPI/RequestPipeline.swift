@@ -20,6 +20,8 @@ struct RequestPipeline: Sendable {
   private enum Stage: UInt8 {
     case checkTimeout
     case authenticate
+    case beginAudit
+    case impersonate
     case denyAnonymous
     case serveHealthChecks
     case syncCRDs
@@ -27,6 +29,7 @@ struct RequestPipeline: Sendable {
     case resolve
     case syncNodeGraph
     case authorize
+    case negotiate
     case offloadLargeBody
     case decode
     case admit
@@ -63,8 +66,6 @@ struct RequestPipeline: Sendable {
   }
 
   private static func restart(_ call: KubernetesCall) {
-    call.assertOnLoop()
-    call.target = nil
     var pipeline = RequestPipeline(call: call)
     pipeline.run(from: .syncCRDs)
   }
@@ -75,9 +76,8 @@ struct RequestPipeline: Sendable {
     while true {
       switch outcome {
       case .proceed: break
-      case .selected(let kinds): call.served = kinds
-      case .resolved(let target): call.target = target
-      case .authorized: call.target?.isAuthorized = true
+      case .authenticated, .impersonating, .selected, .resolved, .authorized, .negotiated:
+        call.record(outcome)
       case .read(let read): object = read
       case .finished: return
       case .suspend(let wait): return wait(call) { [self, next] in resume(from: next) }
@@ -103,6 +103,8 @@ struct RequestPipeline: Sendable {
     switch stage {
     case .checkTimeout: try checkTimeout()
     case .authenticate: try authenticate()
+    case .beginAudit: try beginAudit()
+    case .impersonate: try impersonate()
     case .denyAnonymous: try denyAnonymous()
     case .serveHealthChecks: try serveHealthChecks()
     case .syncCRDs: syncCRDs()
@@ -110,6 +112,7 @@ struct RequestPipeline: Sendable {
     case .resolve: try resolve()
     case .syncNodeGraph: syncNodeGraph()
     case .authorize: try authorize()
+    case .negotiate: try negotiate()
     case .offloadLargeBody: offloadLargeBody()
     case .decode: try decode()
     case .admit: write?.admit() ?? .proceed
@@ -134,21 +137,28 @@ struct RequestPipeline: Sendable {
     if let sender = try call.context.authenticator.sender(
       of: call.request, call.client, call.fields)
     {
-      try call.setSender(sender)
-      return .proceed
+      return .authenticated(sender)
     }
-    return .suspend { call, resume in
+    return .deferred { call, resume in
       let startTime = RequestTimes.now
       call.context.authenticator.findSender(of: call.request) { result in
         call.responder.execute {
           call.times.add(.authentication, since: startTime)
-          call.rejectingErrors { () throws(APIError) in
-            try call.setSender(result.get())
-            resume()
-          }
+          call.rejectingErrors { () throws(APIError) in resume(.authenticated(try result.get())) }
         }
       }
     }
+  }
+
+  private func beginAudit() throws(APIError) -> StageOutcome {
+    try call.audit?.begin(from: call.sender)
+    return .proceed
+  }
+
+  /// Parses the impersonation headers. `authorize` decides whether the sender may use them.
+  private func impersonate() throws(APIError) -> StageOutcome {
+    guard call.fields.isImpersonating else { return .proceed }
+    return try Impersonation(call.request.headers.fields).map { .impersonating($0) } ?? .proceed
   }
 
   /// Rejects anonymous requests for non-public paths. Runs before `resolve`, so that they cannot discover resources.
@@ -212,7 +222,7 @@ struct RequestPipeline: Sendable {
       let isWatch = call.query.flag("watch") ?? false
       let verb = try path.verb(method: call.request.method, isWatch: isWatch)
       route = .resource(verb, path)
-      let crd = path.resource.type.flatMap { $0.isCustom ? call.served.crd(of: $0) : nil }
+      let crd = path.resource.type.flatMap { $0.isCustom ? call.results.served.crd(of: $0) : nil }
       return .resolved(RequestTarget(subject: RequestSubject(verb, path), crd: crd))
     case .document(let document): route = .document(document)
     case .other: if mayLackCRD { return .suspend(Self.rerunAfterReadBarrier) }
@@ -224,7 +234,7 @@ struct RequestPipeline: Sendable {
   private var mayLackCRD: Bool {
     call.rerunCount == 0 && call.request.path.hasPrefix("/apis/")
       && !(call.context.member.servesReadsLocally
-        && call.context.kinds.cache.current === call.served)
+        && call.context.kinds.cache.current === call.results.served)
   }
 
   private static func rerunAfterReadBarrier(_ call: KubernetesCall, _: @Sendable () -> Void) {
@@ -242,6 +252,17 @@ struct RequestPipeline: Sendable {
     if case .document(.version) = route, call.request.method == "GET" { return .proceed }
     try call.authorize(attributes)
     return .authorized
+  }
+
+  private func negotiate() throws(APIError) -> StageOutcome {
+    guard case .resource(let verb, let path) = route else { return .proceed }
+    if path.resource.type == nil || !call.isNodeProxy(path) {
+      return try call.negotiate(verb, path)
+    }
+    guard path.subresource == "log", let headers = try call.acceptWebSocket() else {
+      return .proceed
+    }
+    return .negotiated(ResponseFormat(.json), upgrade: headers)
   }
 
   /// Moves a write with a large body to a reader thread, because decoding it would stall the event loop.

@@ -6,15 +6,10 @@ internal import Member
 internal import Primitives
 internal import Requests
 
-/// The identity and the authorization state of a request. Only this file can change them.
+/// What reauthorization needs, and updates for as long as a stream lasts. Only this file can change it.
 struct AuthorizationState {
-  /// The authenticated user.
-  fileprivate var sender = UserInfo.anonymous
-  fileprivate var impersonation: Impersonation?
   /// The impersonated user, once the authenticated user has been authorized to impersonate it.
   fileprivate var impersonated: UserInfo?
-  /// Whether authorization is skipped: the authenticated user is an administrator and does not impersonate.
-  fileprivate var isBypassed = false
   /// The attributes that were authorized, for reauthorization.
   fileprivate var granted: AuthorizationAttributes?
   /// Whether the decision depends on the node graph: which pods run on a node, and which objects they reference.
@@ -28,29 +23,19 @@ struct AuthorizationState {
 /// `enforce` makes every RBAC and Node decision about a request. It runs in the pipeline's `authorize` stage, again after a
 /// read barrier, and before each batch of watch events. The rest of the file ensures that it sees current indexes.
 extension KubernetesCall {
-  var sender: UserInfo { authorization.sender }
+  var sender: UserInfo { identity.sender }
 
   /// The effective user: the impersonated one, or else the authenticated one.
-  var requester: UserInfo { authorization.impersonated ?? authorization.sender }
+  var requester: UserInfo { authorization.impersonated ?? identity.sender }
 
-  var bypassesAuthorization: Bool { authorization.isBypassed }
+  var bypassesAuthorization: Bool { identity.isBypassed }
 
   var authorizer: any Authorizer { webhookAuthorizer ?? context.authorizer }
 
   /// Runs the request again if it has lacked decisions of the authorization webhook.
   func restartsAfterWebhook() -> Bool {
     guard let webhook = webhookAuthorizer, isInFlight, !responder.isCancelled else { return false }
-    return webhook.sendMissing { self.responder.execute { self.restart(self) } }
-  }
-
-  /// Records the authenticated user, and parses the impersonation headers.
-  func setSender(_ sender: UserInfo) throws(APIError) {
-    authorization.sender = sender
-    try audit?.begin(from: sender)
-    if fields.isImpersonating {
-      authorization.impersonation = try Impersonation(request.headers.fields)
-    }
-    authorization.isBypassed = authorization.impersonation == nil && sender.isAdministrator
+    return webhook.sendMissing { self.responder.execute { self.restart() } }
   }
 
   // MARK: Decisions
@@ -58,11 +43,11 @@ extension KubernetesCall {
   /// Without `--anonymous-auth`, denies an anonymous request, unless its path is public or an OIDC discovery document,
   /// which RBAC may grant.
   func denyAnonymousUnlessPublic() throws(APIError) {
-    guard authorization.sender.isAnonymous, !context.authenticator.authorizesAnonymous else {
+    guard identity.sender.isAnonymous, !context.authenticator.authorizesAnonymous else {
       return
     }
     let isDiscovery =
-      authorization.impersonation == nil && IssuerDocument(path: request.path) != nil
+      identity.impersonation == nil && IssuerDocument(path: request.path) != nil
     guard attributes.isPublic || isDiscovery else {
       throw AuthorizationAttributes(attributes).forbidden(for: sender.name)
     }
@@ -72,7 +57,7 @@ extension KubernetesCall {
   /// - Throws: 403 if the request is denied.
   func authorize(_ attributes: @autoclosure () -> AuthorizationAttributes) throws(APIError) {
     assertOnLoop()
-    if authorization.isBypassed, audit == nil { return }
+    if identity.isBypassed, audit == nil { return }
     let attributes = attributes()
     do throws(APIError) { try enforce(attributes) } catch {
       audit?.recordDecision(false, attributes, for: requester, by: authorizer)
@@ -84,7 +69,7 @@ extension KubernetesCall {
 
   /// Authorizes the deletion of an object that cannot be decoded, which requires a separate RBAC verb besides `delete`.
   func authorizeUnsafeDeletion(of path: ObjectPath) throws(APIError) {
-    if authorization.isBypassed { return }
+    if identity.isBypassed { return }
     var attributes = AuthorizationAttributes(.delete, path, query)
     attributes.verb = "unsafe-delete-ignore-read-errors"
     try authorizer.check(attributes, for: requester)
@@ -95,8 +80,8 @@ extension KubernetesCall {
   func authorizeEachObject() throws(APIError)
     -> @Sendable (AuthorizationAttributes) throws(APIError) -> Void
   {
-    if authorization.isBypassed { return { _ in } }
-    let (whole, impersonation) = (AuthorizationAttributes(attributes), authorization.impersonation)
+    if identity.isBypassed { return { _ in } }
+    let (whole, impersonation) = (AuthorizationAttributes(attributes), identity.impersonation)
     authorization.impersonated = try impersonation?.requester(
       for: whole, from: sender, authorizer)
     if impersonation != nil { audit?.impersonate(requester) }
@@ -111,8 +96,8 @@ extension KubernetesCall {
 
   private func enforce(_ attributes: AuthorizationAttributes) throws(APIError) {
     authorization.impersonated = nil
-    if authorization.isBypassed { return }
-    if let impersonation = authorization.impersonation {
+    if identity.isBypassed { return }
+    if let impersonation = identity.impersonation {
       // Throws unless RBAC lets the authenticated user impersonate this user.
       authorization.impersonated = try impersonation.requester(
         for: attributes, from: sender, authorizer)
@@ -170,7 +155,7 @@ extension KubernetesCall {
   func markTokenStale() { authorization.isTokenStale = true }
 
   private func enforceGranted() throws(APIError) {
-    if !authorization.isBypassed, let granted = authorization.granted { try enforce(granted) }
+    if !identity.isBypassed, let granted = authorization.granted { try enforce(granted) }
   }
 
   private func canReauthorize(through revision: Revision) throws(APIError) -> Bool {
@@ -184,7 +169,7 @@ extension KubernetesCall {
   ) {
     let nodes = authorization.usesNodeGraph ? context.nodes : nil
     let sync: @Sendable () -> Void = {
-      if self.authorization.isBypassed { return completion(nil) }
+      if self.identity.isBypassed { return completion(nil) }
       self.syncIndexes(including: nodes, through: revision, completion)
     }
     do throws(APIError) { if try verifyCredentials(canBlock: false) { return sync() } } catch {
@@ -219,7 +204,7 @@ extension KubernetesCall {
 
   /// Returns whether the RBAC index and, if needed, the node graph include `revision`. Zero means the current revision.
   func areAuthorizersCurrent(through revision: Revision = .zero) -> Bool {
-    if authorization.isBypassed { return true }
+    if identity.isBypassed { return true }
     guard context.roles?.isUpToDate(through: revision) ?? true else { return false }
     return !authorization.usesNodeGraph || context.nodes?.isUpToDate(through: revision) ?? true
   }
@@ -236,13 +221,13 @@ extension KubernetesCall {
   /// Another member may just have bound a pod to the node, so a denial requires all acknowledged writes.
   /// - Parameter attributes: evaluated only for kubelets.
   func needsNodeGraphSync(for attributes: @autoclosure () -> AuthorizationAttributes) -> Bool {
-    guard !authorization.isBypassed, let nodes = context.nodes else { return false }
-    if let impersonation = authorization.impersonation {
+    guard !identity.isBypassed, let nodes = context.nodes else { return false }
+    if let impersonation = identity.impersonation {
       // The effective user is not known yet, so use the node graph if the impersonated user could be a node.
       authorization.usesNodeGraph = impersonation.mayBeNode
       return impersonation.mayBeNode
     }
-    guard let node = authorization.sender.node else { return false }
+    guard let node = identity.sender.node else { return false }
     let attributes = attributes()
     if !NodeRules(attributes, of: node).dependsOnPods { return false }
     authorization.usesNodeGraph = true

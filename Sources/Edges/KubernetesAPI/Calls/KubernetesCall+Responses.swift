@@ -14,25 +14,6 @@ extension KubernetesCall {
   /// Returns the value of a request header, or an empty string.
   func header(_ name: ByteString) -> ByteString { request.headers.first(named: name) ?? "" }
 
-  /// Negotiates the response format from the `Accept` header and the query.
-  func negotiateFormat(
-    for target: ResponseFormat.Target, isCustom: Bool = false
-  ) throws(APIError) {
-    if target == .object, !isCustom, request.query == nil, let cached = fields.objectFormat {
-      form = cached
-      return
-    }
-    form = try ResponseFormat(
-      accept: fields.accept, query, userAgent: target == .watch ? "" : fields.userAgent,
-      for: target, isCustom: isCustom)
-  }
-
-  /// Negotiates the format of a review or a token, which has no table form.
-  func negotiateFormatWithoutTable() throws(APIError) {
-    form = try ResponseFormat(
-      accept: fields.accept, query, userAgent: fields.userAgent, for: .object, hasTable: false)
-  }
-
   var acceptsGzip: Bool {
     header("accept-encoding").split(separator: ",").contains { part in
       part.utf8.filter { $0 != UInt8(ascii: " ") }.elementsEqual("gzip".utf8)
@@ -41,12 +22,13 @@ extension KubernetesCall {
 
   /// Sends a complete response, compressed if it is large. Callable from any thread.
   func respond(
-    _ status: Int, _ body: Bytes, contentType: ByteString? = nil, headers: Headers = [],
+    _ status: Int, _ body: Bytes, contentType: ByteString? = nil, encoding: ObjectEncoding? = nil,
+    headers: Headers = [],
     warnings: [ByteString] = []
   ) {
     var all = responseHeaders(contentType: contentType, warnings: warnings)
     all.append(headers)
-    audit?.note(response: body, in: form.encoding)
+    audit?.note(response: body, in: encoding ?? form.encoding)
     if body.count >= SizeThreshold.compression, acceptsGzip {
       let plain = all
       let isAccepted = submit(
@@ -67,6 +49,7 @@ extension KubernetesCall {
     assertOnLoop()
     audit?.note(response: nil, in: form.encoding)
     var headers = headers
+    let upgradeHeaders = results.upgradeHeaders
     if let upgradeHeaders { headers.append(upgradeHeaders) }
     finish(self, EncodedResponse(status: upgradeHeaders == nil ? 200 : 101, headers: headers))
   }
@@ -121,13 +104,19 @@ extension KubernetesCall {
     if let seconds = error.details?.retryAfterSeconds, seconds > 0 {
       headers.append("retry-after", "\(seconds)")
     }
-    // Errors use the client's format too, even if the request failed before negotiation.
-    if !hasFormat { try? negotiateFormat(for: .object) }
-    var form = form
-    form.shape = .whole
+    let form = errorFormat
     respond(
       error.code, error.responseBody(form, next: error.code == 410 ? continueToken : nil),
-      contentType: form.encoding.mediaType, headers: headers, warnings: error.warnings)
+      contentType: form.encoding.mediaType, encoding: form.encoding, headers: headers,
+      warnings: error.warnings)
+  }
+
+  /// The continue token for a 410 response, with which a list resumes at the newest revision.
+  private var continueToken: ContinueToken? {
+    guard target?.subject.verb == .list, let token = query["continue"], !token.isEmpty else {
+      return nil
+    }
+    return (try? ContinueToken(token))?.atLatestRevision
   }
 
   /// Returns a quoted-string (RFC 9110), with control characters replaced so that they cannot end the header line.

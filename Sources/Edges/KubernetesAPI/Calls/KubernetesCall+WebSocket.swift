@@ -6,23 +6,21 @@ internal import Requests
 
 /// Watches over WebSocket, in which each event is one message.
 extension KubernetesCall {
-  /// Makes a watch or a log use a WebSocket, if the client asks for one.
-  func negotiateWebSocket() throws(APIError) {
-    guard let socket = WebSocket(request.headers) else { return }
+  /// Returns the headers that accept a WebSocket for a watch or a log; nil if the client asks for none.
+  func acceptWebSocket() throws(APIError) -> Headers? {
+    guard let socket = WebSocket(request.headers) else { return nil }
     // The token must not be echoed.
     let chosen = socket.protocols.first { !$0.hasPrefix(ByteString(WebSocket.tokenPrefix)) }
     guard let headers = socket.responseHeaders(protocol: chosen) else {
       throw .badRequest(
         "a WebSocket handshake needs Sec-WebSocket-Key, and Sec-WebSocket-Version 13")
     }
-    upgradeHeaders = headers
-    // A newline must only end an event.
-    form.isPretty = false
+    return headers
   }
 
   /// Sends a part of a streamed response. For a watch, it must consist of whole events.
   func write(_ chunk: Bytes) {
-    guard upgradeHeaders != nil else { return responder.write(chunk) }
+    guard results.upgradeHeaders != nil else { return responder.write(chunk) }
     var messages: [ArraySlice<UInt8>] = []
     var rest = chunk[...]
     let isText = form.encoding != .protobuf

@@ -19,12 +19,9 @@ final class KubernetesCall: @unchecked Sendable {
   let client: ConnectionIdentity
   let responder: HTTPResponder
   let query: QueryParameters
-  /// The response format. JSON until it is negotiated.
-  var form = ResponseFormat(.json) { didSet { hasFormat = true } }
-  private(set) var hasFormat = false
-  /// The resource table that the request uses throughout.
-  var served = ResourceTableCache.Version.kubernetes
-  var target: RequestTarget?
+  /// What the stages have returned. Only `record` and `restart` change these, on the event loop.
+  private(set) var identity = RequestIdentity()
+  private(set) var results = StageResults()
   private(set) var rerunCount = 0
   let arrival: MonotonicTime
   /// Whether the response has not started yet.
@@ -35,26 +32,25 @@ final class KubernetesCall: @unchecked Sendable {
   var authorization = AuthorizationState()
   /// Nil without an authorization webhook.
   var webhookAuthorizer: WebhookAuthorizer?
-  /// The continue token for a 410 response, with which a list resumes at the newest revision.
-  var continueToken: ContinueToken?
-  /// The headers that accept a WebSocket; nil unless this is a watch or a log over one.
-  var upgradeHeaders: Headers?
-  /// Runs the stages after authentication again.
-  let restart: @Sendable (KubernetesCall) -> Void
+  /// Runs the stages after authentication.
+  private let runStages: @Sendable (KubernetesCall) -> Void
   /// Passes a response to the last stages of the pipeline.
   let finish: @Sendable (KubernetesCall, EncodedResponse) -> Void
   /// The request's audit events, or nil if there is no audit log.
   let audit: AuditedRequest?
 
-  var kinds: ResourceTable { served.table }
-  private var subject: RequestSubject? { target?.subject }
+  var kinds: ResourceTable { results.served.table }
+  var target: RequestTarget? { results.target }
+  /// The response format; JSON for a request that negotiates none.
+  var form: ResponseFormat { results.form ?? ResponseFormat(.json) }
+  private var subject: RequestSubject? { results.target?.subject }
 
   init(
     _ context: KubernetesContext, _ request: HTTPRequest, _ responder: HTTPResponder,
     restart: @escaping @Sendable (KubernetesCall) -> Void,
     finish: @escaping @Sendable (KubernetesCall, EncodedResponse) -> Void
   ) {
-    (self.restart, self.finish) = (restart, finish)
+    (runStages, self.finish) = (restart, finish)
     self.context = context
     self.request = request
     self.responder = responder
@@ -70,6 +66,29 @@ final class KubernetesCall: @unchecked Sendable {
   }
 
   deinit { endInFlight() }
+
+  /// Keeps the result of a stage for the later stages and the handlers.
+  @inline(__always)
+  func record(_ outcome: StageOutcome) {
+    switch outcome {
+    case .authenticated(let sender):
+      identity = RequestIdentity(sender: sender, isBypassed: sender.isAdministrator)
+    case .impersonating(let other): (identity.impersonation, identity.isBypassed) = (other, false)
+    case .selected(let kinds): results.served = kinds
+    case .resolved(let target): results.target = target
+    case .authorized: results.target?.isAuthorized = true
+    case .negotiated(let form, let headers):
+      (results.form, results.upgradeHeaders) = (form, headers)
+    case .proceed, .read, .finished, .suspend, .deferred: break
+    }
+  }
+
+  /// Runs the stages after authentication again.
+  func restart() {
+    assertOnLoop()
+    results = StageResults()
+    runStages(self)
+  }
 
   /// Traps in debug builds if the caller is not on the connection's event loop.
   func assertOnLoop() {
@@ -129,7 +148,7 @@ final class KubernetesCall: @unchecked Sendable {
   /// Serves the request again, because the CRDs with which it was resolved may be outdated.
   func rerun() {
     rerunCount += 1
-    restart(self)
+    restart()
   }
 
   // MARK: Waiting

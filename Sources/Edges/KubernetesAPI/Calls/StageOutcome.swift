@@ -1,3 +1,6 @@
+internal import APIMachinery
+internal import Authorization
+internal import Encoding
 internal import HTTPTransport
 internal import MVCC
 internal import Primitives
@@ -7,9 +10,13 @@ internal import Serialization
 /// How a stage of `RequestPipeline` ends, with its result for the later stages.
 enum StageOutcome {
   case proceed
+  case authenticated(UserInfo)
+  indirect case impersonating(Impersonation)
   case selected(ResourceTableCache.Version)
   case resolved(RequestTarget)
   case authorized
+  /// The response format, and the headers that accept a WebSocket if the response uses one.
+  case negotiated(ResponseFormat, upgrade: Headers?)
   case read(ReadObject)
   /// The request has been passed to a handler, which ends it with `respond`, `begin` or `reject`.
   case finished
@@ -19,7 +26,25 @@ enum StageOutcome {
   case deferred((KubernetesCall, _ resume: @escaping @Sendable (StageOutcome) -> Void) -> Void)
 }
 
-/// The resource that a request names. A restarted request resolves it again.
+/// Who sent a request.
+struct RequestIdentity {
+  /// The authenticated user.
+  var sender = UserInfo.anonymous
+  var impersonation: Impersonation?
+  /// Whether authorization is skipped: the sender is an administrator and does not impersonate.
+  var isBypassed = false
+}
+
+/// The results of the stages after authentication. A restarted request starts with none.
+struct StageResults {
+  /// The resource table that the request uses throughout.
+  var served = ResourceTableCache.Version.kubernetes
+  var target: RequestTarget?
+  var form: ResponseFormat?
+  var upgradeHeaders: Headers?
+}
+
+/// The resource that a request names.
 struct RequestTarget {
   let subject: RequestSubject
   /// Nil for a built-in resource.

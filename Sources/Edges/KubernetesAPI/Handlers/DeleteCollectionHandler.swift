@@ -31,7 +31,6 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     self.type = type
     let version = path.resource.version
     selector = try ListOptions(call.query, type, version: version).selector
-    try call.negotiateFormat(for: .list, isCustom: type.isCustom)
     writer = ResponseEncoder(type, version: version, form: call.form)
     options = try call.responder.withWorkBudget { () throws(APIError) in
       try call.deletionOptions(call.writeOptions(.deleteCollection))

@@ -10,7 +10,6 @@ extension KubernetesCall {
   /// Reads one object.
   func get(_ path: ObjectPath, _ type: ResourceType) throws(APIError) -> StageOutcome {
     guard let name = path.name else { throw .unknownResource }
-    try negotiateFormat(for: .object, isCustom: type.isCustom)
     let key = type.key(namespace: path.namespace, name: name)
     let requested = try ListOptions.revision(query["resourceVersion"] ?? "")
     if requested == nil, context.member.servesReadsLocally {

@@ -12,17 +12,16 @@ internal import Serialization
 
 /// The subresources that are proxied to a kubelet or a pod.
 extension KubernetesCall {
-  private static let nodeProxySubresources: Set<ByteString> = [
-    "attach", "exec", "log", "portforward", "proxy",
-  ]
-
   func isNodeProxy(_ path: ObjectPath) -> Bool {
-    path.subresource.map(Self.nodeProxySubresources.contains) ?? false
+    guard let subresource = path.subresource else { return false }
+    return switch subresource {
+    case "attach", "exec", "log", "portforward", "proxy": true
+    default: false
+    }
   }
 
   func proxyToNode(_ path: ObjectPath, _ type: ResourceType) throws(APIError) {
     if path.subresource == "log" {
-      try negotiateWebSocket()
       return afterReadBarrier { self.route(path, .null, warnings: []) }
     }
 

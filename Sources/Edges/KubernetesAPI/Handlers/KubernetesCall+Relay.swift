@@ -44,20 +44,21 @@ private struct RelayedCall: ProxyClient {
 
   var request: HTTPRequest { call.request }
   var responder: HTTPResponder { call.responder }
+  private var upgradeHeaders: Headers? { call.results.upgradeHeaders }
 
   func begin(status: Int, headers: Headers) {
-    var headers = call.upgradeHeaders ?? headers
+    var headers = upgradeHeaders ?? headers
     for warning in call.responseHeaders(warnings: warnings).all(named: "warning") {
       headers.append("warning", warning)
     }
     call.finish(
-      call, EncodedResponse(status: call.upgradeHeaders == nil ? status : 101, headers: headers))
+      call, EncodedResponse(status: upgradeHeaders == nil ? status : 101, headers: headers))
     // A log over WebSocket starts with an empty message, as in kube-apiserver.
     write([])
   }
 
   func write(_ bytes: Bytes) {
-    guard let accepted = call.upgradeHeaders else { return responder.write(bytes) }
+    guard let accepted = upgradeHeaders else { return responder.write(bytes) }
     let isText = accepted.first(named: "sec-websocket-protocol") == "base64.binary.k8s.io"
     responder.write(
       messages: [(isText ? Bytes(Base64.encoded(bytes).utf8) : bytes)[...]], isText: isText)

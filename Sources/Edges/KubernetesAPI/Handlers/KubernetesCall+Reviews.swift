@@ -14,7 +14,6 @@ internal import Serialization
 extension KubernetesCall {
   /// Serves a TokenReview, a SelfSubjectReview, or an access or rules review.
   func review(_ path: ObjectPath) throws(APIError) {
-    try negotiateFormatWithoutTable()
     let options = try writeOptions(.create)
     let legacy = LegacyReview(request.body, for: path.resource)
     let decoded = try decode(legacy?.request ?? request.body, for: path, options)
@@ -53,7 +52,6 @@ extension KubernetesCall {
 
   /// Serves `componentstatuses`. The store is the only component.
   func serveComponentStatuses(_ path: ObjectPath) throws(APIError) {
-    try negotiateFormat(for: path.name == nil ? .list : .object)
     context.storeHealth.run(for: responder) { failure in
       self.rejectingErrors { () throws(APIError) in
         try self.serveStoreStatus(path, failure: failure.map(ByteString.init))

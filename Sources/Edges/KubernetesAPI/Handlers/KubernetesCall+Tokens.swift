@@ -12,7 +12,6 @@ internal import Requests
 /// Service account tokens, and the OIDC discovery documents that other services verify them with.
 extension KubernetesCall {
   func issueToken(_ path: ObjectPath) throws(APIError) {
-    try negotiateFormatWithoutTable()
     let options = try writeOptions(.create)
     let decoded = try decode(request.body, for: path, options)
     let tokenRequest = TokenRequest(

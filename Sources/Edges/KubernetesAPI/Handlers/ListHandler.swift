@@ -23,12 +23,10 @@ final class ListHandler: Sendable {
     self.call = call
     let version = path.resource.version
     options = try ListOptions(call.query, type, version: version, path: path)
-    try call.negotiateFormat(for: .list, isCustom: type.isCustom)
     writer = ResponseEncoder(type, version: version, form: call.form)
     prefix = type.prefix(namespace: path.namespace)
     query = ListQuery(type, path, options)
     converter = RecordConverter(type, version: version, for: call)
-    call.continueToken = options.start?.atLatestRevision
   }
 
   func start() {

@@ -70,8 +70,6 @@ final class WatchHandler: @unchecked Sendable {
     self.type = type
     let version = path.resource.version
     options = try ListOptions(call.query, type, version: version, path: path)
-    try call.negotiateFormat(for: .watch, isCustom: type.isCustom)
-    try call.negotiateWebSocket()
     changes = WatchEventEncoder(
       type, version: version, form: call.form, selector: options.selector, call.context.events)
     converter = RecordConverter(type, version: version, for: call)

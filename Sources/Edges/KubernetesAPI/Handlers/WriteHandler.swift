@@ -23,7 +23,6 @@ struct WriteHandler {
     self.call = call
     self.type = type
     let request = call.request
-    try call.negotiateFormat(for: .object, isCustom: type.isCustom)
     var options = try call.writeOptions(verb)
     let contentType = call.header("content-type")
     let version = path.resource.version
