@@ -187,7 +187,7 @@ final class APIContext: Sendable {
 
   /// Runs `body` on a reader thread. Fails the call if the queue is full or the server is stopping.
   ///
-  /// The flags select the queue: that of `Member.runLongRead`, `runBulkRead` or `runWriteResultRead`.
+  /// - Parameter isOwed: whether it builds the response to an applied write, and so ignores the queue's limit.
   func onReaderThread(
     for call: ServerCall, isLong: Bool = false, isBulk: Bool = false, isOwed: Bool = false,
     _ body: @escaping @Sendable () -> Void
@@ -197,11 +197,9 @@ final class APIContext: Sendable {
       if self.streams.isStopping { return call.execute { call.finish(.stopped) } }
       body()
     }
-    let isTaken =
-      isOwed
-      ? member.runWriteResultRead(read, isLong: isLong, isBulk: isBulk)
-      : isLong
-        ? member.runLongRead(read) : isBulk ? member.runBulkRead(read) : member.runRead(read)
+    let isTaken = member.readers.run(
+      in: isLong ? .long : isBulk ? .bulk : .short, of: access.flow(of: call),
+      queuedMax: isOwed ? .max : MemberLimits.waitingReads, read)
     if isTaken { return }
     let status = isOwed || streams.isStopping ? CallStatus.stopped : .tooManyRequests
     call.execute { call.finish(status) }

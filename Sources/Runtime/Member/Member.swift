@@ -250,14 +250,6 @@ public final class Member: Sendable {
     readers.run(in: .long, body)
   }
 
-  /// Runs a read that builds the response to an applied write, even if the queue is full. Returns false only during
-  /// shutdown.
-  public func runWriteResultRead(
-    _ body: @escaping @Sendable () -> Void, isLong: Bool, isBulk: Bool
-  ) -> Bool {
-    readers.run(in: isLong ? .long : isBulk ? .bulk : .short, queuedMax: .max, body)
-  }
-
   // MARK: Leases
 
   /// Renews a lease, if this member can do so without contacting peers or writing to the log.

@@ -1,3 +1,5 @@
+internal import Glibc
+internal import LinuxEnvironment
 internal import Primitives
 internal import Synchronization
 
@@ -6,6 +8,9 @@ internal import Synchronization
 /// Each API has a `FairQueue` for each `Lane`. The queues are served round-robin, so a get does not
 /// wait behind a hundred lists. Running work cannot be preempted, so `mayStart` keeps any one user,
 /// and any one kind of work, from holding all threads.
+///
+/// A user's costly work also leaves a processor free, because the kernel may let a woken event loop
+/// wait for a whole time slice. A lower priority would instead starve readers that hold locks.
 package final class ReaderPool: Sendable {
   package enum Lane: Int, CaseIterable, Sendable {
     /// A few keys, authentication or authorization.
@@ -27,6 +32,12 @@ package final class ReaderPool: Sendable {
   /// The number of reader threads of a member.
   package static let memberThreads = 5
 
+  /// The CPU time above which a step is costly, and for how long that limits its user in its lane.
+  static let costlyStep = Duration.milliseconds(2)
+  private static let costlyPeriod = Duration.seconds(2)
+  /// With more costly users than this, no processor stays free anyway.
+  private static let costlyMax = 16
+
   private struct Queue {
     let api: API
     let lane: Lane
@@ -42,6 +53,9 @@ package final class ReaderPool: Sendable {
 
   private struct State {
     let threadCount: Int
+    let processors: Int
+    /// The users and lanes with recent costly steps, oldest first.
+    var costly: [(slot: Slot, until: ContinuousClock.Instant)] = []
     var queues = API.allCases.flatMap { api in Lane.allCases.map { Queue(api: api, lane: $0) } }
     var running: [Slot] = []
     /// The indexes of the queues that were served last, among those of long reads and among the others.
@@ -59,7 +73,14 @@ package final class ReaderPool: Sendable {
       }
       let longMax = min(3, threadCount - 1)
       if has(longMax, { $0.lane == .long }) { return false }
-      if new.api == .etcd { return true }
+      if costly.contains(where: { $0.slot == new }), has(max(1, processors - 1), { $0 == new }) {
+        return false
+      }
+      if new.api == .etcd {
+        if new.flow == .shared { return true }
+        if has(longMax - 1, { $0.flow == new.flow && $0.lane == .long }) { return false }
+        return !has(threadCount - 1, { $0.flow == new.flow })
+      }
 
       // The Kubernetes API leaves room for a lagging follower, for the etcd API, and for its gets.
       if has(longMax - 1, { $0.api == new.api && $0.lane == .long }) { return false }
@@ -105,6 +126,16 @@ package final class ReaderPool: Sendable {
       return (body, slot)
     }
 
+    mutating func finish(_ slot: Slot, isCostly: Bool) {
+      if let index = running.firstIndex(of: slot) { running.remove(at: index) }
+      if costly.isEmpty, !isCostly { return }
+
+      let now = ContinuousClock.now
+      costly.removeAll { $0.until < now || isCostly && $0.slot == slot }
+      if isCostly { costly.append((slot, now + ReaderPool.costlyPeriod)) }
+      if costly.count > ReaderPool.costlyMax { costly.removeFirst() }
+    }
+
     /// Returns an idle thread to wake, if any work may start.
     mutating func threadToWake() -> FutexSignal? {
       if idle.isEmpty || (next(isLong: false) ?? next(isLong: true)) == nil { return nil }
@@ -117,8 +148,8 @@ package final class ReaderPool: Sendable {
   private let signals: [FutexSignal]
   private let threads = Mutex<[MemberThread]>([])
 
-  init(threads count: Int) throws(MemberError) {
-    state = Mutex(State(threadCount: count))
+  init(threads count: Int, processors: Int = ResourceLimits.present.threads) throws(MemberError) {
+    state = Mutex(State(threadCount: count, processors: processors))
     signals = (0..<count).map { _ in FutexSignal() }
     for signal in signals {
       let thread = try MemberThread("keelson-read") { [self] in work(signal) }
@@ -153,13 +184,19 @@ package final class ReaderPool: Sendable {
     for thread in threads.withLock({ $0 }) { thread.join() }
   }
 
+  /// The calling thread's CPU time. Waiting for the disk does not make a step costly.
+  static var threadTime: Duration {
+    var time = timespec()
+    unsafe clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+    return .nanoseconds(time.tv_sec * 1_000_000_000 + time.tv_nsec)
+  }
+
   private func work(_ signal: FutexSignal) {
     var finished: Slot?
+    var (isCostly, lastTime) = (false, Duration.zero)
     while true {
       let (next, other, isClosed) = state.withLock { state in
-        if let index = state.running.firstIndex(where: { $0 == finished }) {
-          state.running.remove(at: index)
-        }
+        if let finished { state.finish(finished, isCostly: isCostly) }
         let next = state.take()
         // A wake-up may be spurious, so this thread may still be in the list.
         state.idle.removeAll { $0 === signal }
@@ -171,6 +208,9 @@ package final class ReaderPool: Sendable {
       finished = next?.slot
       if let next {
         next.body()
+        let time = Self.threadTime
+        isCostly = next.slot.flow != .shared && time - lastTime > Self.costlyStep
+        lastTime = time
       } else if isClosed {
         return
       } else {

@@ -52,6 +52,29 @@ struct ReaderThreadUseTests {
       await server.call("KV/Put", AuthorizationTests.encoded(AuthorizationTests.put(key))) == .ok)
   }
 
+  @Test("serve other users while one holds its whole share")
+  func users() async throws {
+    let server = try await AuthServer()
+    await Self.fill(server.member, keys: APIContext.bulkRangeKeys)
+    try await server.addUsers(AuthorizationTests.users)
+    let (busy, other) = (try await server.logIn("reader"), try await server.logIn("both"))
+    let (readers, end) = (server.member.readers, DispatchSemaphore(value: 0))
+    for _ in 1..<ReaderPool.memberThreads {
+      _ = readers.run(of: .init(user: "reader")) { end.wait() }
+    }
+    try await waitUntil("the held threads") { readers.waitingCount == 0 }
+
+    let range = AuthorizationTests.encoded(
+      Etcdserverpb_RangeRequest.with { ($0.key, $0.rangeEnd) = (Data("k".utf8), Data("l".utf8)) })
+    async let waiting = server.call("KV/Range", range, ["token": busy])
+    try await waitUntil("the waiting range") { readers.waitingCount == 1 }
+    #expect(await server.call("KV/Range", range, ["token": other]) == .ok)
+    try await waitUntil("the same range") { readers.waitingCount == 1 }
+    for _ in 1..<ReaderPool.memberThreads { end.signal() }
+    #expect(await waiting == .ok)
+    await server.stop()
+  }
+
   @Test("leave a thread free while a stream counts very many keys at a past revision")
   func streamOfThePast() async throws {
     let server = try await AuthServer()

@@ -25,7 +25,7 @@ struct FairQueueTests {
     -> HeldThreads
   {
     let held = HeldThreads()
-    for lane in [ReaderPool.Lane.bulk, .bulk, .short] {
+    for lane in [ReaderPool.Lane.bulk, .stream, .short] {
       #expect(
         server.member.readers.submit(in: lane, of: .init(user: ByteString(user))) { held.hold() })
     }

@@ -101,6 +101,34 @@ import Testing
     #expect(done.load(ordering: .relaxed) == MemberLimits.waitingReads + 1)
   }
 
+  @Test("leave a processor free of one user's costly work", arguments: ReaderPool.API.allCases)
+  func costlyUser(api: ReaderPool.API) throws {
+    let pool = try ReaderPool(threads: 5, processors: 2)
+    let (begun, end) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
+    let share = api == .etcd ? 4 : 3
+    defer {
+      for _ in 0..<share + 2 { end.signal() }
+      pool.close()
+    }
+    func submit(as user: ByteString) {
+      _ = pool.run(for: api, of: .init(user: user)) {
+        let start = ReaderPool.threadTime
+        while ReaderPool.threadTime - start <= ReaderPool.costlyStep {}
+        begun.signal()
+        end.wait()
+      }
+    }
+    for _ in 0..<share + 2 { submit(as: "ann") }
+    for _ in 0..<share { try #require(begun.wait(timeout: .now() + 60) == .success) }
+    #expect(pool.waitingCount == 2)
+
+    for _ in 0..<share { end.signal() }
+    try #require(begun.wait(timeout: .now() + 60) == .success)
+    submit(as: "bob")
+    try #require(begun.wait(timeout: .now() + 60) == .success)
+    #expect(pool.waitingCount == 1)
+  }
+
   /// A load that always keeps some reads queued.
   private final class Traffic: Sendable {
     let pool: ReaderPool

@@ -140,6 +140,12 @@ final class Authorizer: Sendable {
     } catch { return nil }
   }
 
+  /// Returns in whose turn a call's reads run. Thread-safe.
+  func flow(of call: ServerCall) -> FairQueue.Flow {
+    guard isChecking, let proof = try? proof(of: call) else { return .shared }
+    return FairQueue.Flow(user: ByteString(decoding: proof.user.bytes))
+  }
+
   private func subject(of proof: VerifiedCaller) throws(CallStatus) -> Subject {
     guard let revision = proof.revision else { return access.subject(user: proof.user) }
     let subject = access.subject(Caller(user: proof.user, revision: revision))

@@ -361,8 +361,8 @@ private final class WatchConnection: @unchecked Sendable {
         if isDone { self.pump() } else { self.readHistory(stream, mayTakeLong: true) }
       }
     }
-    let isTaken =
-      mayTakeLong ? context.member.runLongRead(read) : context.member.runBulkRead(read)
+    let isTaken = context.member.readers.run(
+      in: mayTakeLong ? .long : .bulk, of: context.access.flow(of: call), read)
     if isTaken { return }
     // The reader queue is full. Retry later instead of making the client reconnect.
     call.eventLoop?.scheduleTask(in: Self.retryDelay) { [weak self] in
