@@ -47,6 +47,14 @@ final class ConnectionAcceptor: Sendable {
     }
   }
 
+  /// Makes room in the event loop's heap for the next connections, by allocating and freeing one
+  /// large block. glibc would otherwise make a system call for each of their buffers.
+  private func growHeap() {
+    // The period is prime, so that all event loops get their turn.
+    guard configuration.metrics.openConnections.load(ordering: .relaxed) % 31 == 30 else { return }
+    withExtendedLifetime(ByteBufferAllocator().buffer(capacity: 4 << 20)) {}
+  }
+
   func accept(_ channel: any Channel) -> EventLoopFuture<Void> {
     channel.eventLoop.makeCompletedFuture {
       guard descriptors.hasRoom(for: channel) else {
@@ -54,6 +62,7 @@ final class ConnectionAcceptor: Sendable {
         if let notice = descriptors.notice() { configuration.onConnectionProblem?(notice) }
         throw ChannelError.ioOnClosedChannel
       }
+      growHeap()
       let handler = ProtocolSelector(acceptor: self, channel: channel)
       let pipeline = channel.pipeline.syncOperations
       if let tls {

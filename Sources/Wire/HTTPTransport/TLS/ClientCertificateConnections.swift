@@ -18,11 +18,17 @@ final class ClientCertificateConnections: Sendable {
 
   /// Tracks a connection until it closes.
   func add(_ channel: any Channel, _ chain: [Bytes]) {
-    let key = ObjectIdentifier(channel)
-    entries.withLock { $0[key] = Entry(channel: channel, chain: chain) }
-    channel.closeFuture.whenComplete { [self] _ in
-      _ = entries.withLock { $0.removeValue(forKey: key) }
-    }
+    entries.withLock { $0[ObjectIdentifier(channel)] = Entry(channel: channel, chain: chain) }
+    channel.closeFuture.whenComplete { _ in self.remove(channel) }
+  }
+
+  func remove(_ channel: any Channel) {
+    _ = entries.withLock { $0.removeValue(forKey: ObjectIdentifier(channel)) }
+  }
+
+  /// Returns the verified chain of a connection, if it is tracked.
+  func chain(of channel: any Channel) -> [Bytes]? {
+    entries.withLock { $0[ObjectIdentifier(channel)]?.chain }
   }
 
   /// Closes and reports each connection for whose chain `reason` returns an error.

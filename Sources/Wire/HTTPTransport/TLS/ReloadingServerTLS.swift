@@ -54,9 +54,7 @@ final class ReloadingServerTLS: Sendable {
           let chain = try verifier.verify(presented.map { try $0.toDERBytes() })
           note(chain.dropFirst().dropLast())
           try admit(channel, chain, by: verifier)
-          let certificates = try chain.map { try NIOSSLCertificate(bytes: $0, format: .der) }
-          promise.succeed(
-            .certificateVerified(VerificationMetadata(ValidatedCertificateChain(certificates))))
+          promise.succeed(.certificateVerified(VerificationMetadata(nil)))
         } catch {
           if options.verification == .report {
             // `client(of:on:at:)` repeats the verification, and reports the error.
@@ -75,14 +73,16 @@ final class ReloadingServerTLS: Sendable {
   func client(
     of handler: NIOSSLServerHandler, on channel: any Channel, at address: String
   ) -> PeerIdentity? {
-    let chain = TLSFiles.chain(of: handler)
+    if let chain = connections.chain(of: channel) {
+      return PeerIdentity(remoteAddress: address, isSecure: true, certificates: chain)
+    }
+    let chain = (try? handler.peerCertificate?.toDERBytes()).map { [$0] } ?? []
     func client(_ certificates: [Bytes], refusal: String? = nil) -> PeerIdentity {
       PeerIdentity(
         remoteAddress: address, isSecure: true, certificates: certificates, refusal: refusal,
         refusedCertificate: refusal == nil ? nil : chain.first)
     }
-    guard handler.peerValidatedCertificateChain == nil, let verifier = current().verifier,
-      !chain.isEmpty || options.verification == .require
+    guard !chain.isEmpty || options.verification == .require, let verifier = current().verifier
     else { return client(chain) }
     do throws(CertificateError) {
       // A client without a certificate must not be identified as one of the cached intermediates.
@@ -116,6 +116,7 @@ final class ReloadingServerTLS: Sendable {
     connections.add(channel, chain)
     let present = state.withLock { $0.reading.verifier }
     if let present, present !== verifier, let reason = present.revocationError(of: chain) {
+      connections.remove(channel)
       throw reason
     }
   }

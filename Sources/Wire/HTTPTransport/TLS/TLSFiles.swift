@@ -68,14 +68,6 @@ enum TLSFiles {
     return host
   }
 
-  /// Returns the client's certificates in DER, leaf first: the validated chain if there is one.
-  static func chain(of handler: NIOSSLServerHandler) -> [Bytes] {
-    if let chain = handler.peerValidatedCertificateChain {
-      return chain.compactMap { try? $0.toDERBytes() }
-    }
-    return (handler.peerCertificate.flatMap { try? $0.toDERBytes() }).map { [$0] } ?? []
-  }
-
   /// Creates the verifier for client certificates, or returns nil if none are requested.
   ///
   /// BoringSSL's own verification is not enough: it runs only in a full handshake, and then allows session resumption
