@@ -35,7 +35,10 @@ struct RunCommand: AsyncParsableCommand {
   )
   var apiServer: String?
 
-  @Option(help: "Only groups or rows whose names begin with this text. May be repeated.")
+  @Option(
+    help:
+      "Only groups or rows whose names begin with this text, or the rows of the summary with `summary`. May be repeated."
+  )
   var only: [String] = []
 
   @Flag(
@@ -69,6 +72,8 @@ struct RunCommand: AsyncParsableCommand {
   @Option(help: "The command that repeats this run, for the document.")
   var command = "make bench"
 
+  private var selection: [String] { only.flatMap { $0 == "summary" ? Summary.selection : [$0] } }
+
   func validate() throws {
     guard (1_024...64_000).contains(port) else { throw ValidationError("--port: 1024 to 64000") }
     guard minutes > 0, minutes <= 1_440 else { throw ValidationError("--minutes: above 0") }
@@ -81,7 +86,7 @@ struct RunCommand: AsyncParsableCommand {
     guard !keep || output != nil && !only.isEmpty else {
       throw ValidationError("--keep: with --output and --only")
     }
-    for name in only where !Bench.workloads.contains(where: { name.hasPrefix($0.id) }) {
+    for name in selection where !Bench.workloads.contains(where: { name.hasPrefix($0.id) }) {
       throw ValidationError("--only: there is no \(name)")
     }
   }
@@ -96,14 +101,15 @@ struct RunCommand: AsyncParsableCommand {
     var programs = [ServerProgram(name: "keelson", path: keelson)]
     if !alone { programs.append(ServerProgram(name: "etcd", path: etcd)) }
     let bench = Bench(
-      programs: programs, control: keelsonctl, apiServer: apiServer, folder: folder, only: only,
+      programs: programs, control: keelsonctl, apiServer: apiServer, folder: folder,
+      only: selection,
       isQuick: quick, port: port, deadline: ProcessClock.now + minutes * 60)
     var paths = programs.map(\.path)
     if let apiServer, !alone { paths.append(apiServer) }
     let machine = try await Machine.look(programs: paths, folder: folder)
     for workload in Bench.workloads
     where only.isEmpty
-      ? workload.runsByDefault : only.contains(where: { $0.hasPrefix(workload.id) })
+      ? workload.runsByDefault : selection.contains(where: { $0.hasPrefix(workload.id) })
     {
       bench.report.workload = workload.id
       do {

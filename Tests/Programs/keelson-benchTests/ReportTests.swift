@@ -5,6 +5,18 @@ import Testing
 
 @Suite("Figures and their formatting")
 struct ReportTests {
+  @Test("a table with only some of its rows does not replace the whole one")
+  func partial() {
+    var results = Results()
+    for (run, isPartial) in [("first", true), ("second", false), ("third", true)] {
+      var (report, section) = (Report(), Report.Section(title: "Puts", text: ""))
+      section.isPartial = isPartial
+      report.add(section)
+      _ = results.add(report, run: run)
+      #expect(results.tables.last?.run == (run == "third" ? "second" : run))
+    }
+  }
+
   @Test("a quantile is within 2% of the true value")
   func quantiles() {
     var histogram = Histogram()

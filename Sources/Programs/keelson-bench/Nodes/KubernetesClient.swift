@@ -24,13 +24,16 @@ struct KubernetesClient: Sendable {
     self.loop = loop
   }
 
-  /// Sends a request with a JSON body, or with a strategic merge patch.
+  /// Sends a request with a JSON body, by default a strategic merge patch for PATCH.
   /// - Returns: the start of the response's body, and its whole size.
   @discardableResult
-  func call(_ method: String, _ path: String, _ body: String = "", accept: String = protobuf)
+  func call(
+    _ method: String, _ path: String, _ body: String = "", accept: String = protobuf,
+    patch: String = "strategic-merge-patch+json"
+  )
     async throws -> (start: Bytes, count: Int)
   {
-    let type = method == "PATCH" ? "application/strategic-merge-patch+json" : Self.json
+    let type = method == "PATCH" ? "application/\(patch)" : Self.json
     return try await withCheckedThrowingContinuation { continuation in
       loop.execute {
         var (status, start, count) = (0, Bytes(), 0)

@@ -13,6 +13,7 @@ struct NodesWorkload {
     ("kube-nodes-node-status", "patch a Node's status, and notify it"),
     ("kube-nodes-lease", "renew a node's Lease"),
     ("kube-nodes-create", "create a pod"),
+    ("kube-nodes-apply", "change a custom resource by server-side apply"),
     ("kube-nodes-connect", "a node connects, and opens three watches"),
     ("kube-nodes-memory", "resident memory at the end"),
   ]
@@ -26,36 +27,49 @@ struct NodesWorkload {
       unsafe setrlimit(resource, &limit)
     }
     let sizes = bench.isQuick ? [10, 20, 50] : [500, 1_000, 5_000]
-    let small = try await measure(bench, nodes: sizes[0])
     let middle = try await measure(bench, nodes: sizes[1])
     let theirs =
       bench.apiServer == nil ? [:] : try await measure(bench, nodes: sizes[1], isPeer: true)
-    var steady: Report.Section?
-    let large = try await measure(bench, nodes: sizes[2]) {
-      steady = try await SteadyNodes($0, $1).run(bench)
-    }
     var section = Report.Section(
-      title: "Kubelets in clusters of three sizes",
+      title: "Kubelets in a cluster of \(sizes[1]) nodes",
       text: """
         Each node has 30 small pods, its own client certificate, and one HTTP/2 connection with three watches: its pods, its \
         Node and a ConfigMap. The Node authorizer and NodeRestriction apply. Requests are JSON, and responses are protobuf, \
-        except those for Leases. The servers run one after the other, with the flags of the part "The Kubernetes API". Eight \
+        except those for Leases and custom resources. The servers run one after the other, with the flags of the part "The Kubernetes API". Eight \
         requests are in flight. The figures are the server's CPU time for one, after a first request that builds any index. \
         The lists by label are consistent reads, which kube-apiserver cannot serve from its cache on an etcd before 3.5.13. \
         That raises its CPU in that row, and its memory at the end.
         """,
-      columns: [""] + sizes.map { "keelson, \($0) nodes" } + [
-        "kube-apiserver and etcd, \(sizes[1]) nodes", "ratio",
-      ])
+      columns: ["", "keelson", "kube-apiserver and etcd", "ratio"])
     for (id, title) in Self.rows {
-      let unit = id == "kube-nodes-memory" ? "MiB" : "µs"
-      let figures = [small, middle, large, theirs].map { $0[id] ?? .nan }
-      let ratio = figures[3].isNaN ? "–" : "1/\((figures[3] / figures[1]).rounded(to: 1))"
-      section.rows.append([title] + figures.map { "\($0.brief) \(unit)" } + [ratio])
-      if !figures[3].isNaN {
-        bench.report.note(id, ours: figures[1], theirs: figures[3], unit: unit)
+      var ratio = "–"
+      if let ours = middle[id], let theirs = theirs[id] {
+        ratio = "1/\((theirs / ours).rounded(to: 1))"
+        bench.report.note(id, ours: ours, theirs: theirs, unit: Self.unit(id))
       }
+      section.rows.append([title] + Self.cells(id, [middle, theirs]) + [ratio])
     }
+    bench.report.add(section)
+    if bench.wants("cluster-nodes-sizes") { try await compare(sizes, bench, middle: middle) }
+  }
+
+  private static func unit(_ id: String) -> String { id == "kube-nodes-memory" ? "MiB" : "µs" }
+
+  private static func cells(_ id: String, _ columns: [Figures]) -> [String] {
+    columns.map { "\($0[id, default: .nan].brief) \(unit(id))" }
+  }
+
+  private func compare(_ sizes: [Int], _ bench: Bench, middle: Figures) async throws {
+    let small = try await measure(bench, nodes: sizes[0])
+    var steady: Report.Section?
+    let large = try await measure(bench, nodes: sizes[2]) {
+      steady = try await SteadyNodes($0, $1).run(bench)
+    }
+    let section = Report.Section(
+      title: "Kubelets in clusters of three sizes",
+      text: "The load is that of \"Kubelets in a cluster of \(sizes[1]) nodes\".",
+      columns: [""] + sizes.map { "keelson, \($0) nodes" },
+      rows: Self.rows.map { [$1] + Self.cells($0, [small, middle, large]) })
     let growth = Self.rows.dropLast().map {
       large[$0.0, default: .nan] / small[$0.0, default: .nan]
     }
@@ -151,6 +165,8 @@ struct NodesWorkload {
     }
     try await row("kube-nodes-pod-status", hasEvents: true, fleet.patchPodStatus)
     try await row("kube-nodes-node-status", hasEvents: true, fleet.patchNodeStatus)
+    let databases = try await AppliedDatabases(count: fleet.count, by: administrator)
+    try await row("kube-nodes-apply", databases.change)
     figures["kube-nodes-memory"] = server.residentMebibytes
     await administrator.close()
     return figures

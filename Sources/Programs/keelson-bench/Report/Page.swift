@@ -2,7 +2,7 @@
 struct Page {
   /// The beginnings of the titles of the tables that the short page shows.
   private static let featured = [
-    Summary.title, "Failover", "Planned restarts", "Kubelets in", "A cluster of",
+    Summary.title, "Failover", "Planned restarts", "Kubelets in a", "A cluster of",
     Results.missing(""),
   ]
 

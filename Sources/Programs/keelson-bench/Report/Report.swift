@@ -7,6 +7,8 @@ struct Report: Sendable {
     var columns: [String] = []
     var rows: [[String]] = []
     var plots: [Plot] = []
+    /// Whether `--only` has left out rows, so that it must not replace an earlier table.
+    var isPartial = false
     /// The workload that the section belongs to.
     fileprivate(set) var workload = ""
     /// Whether the section is a placeholder for a failed workload.

@@ -55,12 +55,17 @@ struct Results: Equatable {
   }
 
   /// Adds a run's tables, each in place of its earlier version or its workload's placeholder.
-  /// A failed workload leaves earlier results as they are.
+  /// A failed or partial workload leaves earlier results as they are.
   /// - Returns: the plots to write.
   mutating func add(_ report: Report, run: String) -> [Plot] {
     let old = tables.first { $0.title == Summary.title }?.rows ?? []
     let summary = Summary(report.findings, run: run, keeping: old).section
-    let sections = [summary] + report.sections.filter { tables.isEmpty || !$0.isMissing }
+    let sections =
+      [summary]
+      + report.sections.filter { section in
+        if section.isPartial { return !tables.contains { $0.title == section.title } }
+        return tables.isEmpty || !section.isMissing
+      }
     for section in sections {
       var table = Table(
         title: section.title, run: section.title == Summary.title ? "" : run,

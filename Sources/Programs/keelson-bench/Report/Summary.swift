@@ -2,6 +2,12 @@
 struct Summary {
   static let title = "Summary"
 
+  /// What `--only summary` stands for.
+  static let selection = [
+    "get-linearizable-10x10", "put-1k-10x10", "cluster-put-10x10", "size-1m", "kubernetes",
+    "cluster-nodes-peer",
+  ]
+
   /// The target whose finding each row shows, and the row's title.
   private static let figures = [
     ("cpu-get-10x10", "etcd API: CPU to get a key"),

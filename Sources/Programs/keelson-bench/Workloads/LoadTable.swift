@@ -51,6 +51,7 @@ extension Bench {
     _ traffic: (LoadRow, Target) async throws -> any Traffic
   ) async {
     section.columns = Self.columns
+    if !rows.allSatisfy({ wants($0.id) }) { section.isPartial = true }
     for row in rows where wants(row.id) {
       guard hasTime else {
         section.rows.append(Self.failed(row, "not measured: out of time"))

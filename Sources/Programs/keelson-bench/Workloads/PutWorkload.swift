@@ -10,7 +10,10 @@ struct PutWorkload: Workload {
         """)
     for (valueBytes, name) in [(1_024, "1k"), (256, "256"), (10_240, "10k")] {
       let rows = rows(valueBytes, name, keys: bench.defaultKeys)
-      guard rows.contains(where: { bench.wants($0.id) }) else { continue }
+      guard rows.contains(where: { bench.wants($0.id) }) else {
+        section.isPartial = true
+        continue
+      }
       let keys = KeySpace("put", count: bench.defaultKeys, valueBytes: valueBytes)
       try await bench.withServers { servers in
         await bench.measure(rows, servers, into: &section) { _, _ in PutTraffic(keys) }

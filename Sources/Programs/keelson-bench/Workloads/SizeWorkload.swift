@@ -36,7 +36,9 @@ struct SizeWorkload: Workload {
       }
       findings.append(row)
     }
-    bench.report.add(section(bench, findings))
+    var section = section(bench, findings)
+    section.isPartial = sizes.count < names.count
+    bench.report.add(section)
     if bench.wants("size-1m"), let largest = findings.last, largest.count == 2 {
       note(bench, largest[0], largest[1])
     }
