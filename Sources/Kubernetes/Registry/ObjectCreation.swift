@@ -24,8 +24,9 @@ struct ObjectCreation: Sendable {
         "create not allowed while custom resource definition is terminating")
     }
     let version = proposed.object.string("metadata", "resourceVersion")
-    // kube-apiserver's storage layer makes this check, which a dry run does not reach.
-    if version != "", version != "0", !target.options.isDryRun {
+    // kube-apiserver's storage layer makes this check, which a dry run does not reach. It ignores
+    // a version that is not a number.
+    if version != "", !version.hasPrefix("+"), UInt64(version) ?? 0 != 0, !target.options.isDryRun {
       throw .unknown("resourceVersion should not be set on objects to be created")
     }
     var (object, fields) = try completed(proposed)

@@ -37,6 +37,18 @@ struct ObjectWriteTests {
 
   // MARK: Creating
 
+  @Test(
+    "a create ignores a resourceVersion unless it is a positive number",
+    arguments: [("a", 201), ("00", 201), ("+5", 201), ("5", 500)] as [(ByteString, Int)])
+  func versionOnCreate(version: ByteString, status: Int) throws {
+    var server = ObjectServer()
+    let outcome = server.handle(
+      try .post(
+        "/api/v1/namespaces/default/configmaps", "", metadata: "resourceVersion: '\(version)'"))
+    #expect(outcome.status == status)
+    #expect(outcome.received.string("metadata", "resourceVersion") != version)
+  }
+
   @Test("a new object gets a UID, a timestamp and its defaults, and a duplicate is rejected")
   func create() throws {
     var store = ObjectServer()
