@@ -58,6 +58,8 @@ struct ObjectServer {
   var conversion: @Sendable (ConversionCall) -> WebhookResponse = { _ in .none("nobody is there") }
   /// Seconds since 1970. Each request advances it by one.
   var time: Int64 = 1_767_323_045
+  /// If not nil, requests are collected here instead of being executed.
+  var script: [Request]?
   private let numbers = SeededNumbers(seed: 1)
 
   /// Creates a store with the content of a freshly started server.
@@ -108,6 +110,8 @@ struct ObjectServer {
 
   /// Executes a request.
   mutating func handle(_ request: Request) -> Outcome {
+    script?.append(request)
+    if script != nil { return Outcome(status: 201) }
     time += 1
     do throws(APIError) {
       return try applyCommand(request)

@@ -11,7 +11,7 @@ enum ProductRequest: CaseIterable {
   case alternatives, enumeration, pattern, defaults, schemaErrors
   case limitRange, labelKeys, repeatedMerge, freeOperators, sharedResult
 
-  /// Prepares the server, and returns the request. Both sizes are at most 200.
+  /// Prepares the server, and returns the request. Above sizes of 200, the preparation may fail.
   func request(_ n: Int, _ m: Int, _ server: inout ObjectServer) throws -> ObjectServer.Request {
     func list(_ count: Int, _ element: (Int) -> ByteString) -> ByteString {
       (0..<count).map(element).joined(separator: ", ")
@@ -65,9 +65,7 @@ enum ProductRequest: CaseIterable {
     case .schemaErrors:
       let inner = "{type: object, properties: {\(list(m / 4 + 1) { "a\($0): {}" })}}"
       let crd = try ObjectServer.boxCRD("{type: object, properties: \(keyed(inner))}")
-      return .init(
-        method: "POST", path: "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
-        body: crd.json)
+      return .init(method: "POST", path: ObjectServer.crds, body: crd.json)
     case .limitRange:
       let limits =
         "spec: {limits: [{type: Container, default: {\(list(n) { "a.example/r\($0): '1'" })}}]}"
@@ -111,6 +109,7 @@ extension ObjectServer.Request {
 }
 
 extension ObjectServer {
+  static let crds = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
   static let boxes = "/apis/a.example/v1/boxes"
 
   /// - Parameter schema: the schema of `spec`.
@@ -126,8 +125,10 @@ extension ObjectServer {
 
   /// Defines the kind `Box`, and returns the request that creates one.
   mutating func box(_ schema: ByteString, _ spec: ByteString) throws -> Request {
-    kinds.define(try Self.boxCRD(schema))
-    return try .post(Self.boxes, "spec: \(spec)")
+    let crd = try Self.boxCRD(schema)
+    script?.append(Request(method: "POST", path: Self.crds, body: crd.json))
+    if script == nil { kinds.define(crd) }
+    return try .post(Self.boxes, "apiVersion: a.example/v1, kind: Box, spec: \(spec)")
   }
 
   /// Adds a `Validating` or `Mutating` policy that ignores failures, and returns a matching request.

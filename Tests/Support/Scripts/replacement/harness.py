@@ -206,12 +206,13 @@ class Member(Client):
         self.case, self.data = case, case.folder / name
         self.endpoint, self.peer = f"http://127.0.0.1:{next(PORTS)}", f"http://127.0.0.1:{next(PORTS)}"
         self.kubeconfig = self.data / "kube/admin.kubeconfig"
+        self.wrapper: list[str] = []
         self.flags = [
             f"--name={name}", f"--data-dir={self.data}", f"--listen-client-urls={self.endpoint}",
             f"--listen-peer-urls={self.peer}", f"--listen-kube-urls=https://{host}:{self.port}", *flags]
 
     def launch(self, *flags: str) -> None:
-        self.process = self.case.start(PROGRAMS / "keelson", *self.flags, *flags)
+        self.process = self.case.start(*self.wrapper, PROGRAMS / "keelson", *self.flags, *flags)
 
     def wait(self) -> None:
         self.process.wait_until(lambda: "ready to serve client requests" in self.process.log.read_text())
