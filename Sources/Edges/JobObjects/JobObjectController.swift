@@ -54,7 +54,7 @@ public final class JobObjectController: Sendable {
       var pass = JobReconciler(
         api: api, member: member, job: job, status: status, defaults: defaults, reported: reported)
       do {
-        _ = try api.keyGuard.run(for: Bytes(StoredJob.prefix.utf8)) { try pass.run() }
+        _ = try CrashGuard.controller.run(for: Bytes(StoredJob.prefix.utf8)) { try pass.run() }
         (pollsLeft, failures) = (Self.resyncPolls, 0)
       } catch {
         // The first failures are normal while the CRDs are being established.

@@ -42,7 +42,7 @@ public struct ScheduleDefaults: Sendable {
     if !objects.contains(where: { $0.name == ByteString(ArchiveSchedule.defaultName) }) {
       objects.append(StoredJob.defaultSchedule)
     }
-    return objects.map { resolve($0).schedule }
+    return objects.map { $0.guarded(resolve).schedule }
   }
 
   /// Returns an object's schedule. An invalid one runs at the times of the flags, and deletes nothing.
@@ -113,21 +113,31 @@ struct StoredJob {
   /// Null if the object cannot be decoded.
   var value: Value
   var revision = Revision.zero
+  var key: Bytes = []
 
   static let prefix = "/registry/\(JobManifests.group)/"
   static let defaultSchedule = StoredJob(
     name: ByteString(ArchiveSchedule.defaultName), value: .emptyObject)
 }
 
+extension StoredJob {
+  /// Interprets the object under the crash guard. A skipped one counts as unreadable.
+  fileprivate func guarded<Output>(_ body: (StoredJob) -> Output) -> Output {
+    if let output = CrashGuard.load.run(for: key, { body(self) }) { return output }
+    return body(StoredJob(name: name, value: .null))
+  }
+}
+
 extension DecryptingStore {
   /// Returns the objects of a resource. May block on disk I/O, and with `mayBlock` on a KMS plugin.
   func jobs(_ plural: ByteString, mayBlock: Bool = true) throws(APIError) -> [StoredJob] {
     let prefix = Bytes("\(StoredJob.prefix)\(plural)/".utf8)
-    return try range(RangeOperation(.prefix(prefix)), mayBlock: mayBlock).records.map {
+    return try range(RangeOperation(.prefix(prefix)), mayBlock: mayBlock).records.map { record in
       StoredJob(
-        name: ByteString(decoding: $0.key.dropFirst(prefix.count)),
-        value: StoredValue($0.value).object ?? .null,
-        revision: $0.revision.main)
+        name: ByteString(decoding: record.key.dropFirst(prefix.count)),
+        value: CrashGuard.load.run(for: record.key) { StoredValue(record.value).object ?? .null }
+          ?? .null,
+        revision: record.revision.main, key: record.key)
     }
   }
 }
@@ -136,8 +146,8 @@ extension AutoCompaction {
   /// Returns the mode of the store's CompactionPolicy, or nil if there is none. One that cannot be read compacts nothing.
   public static func policy(in store: DecryptingStore) -> AutoCompaction? {
     guard let objects = try? store.jobs("compactionpolicies", mayBlock: false) else { return .off }
-    return objects.first { $0.name == "default" }.flatMap {
-      $0.value.isNull ? .off : AutoCompaction($0.value["spec"])
+    return objects.first { $0.name == "default" }.flatMap { object in
+      object.guarded { $0.value.isNull ? .off : AutoCompaction($0.value["spec"]) }
     }
   }
 

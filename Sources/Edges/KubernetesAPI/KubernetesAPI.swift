@@ -47,8 +47,6 @@ public struct KubernetesAPI: HTTPHandler {
 
   public var store: DecryptingStore { context.store }
 
-  package var keyGuard: any KeyGuard { context.options.keyGuard }
-
   public func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     if !request.body.isEmpty, request.method == "GET" {
       // Drop the body of a GET: it has no meaning (RFC 9110, section 9.3.1), and a watch would retain it for hours.

@@ -68,6 +68,10 @@ struct RunningServer: Sendable {
     configuration.sharesCAWithClients = TLSWarnings.sharesCAWithClients(settings)
     configuration.authenticatesPeers = settings.peers.requiresCertificates
     configuration.connect = { peers.connect($0) }
+    if !settings.kubernetesURLs.isEmpty {
+      CrashGuard.install(dataDirectory: configuration.dataDirectory)
+      health.report([CrashGuard.problem], from: .crashes)
+    }
     let member = try Member.start(configuration: configuration)
     discovery.warn(of: member.members)
     let metrics = MetricRegistry()

@@ -13,6 +13,9 @@ import Testing
 struct CrashLoopTests {
   private static let key = "/registry/serviceaccounts/default/default"
 
+  @Test("while it is loaded is skipped, and lets no request bypass admission or RBAC")
+  func loading() async throws { try await runPythonTests("replacement/crashes") }
+
   @Test("is skipped after a trap and a stack overflow, until the record is removed")
   func skipping() async throws {
     let server = try ServerProcess(

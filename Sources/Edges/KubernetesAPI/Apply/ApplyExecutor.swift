@@ -32,11 +32,41 @@ final class ApplyExecutor: TaskExecutor {
     }
   }
 
-  private let jobs = Mutex<[UnownedJob]>([])
+  /// Runs each part of a task under the crash guard, whose key is thread-local.
+  private final class Guarded: TaskExecutor {
+    let thread: ApplyExecutor
+    let key: Bytes
+
+    init(_ thread: ApplyExecutor, _ key: Bytes) { (self.thread, self.key) = (thread, key) }
+
+    func enqueue(_ job: consuming ExecutorJob) {
+      let job = UnownedJob(job)
+      thread.execute { [self] in
+        _ = CrashGuard.load.run(for: key) {
+          unsafe job.runSynchronously(on: asUnownedTaskExecutor())
+        }
+      }
+    }
+  }
+
+  /// Runs `body` and its child tasks on `shared`, or returns nil if the crash guard skips the key.
+  static func run<Output: Sendable>(
+    guarding key: Bytes, _ body: @escaping @Sendable () async throws -> Output
+  ) async throws -> Output? {
+    if CrashGuard.load.skips(key) { return nil }
+    return try await Task(executorPreference: shared.map { Guarded($0, key) }) { try await body() }
+      .value
+  }
+
+  private let jobs = Mutex<[@Sendable () -> Void]>([])
   private let wake = DispatchSemaphore(value: 0)
 
   func enqueue(_ job: consuming ExecutorJob) {
     let job = UnownedJob(job)
+    execute { unsafe job.runSynchronously(on: self.asUnownedTaskExecutor()) }
+  }
+
+  private func execute(_ job: @escaping @Sendable () -> Void) {
     jobs.withLock { $0.append(job) }
     wake.signal()
   }
@@ -45,7 +75,7 @@ final class ApplyExecutor: TaskExecutor {
     while true {
       wake.wait()
       let job = jobs.withLock { $0.removeFirst() }
-      unsafe job.runSynchronously(on: asUnownedTaskExecutor())
+      job()
     }
   }
 }

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Admission
+internal import Member
 
 /// Caches the admission policies and webhook configurations, which rarely change and which every write needs.
 typealias AdmissionPolicyCache = PrefixCache<AdmissionPolicies>
@@ -10,5 +11,9 @@ extension AdmissionPolicyCache {
       store, prefixes: AdmissionPolicies.prefixes(for: settings), empty: AdmissionPolicies())
   }
 
-  func refresh() throws(APIError) -> AdmissionPolicies { try refresh { $0.updated($1) } }
+  func refresh() throws(APIError) -> AdmissionPolicies {
+    try refresh { last, records in
+      last.updated(records) { key, compile in CrashGuard.load.run(for: key, compile) != nil }
+    }
+  }
 }

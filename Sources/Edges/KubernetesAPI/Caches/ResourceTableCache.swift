@@ -3,6 +3,7 @@ internal import Controllers
 internal import Documents
 internal import Kinds
 internal import MVCC
+internal import Member
 internal import Primitives
 internal import Serialization
 internal import Synchronization
@@ -50,16 +51,14 @@ final class ResourceTableCache: Sendable {
 
   let cache: PrefixCache<Version>
   private let store: DecryptingStore
-  private let keyGuard: any KeyGuard
   private let onRemoval: @Sendable (ResourceTable) -> Void
 
   /// - Parameter onRemoval: gets each new table that may lack resources of the previous one.
   init(
     _ store: DecryptingStore, _ runtimeConfig: RuntimeConfig = RuntimeConfig(),
-    keyGuard: any KeyGuard = NoKeyGuard(),
     onRemoval: @escaping @Sendable (ResourceTable) -> Void = { _ in }
   ) {
-    (self.keyGuard, self.onRemoval) = (keyGuard, onRemoval)
+    self.onRemoval = onRemoval
     self.store = store
     var builtIn = ResourceTable.kubernetes
     builtIn.runtimeConfig = runtimeConfig
@@ -127,8 +126,7 @@ final class ResourceTableCache: Sendable {
       return nil
     }
     let group = key.dropFirst(Self.crdPrefix.count).drop { $0 != UInt8(ascii: ".") }.dropFirst()
-    // The suffix keeps a CRD served that has only crashed a controller.
-    return keyGuard.run(for: key + " (schema)".utf8) { Self.compile(record, replacing: old) }
+    return CrashGuard.schema.run(for: key) { Self.compile(record, replacing: old) }
       ?? Entry(modRevision: record.revision.main, skippedGroup: ByteString(decoding: group))
   }
 

@@ -1,6 +1,7 @@
 public import Registry
 public import APIMachinery
 internal import MVCC
+internal import Member
 internal import Primitives
 internal import Serialization
 internal import Synchronization
@@ -22,6 +23,10 @@ final class ServiceIndex: Sendable {
     var lastNumber = 0
     /// The ClusterIPs and NodePorts that a Service has released, but that another Service may still hold.
     var released = ServiceAllocations()
+
+    mutating func load(address record: Record) throws(APIError) {
+      try CrashGuard.load.require(record.key) { allocator.update(address: StoredRecord(record)) }
+    }
   }
 
   private static let prefix = ResourceType.builtIn("services").prefix()
@@ -96,13 +101,13 @@ final class ServiceIndex: Sendable {
       let record = event.record
       if record.isBelow(Self.prefix) {
         note(
-          record.isTombstone ? nil : Self.claims(of: try store.decrypted(record)), of: record.key,
+          record.isTombstone ? nil : try Self.claims(of: store.decrypted(record)), of: record.key,
           in: &state)
       } else if record.isBelow(ServiceAllocator.addressPrefix) {
         if record.isTombstone {
           state.allocator.remove(addressAt: record.key)
         } else {
-          state.allocator.update(address: StoredRecord(try store.decrypted(record)))
+          try state.load(address: store.decrypted(record))
         }
       }
     }
@@ -110,20 +115,22 @@ final class ServiceIndex: Sendable {
     return true
   }
 
-  private static func claims(of record: Record) -> ServiceAllocations {
-    StoredValue(record.value).object.map(ServiceAllocations.init) ?? ServiceAllocations()
+  private static func claims(of record: Record) throws(APIError) -> ServiceAllocations {
+    try CrashGuard.load.require(record.key) {
+      StoredValue(record.value).object.map(ServiceAllocations.init) ?? ServiceAllocations()
+    }
   }
 
   /// Scans all Services and IPAddress objects for changes.
   private func refresh(_ state: inout State) throws(APIError) {
     let addresses = try changes(below: ServiceAllocator.addressPrefix, since: state.revision)
-    for record in addresses.records { state.allocator.update(address: StoredRecord(record)) }
+    for record in addresses.records { try state.load(address: record) }
     if Int64(state.allocator.ipAddressCount) != addresses.count {
       state.allocator.retainAddresses(
         at: try keys(below: ServiceAllocator.addressPrefix, at: addresses.revision))
     }
     let services = try changes(below: Self.prefix, since: state.revision)
-    for record in services.records { note(Self.claims(of: record), of: record.key, in: &state) }
+    for record in services.records { note(try Self.claims(of: record), of: record.key, in: &state) }
     if Int64(state.claims.count) != services.count {
       let keys = try keys(below: Self.prefix, at: services.revision)
       for key in state.claims.keys where !keys.contains(key) { note(nil, of: key, in: &state) }
@@ -168,6 +175,9 @@ final class ServiceIndex: Sendable {
 extension DecryptingStore {
   /// Returns the Service ranges that are in effect. May block on disk I/O.
   public func serviceRanges(_ flags: ServiceRanges.Flags) throws(APIError) -> ServiceRanges {
-    ServiceRanges(try readRecords(at: ServiceRanges.recordKeys), flags)
+    let records = try readRecords(at: ServiceRanges.recordKeys)
+    return try CrashGuard.load.require(ResourceType.builtIn("servicecidrs").prefix()) {
+      ServiceRanges(records, flags)
+    }
   }
 }

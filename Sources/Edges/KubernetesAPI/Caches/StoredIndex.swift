@@ -3,6 +3,7 @@ internal import APIMachinery
 internal import Authorization
 internal import Environment
 internal import MVCC
+internal import Member
 internal import Primitives
 internal import Synchronization
 
@@ -134,7 +135,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
               return drop(&feed)
             }
             let value = record.isTombstone ? nil : record.value
-            index.withLock { $0.update(record.key, value) }
+            index.withLock { $0.load(record.key, value) }
           }
           hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
           return .partial
@@ -282,7 +283,7 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
         range.revision = revision
         let found = try store.range(range)
         if revision == .zero { revision = found.revision }
-        for record in found.records { index.update(record.key, record.value) }
+        for record in found.records { index.load(record.key, record.value) }
         keys = found.more ? found.records.last.map { KeyRange($0.key + [0], end: next.end) } : nil
       }
     }
@@ -307,6 +308,13 @@ final class StoredIndex<Index: ObjectIndex>: Sendable {
 
   /// Reads the index in its present state, without catching up.
   func query<Output>(_ body: (Index) -> Output) -> Output { index.withLock { body($0) } }
+}
+
+extension ObjectIndex {
+  /// These indexes only grant permissions, so it is safe to omit an object that is skipped.
+  fileprivate mutating func load(_ key: Bytes, _ value: Bytes?) {
+    _ = CrashGuard.load.run(for: key) { update(key, value) }
+  }
 }
 
 /// The stored roles and bindings that RBAC authorizes with.

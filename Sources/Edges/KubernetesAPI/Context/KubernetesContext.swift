@@ -138,7 +138,7 @@ final class KubernetesContext: Sendable {
     openAPI = DocumentCache(serverAddress: serverAddress) { [streams] in
       !streams.isClosed && readers.submit(isLong: true, $0)
     }
-    kinds = ResourceTableCache(store, options.runtimeConfig, keyGuard: options.keyGuard) {
+    kinds = ResourceTableCache(store, options.runtimeConfig) {
       [discovery, openAPI] table in
       metrics.removeResources(notIn: table)
       discovery.removeResources(notIn: table)

@@ -21,8 +21,6 @@ public struct KubernetesOptions: Sendable {
   package var authorizationWebhook: (options: ReviewWebhookOptions, order: [AuthorizerName])?
   /// Returns whether the member has been asked to stop. It may still serve for a while.
   package var isShuttingDown: @Sendable () -> Bool = { false }
-  /// Guards what the server does by itself, and so would repeat after a crash.
-  package var keyGuard: any KeyGuard = NoKeyGuard()
 
   public init() {}
 }

@@ -22,7 +22,11 @@ extension Aggregator {
   convenience init(_ proxy: ReverseProxy, _ store: DecryptingStore, _ kinds: ResourceTableCache) {
     let cache = PrefixCache<[APIService]>(store, prefixes: [APIService.prefix], empty: [])
     self.init(proxy) { () throws(APIError) in
-      try cache.refresh { $1.compactMap(APIService.init) }
+      try cache.refresh { _, records in
+        records.compactMap { record in
+          CrashGuard.load.run(for: record.key) { APIService(record) } ?? nil
+        }
+      }
     } view: { () throws(APIError) in
       MemberStoreView(kinds: try kinds.refresh().table, store: store)
     }

@@ -169,7 +169,7 @@ final class ControllerThread: Sendable {
     } audit: { [context] in
       context.recordSigned($0)
     }
-    controllers.keyGuard = context.options.keyGuard
+    controllers.keyGuard = CrashGuard.controller
     controllers.extensions = context.aggregator
     if controllers.isEmpty {
       changes.close()

@@ -107,17 +107,24 @@ package struct ManifestSync: Sendable {
 
   private mutating func apply(
     _ contents: ManifestFolder.Contents, of folder: ManifestFolder, to store: MemberObjectStore
-  ) async throws(APIError) {
+  ) async throws {
     var request = AtomicRequest()
     request.applySet = try ApplySet("configmap/\(Self.setName)", namespace: Self.namespace)
     request.prunesSet = folder.prunes
     let origin = AuditOrigin(id: RequestIdentifier.make(), sender: Self.user)
     let audit = ApplyAudit(origin, isDryRun: false, logsReads: false, in: context)
-    let result = try await ServerApply(store: store, user: Self.user, audit: audit)
-      .run(request, contents.files) { () throws(APIError) in
-        if try FolderVotes(in: store).hasMajority(contents.digest) { return }
-        throw APIError(409, "Conflict", "the folders of the other members have changed")
-      }
+    // With the digest in the key, a corrected folder is applied without a restart.
+    let key = Bytes("--manifests-dir \(contents.digest)".utf8)
+    let result = try await ApplyExecutor.run(guarding: key) { [request] in
+      try await ServerApply(store: store, user: Self.user, audit: audit)
+        .run(request, contents.files) { () throws(APIError) in
+          if try FolderVotes(in: store).hasMajority(contents.digest) { return }
+          throw APIError(409, "Conflict", "the folders of the other members have changed")
+        }
+    }
+    guard let result else {
+      throw APIError.unavailable("these files have crashed this member twice")
+    }
 
     if let first = result.errors.first, let failure = result.failure {
       // An error may quote a Secret, and Events are widely readable.

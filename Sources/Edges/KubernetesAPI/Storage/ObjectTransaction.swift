@@ -329,7 +329,7 @@ final class ObjectTransaction: @unchecked Sendable {
       }
       let planned =
         if let client = threads.client { try Optional(client.withWorkBudget(makePlan)) } else {
-          try context.options.keyGuard.run(for: request.key, makePlan)
+          try CrashGuard.controller.run(for: request.key, makePlan)
         }
       guard var plan = planned else { throw .skippedKey }
       if !plan.calls.isEmpty || plan.conversion != nil { return invoke(plan) }

@@ -14,7 +14,8 @@ extension APIError {
   static let unreadableStore = unavailable("the store cannot be read")
 
   /// The error for a write of the server's own. Clients' writes are never skipped.
-  static let skippedKey = unavailable("the key is skipped, because it has crashed this member")
+  static let skippedKey = unavailable(
+    "a stored object is skipped, because it has crashed this member")
 
   /// The error during shutdown. With `Retry-After`, clients resume their watches, whereas a plain error would make them
   /// relist.

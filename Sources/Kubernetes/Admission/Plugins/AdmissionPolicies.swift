@@ -10,6 +10,9 @@ public struct AdmissionPolicies: Sendable {
   /// The compiled policies and webhooks; nil if none are stored.
   private var stored: StoredAdmission?
 
+  /// Runs the compilation of the object at a key, or returns false to skip it.
+  public typealias Guard = (_ key: Bytes, _ compile: () -> Void) -> Bool
+
   public init() {}
 
   public static let prefixes: [Bytes] = StoredAdmission.types.map { $0.prefix() }
@@ -37,9 +40,11 @@ public struct AdmissionPolicies: Sendable {
   }
 
   /// Returns the policies for all records under `prefixes`, recompiling only those that changed.
-  public func updated(_ records: [StoredRecord]) -> AdmissionPolicies {
+  public func updated(_ records: [StoredRecord], guardedBy guarded: Guard? = nil)
+    -> AdmissionPolicies
+  {
     var new = AdmissionPolicies()
-    if !records.isEmpty { new.stored = StoredAdmission(records, after: stored) }
+    if !records.isEmpty { new.stored = StoredAdmission(records, after: stored, guarded) }
     return new
   }
 
@@ -51,11 +56,19 @@ public struct AdmissionPolicies: Sendable {
     return stored
   }
 
+  /// Returns the key of a skipped object that might have denied a request, whose rules are unknown.
+  private func skippedKey(for target: WriteTarget) -> Bytes? {
+    if let key = stored?.skippedPolicy, !target.type.isVirtual { return key }
+    if let key = stored?.skippedWebhooks, !Self.isConfiguration(target.type) { return key }
+    return nil
+  }
+
   /// Whether any policy or webhook may match a request, without examining the request's objects.
   public func mayMatch(
     _ target: WriteTarget, _ subresource: ByteString?, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
     guard let stored = stored(for: target) else { return false }
+    if skippedKey(for: target) != nil { return true }
     let subresource = subresource ?? ""
     return stored.validating.contains { $0.mayMatch(target, subresource, operations) }
       || stored.mutating.contains { $0.mayMatch(target, subresource, operations) }
@@ -82,6 +95,11 @@ public struct AdmissionPolicies: Sendable {
     auditingTo annotations: AuditAnnotations?
   ) throws(APIError) -> [ByteString] {
     guard let stored = stored(for: request.target) else { return [] }
+    if let key = skippedKey(for: request.target) {
+      throw APIError(
+        503, "ServiceUnavailable",
+        "admission needs \(ByteString(decoding: key)), which has crashed this member; delete it")
+    }
     var evaluation = PolicyEvaluation(
       request: request, namespace: namespace, records: records, annotations: annotations)
     for entry in stored.validating where entry.mayMatch(request) {

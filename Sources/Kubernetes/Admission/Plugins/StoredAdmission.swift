@@ -19,18 +19,28 @@ final class StoredAdmission: Sendable {
     }
 
     private var items: [Bytes: Item] = [:]
+    private(set) var skipped: Bytes?
 
     init(
       _ records: [StoredRecord], _ type: ResourceType, after former: Compiled?,
-      _ compile: (Value) -> Part
+      _ guarded: AdmissionPolicies.Guard?, _ compile: (Value) -> Part
     ) {
       let prefix = type.prefix()
       for record in records where record.key.starts(with: prefix) {
         if let known = former?.items[record.key], known.revision == record.modRevision {
           items[record.key] = known
-        } else if let object = try? record.object(type, in: type.apiVersion(type.versions[0])) {
-          items[record.key] = Item(revision: record.modRevision, part: compile(object))
+          continue
         }
+        var part: Part?
+        func load() {
+          part = (try? record.object(type, in: type.apiVersion(type.versions[0]))).map(compile)
+        }
+        if guarded == nil {
+          load()
+        } else if guarded?(record.key, load) == false {
+          skipped = record.key
+        }
+        items[record.key] = part.map { Item(revision: record.modRevision, part: $0) }
       }
     }
 
@@ -58,31 +68,45 @@ final class StoredAdmission: Sendable {
   let mutating: [Entry<MutatingPolicy>]
   /// The webhooks, sorted by configuration name and then by position in the configuration.
   let webhooks: [Webhook]
+  /// The key of a skipped policy or binding, and that of a skipped webhook configuration.
+  let skippedPolicy: Bytes?
+  let skippedWebhooks: Bytes?
 
   /// Compiles the records, reusing the unchanged objects of `former`.
-  init(_ records: [StoredRecord], after former: StoredAdmission?) {
+  init(
+    _ records: [StoredRecord], after former: StoredAdmission?, _ guarded: AdmissionPolicies.Guard?
+  ) {
     let types = Self.types
-    validatingPolicies = Compiled(records, types[0], after: former?.validatingPolicies) {
+    validatingPolicies = Compiled(records, types[0], after: former?.validatingPolicies, guarded) {
       ValidatingPolicy($0)
     }
-    validatingBindings = Compiled(records, types[1], after: former?.validatingBindings) {
+    validatingBindings = Compiled(records, types[1], after: former?.validatingBindings, guarded) {
       PolicyBinding($0)
     }
-    mutatingPolicies = Compiled(records, types[2], after: former?.mutatingPolicies) {
+    mutatingPolicies = Compiled(records, types[2], after: former?.mutatingPolicies, guarded) {
       MutatingPolicy($0)
     }
-    mutatingBindings = Compiled(records, types[3], after: former?.mutatingBindings) {
+    mutatingBindings = Compiled(records, types[3], after: former?.mutatingBindings, guarded) {
       PolicyBinding($0)
     }
-    mutatingConfigurations = Compiled(records, types[4], after: former?.mutatingConfigurations) {
+    mutatingConfigurations = Compiled(
+      records, types[4], after: former?.mutatingConfigurations, guarded
+    ) {
       Webhook.all(in: $0)
     }
     validatingConfigurations = Compiled(
-      records, types[5], after: former?.validatingConfigurations
+      records, types[5], after: former?.validatingConfigurations, guarded
     ) { Webhook.all(in: $0) }
     validating = Self.entries(validatingPolicies.all, validatingBindings.all)
     mutating = Self.entries(mutatingPolicies.all, mutatingBindings.all)
     webhooks = (mutatingConfigurations.all + validatingConfigurations.all).flatMap { $0 }
+    skippedPolicy =
+      [
+        validatingPolicies.skipped, validatingBindings.skipped, mutatingPolicies.skipped,
+        mutatingBindings.skipped,
+      ].compactMap { $0 }.first
+    skippedWebhooks =
+      [mutatingConfigurations.skipped, validatingConfigurations.skipped].compactMap { $0 }.first
   }
 
   private static func entries<Policy>(
@@ -94,7 +118,10 @@ final class StoredAdmission: Sendable {
     }
   }
 
-  var isEmpty: Bool { validating.isEmpty && mutating.isEmpty && webhooks.isEmpty }
+  var isEmpty: Bool {
+    validating.isEmpty && mutating.isEmpty && webhooks.isEmpty && skippedPolicy == nil
+      && skippedWebhooks == nil
+  }
 }
 
 protocol CompiledPolicy: Sendable {

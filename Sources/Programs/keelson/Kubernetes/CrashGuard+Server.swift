@@ -1,18 +1,15 @@
-internal import Controllers
 internal import Descriptors
 internal import EtcdAPI
-package import Member
+internal import Member
 internal import Primitives
 
-extension CrashGuard: KeyGuard {}
-
 extension CrashGuard {
-  static func start(dataDirectory: String) -> CrashGuard {
+  static func install(dataDirectory: String) {
     let file = dataDirectory + "/kube/crashes"
-    return CrashGuard(file: file, contents: Descriptor.contents(of: file) ?? [])
+    install(file: file, contents: Descriptor.contents(of: file) ?? [])
   }
 
-  var problem: Problem? {
+  static var problem: Problem? {
     if skipped.isEmpty { return nil }
     let keys = skipped.map { String(decoding: $0, as: UTF8.self).debugDescription }.sorted()
     let remedy =

@@ -73,11 +73,6 @@ final class KubernetesServer: Sendable {
     options.admission.assumesDefaultAccount = controllers.createsDefaultAccounts
     options.exposition = { ByteString(registry.exposition()) }
     if let report { options.health = { report.value } }
-    if !settings.kubernetesURLs.isEmpty {
-      let crashes = CrashGuard.start(dataDirectory: settings.member.dataDirectory)
-      options.keyGuard = crashes
-      health.report([crashes.problem], from: .crashes)
-    }
     self.options = options
     manifests = settings.manifests
     advertisedAddress = settings.advertisedAddress
