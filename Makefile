@@ -7,15 +7,20 @@ RELEASE := .build-release
 QUICK := .build-quick
 CHECK := .build-check
 # Huge pages and a larger cache in malloc save the compilers about a tenth of their time.
-SWIFT_BUILD := GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000:glibc.malloc.top_pad=16777216 swift build
+SWIFT := GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000:glibc.malloc.top_pad=16777216 swift
+SWIFT_BUILD := $(SWIFT) build
 # The C++ is nearly all BoringSSL, whose 283 files spend half of their compile time on the same standard headers.
 PRECOMPILED = -Xcxx -include-pch -Xcxx $(CURDIR)/$(1)/standard-headers.pch
 CHECK_FLAGS := --scratch-path $(CHECK) --disable-index-store -Xswiftc -use-ld=lld -Xcxx -g0 $(call PRECOMPILED,$(CHECK))
 # The release configuration compiles whole modules, so it reads each file once. -Onone turns assertions on, and
 # Package.swift exempts a few modules from it. Only this build and debug builds contain the faults that tests plant.
-QUICK_BUILD := KEELSON_QUICK_BUILD=1 $(SWIFT_BUILD) -c release --scratch-path $(QUICK) --disable-index-store -debug-info-format none \
+# One object file for each module avoids compiling shared helper functions for every source file. SwiftPM starts
+# modules by name, so without a spare job the longest chain of them would run last, and alone.
+QUICK_SWIFT := KEELSON_QUICK_BUILD=1 $(SWIFT)
+QUICK_BUILD := $(QUICK_SWIFT) build -c release --scratch-path $(QUICK) --disable-index-store -debug-info-format none \
   -Xswiftc -Onone -Xswiftc -no-emit-module-separately-wmo -Xswiftc -use-ld=lld -Xswiftc -enable-testing -Xswiftc -DPLANTED_BUGS \
-  -Xcxx -O0 $(call PRECOMPILED,$(QUICK))
+  $(foreach flag,-enable-single-module-llvm-emission -disable-llvm-verify,-Xswiftc -Xfrontend -Xswiftc $(flag)) \
+  -Xcxx -O0 $(call PRECOMPILED,$(QUICK)) --jobs $(shell expr $$(nproc) + 1)
 # Linking Swift's libraries statically saves about 5 % of the CPU time of a request.
 RELEASE_FLAGS := -c release --scratch-path $(RELEASE) --static-swift-stdlib \
   -Xswiftc -gline-tables-only -Xcxx -gline-tables-only $(call PRECOMPILED,$(RELEASE))
@@ -29,7 +34,7 @@ PREFIX ?= $(or $(prefix),/usr/local)
 SYSCONFDIR ?= $(or $(sysconfdir),$(if $(filter /usr /usr/local,$(PREFIX)),/etc,$(PREFIX)/etc))
 INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' scripts/install-programs
 
-.PHONY: help run quick-build build install uninstall package check test test-release test-long test-build release-test-build lint \
+.PHONY: help run quick-headers quick-build build install uninstall package check test test-release test-long test-build release-test-build lint \
   fuzz bench bench-quick bench-build check-instructions differential simulate torture clean
 # Each step uses all processors, and several install packages.
 .NOTPARALLEL:
@@ -55,26 +60,23 @@ help:
 	@echo "make torture          run real clusters through random faults for MINUTES (5), from SEED on (default: the time)"
 	@echo "make clean            remove build folders"
 
-# Primitives comes first, or its C part, and with it nearly all our modules, would wait for BoringSSL. The two products only need
-# to be linked.
+# Primitives comes first, or its C part, and with it nearly all our modules, would wait for BoringSSL.
 build:
 	@scripts/install-host-packages
 	@scripts/precompile-headers $(RELEASE) -O2
 	@rm -f $(RELEASE)/built; touch $(RELEASE)/building
 	$(SWIFT_BUILD) $(RELEASE_FLAGS) --target Primitives
 	$(SWIFT_BUILD) $(RELEASE_FLAGS) --target ShippedPrograms
-	$(SWIFT_BUILD) $(RELEASE_FLAGS) --product keelson
-	$(SWIFT_BUILD) $(RELEASE_FLAGS) --product keelsonctl
 	@mv $(RELEASE)/building $(RELEASE)/built
 
-quick-build:
+quick-headers:
 	@scripts/install-host-packages
 	@[ -x $(QUICK)/release/keelson ] || echo "The first build takes several minutes on two processors. Later runs start in seconds."
-	@scripts/precompile-headers $(QUICK) -O0
-	@$(QUICK_BUILD) --target Primitives
+	@$(QUICK_SWIFT) package resolve --scratch-path $(QUICK)
+	@scripts/precompile-headers $(QUICK) -O0 $(QUICK)/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL
+
+quick-build: quick-headers
 	@$(QUICK_BUILD) --target ShippedPrograms
-	@$(QUICK_BUILD) --product keelson
-	@$(QUICK_BUILD) --product keelsonctl
 
 # Builds nothing, since it is often run as root.
 install:
@@ -116,10 +118,8 @@ differential: release-test-build
 	  $(WITH_RELEASE) KEELSON_TEST_SEED=$$seed KEELSON_DIFFERENTIAL_CASES=$(CASES) $(RUN_TESTS) KindDifferentialTests/fresh; status=$$?; \
 	  echo "replay with: make differential SEED=$$seed CASES=$(CASES)"; exit $$status
 
-test-build:
+test-build: quick-headers
 	@scripts/install-host-packages --tests
-	@scripts/precompile-headers $(QUICK) -O0
-	@$(QUICK_BUILD) --target Primitives
 	@$(QUICK_BUILD) --build-tests
 
 # The tests come from the quick build, and start the release's programs.
