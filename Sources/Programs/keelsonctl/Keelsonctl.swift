@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Primitives
 
+/// Every command sets `commandName`: deriving it from the type costs each start a search of all conformances.
 struct Keelsonctl: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "keelsonctl",

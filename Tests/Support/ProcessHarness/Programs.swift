@@ -6,8 +6,11 @@ public enum Programs {
 
   /// The environment of the programs that tests start. By default, keelsonctl gives up connecting
   /// after two seconds, for which a process on a busy machine can stall. etcdctl needs the flag
-  /// instead, because some of its commands fail if a variable is set.
-  package static let environment = variables.merging(["KEELSONCTL_DIAL_TIMEOUT": "10s"]) { $1 }
+  /// instead, because some of its commands fail if a variable is set. Rarer garbage collections
+  /// save the peers, which are written in Go, a fifth of their CPU time.
+  package static let environment = variables.merging([
+    "KEELSONCTL_DIAL_TIMEOUT": "10s", "GOGC": "400", "GOMEMLIMIT": "768MiB",
+  ]) { $1 }
 
   /// Whether the peers are installed. If not, the tests that need them are disabled.
   public static let hasPeers = variables["KEELSON_PEERS"] != nil

@@ -4,6 +4,7 @@ internal import Primitives
 
 struct Compaction: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "compaction",
     abstract: "Compacts the history before a revision.",
     usage: "keelsonctl compaction [options] <revision>",
     discussion: """

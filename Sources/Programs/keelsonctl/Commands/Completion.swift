@@ -2,6 +2,7 @@ internal import ArgumentParser
 
 struct Completion: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "completion",
     abstract: "Prints a script that completes commands and flags in a shell.",
     usage: "keelsonctl completion bash|zsh|fish",
     discussion: """

@@ -5,6 +5,7 @@ internal import Member
 
 struct Defrag: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "defrag",
     abstract: "Defragments members, to free the disk space of deleted data.",
     usage: "keelsonctl defrag [options]",
     discussion: """

@@ -31,6 +31,7 @@ struct DelArguments: ParsableArguments {
 
 struct Del: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "del",
     abstract: "Deletes a key, or the keys of a range.",
     usage: "keelsonctl del [options] <key> [range_end]",
     discussion: """

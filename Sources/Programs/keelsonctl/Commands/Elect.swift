@@ -6,6 +6,7 @@ internal import SwiftProtobuf
 
 struct Elect: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "elect",
     abstract: "Campaigns in a leader election, or observes it.",
     usage: "keelsonctl elect [options] <election-name> [proposal]",
     discussion: """

@@ -3,6 +3,7 @@ internal import Glibc
 
 struct Envtest: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "envtest",
     abstract:
       "Prepares a folder with which envtest starts Keelson instead of etcd and kube-apiserver.",
     usage: "keelsonctl envtest <directory>",

@@ -119,6 +119,7 @@ struct GetArguments: ParsableArguments {
 
 struct Get: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "get",
     abstract: "Reads a key, or the keys of a range.",
     usage: "keelsonctl get [options] <key> [range_end]",
     discussion: """

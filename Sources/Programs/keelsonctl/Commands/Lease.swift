@@ -2,6 +2,7 @@ internal import ArgumentParser
 
 struct Lease: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "lease",
     abstract: "Grants, renews, lists and revokes leases.",
     discussion: """
       Example:

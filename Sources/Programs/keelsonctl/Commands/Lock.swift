@@ -4,6 +4,7 @@ internal import Primitives
 
 struct Lock: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "lock",
     abstract: "Acquires a lock, and holds it while a command runs, or until you press Ctrl-C.",
     usage: "keelsonctl lock [options] <lockname> [--] [exec-command arg1 arg2 ...]",
     discussion: """

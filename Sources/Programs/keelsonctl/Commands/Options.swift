@@ -2,6 +2,7 @@ internal import ArgumentParser
 
 struct Options: ParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "options",
     abstract: "Lists the global flags.",
     usage: "keelsonctl options",
     discussion: """

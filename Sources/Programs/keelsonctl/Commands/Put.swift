@@ -51,6 +51,7 @@ struct PutArguments: ParsableArguments {
 
 struct Put: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "put",
     abstract: "Writes a key.",
     usage: "keelsonctl put [options] <key> <value> (<value> can also be given from stdin)",
     discussion: """

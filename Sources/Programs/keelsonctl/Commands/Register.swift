@@ -4,6 +4,7 @@ internal import Primitives
 
 struct Register: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "register",
     abstract: "Registers an instance of a service, while a command runs, or until you press"
       + " Ctrl-C.",
     usage: "keelsonctl register [options] <service> <address> [--] [exec-command arg1 arg2 ...]",
@@ -70,6 +71,7 @@ struct Register: AsyncParsableCommand {
 
 struct Discover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "discover",
     abstract: "Prints the instances of a service, with their addresses.",
     usage: "keelsonctl discover [options] <service>",
     discussion: """

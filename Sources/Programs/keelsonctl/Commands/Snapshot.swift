@@ -2,6 +2,7 @@ internal import ArgumentParser
 
 struct Snapshot: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "snapshot",
     abstract: "Saves the store to a file, and restores it.",
     discussion: """
       Example:

@@ -4,6 +4,7 @@ internal import Primitives
 
 struct Txn: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "txn",
     abstract: "Runs several operations as one transaction, if its conditions are true.",
     usage: "keelsonctl txn [options]",
     discussion: """

@@ -74,6 +74,7 @@ struct WatchArguments: ParsableArguments {
 
 struct Watch: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "watch",
     abstract: "Prints changes as they happen.",
     usage:
       "keelsonctl watch [options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]",

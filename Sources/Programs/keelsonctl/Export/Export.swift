@@ -9,6 +9,7 @@ internal import Serialization
 
 struct Export: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "export",
     abstract: "Writes objects to a folder, as clean manifests.",
     usage: "keelsonctl export -o <dir> [options] [<kind> ...]",
     discussion: """

@@ -6,6 +6,7 @@ internal import Primitives
 
 struct Apply: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "apply",
     abstract: "Applies Kubernetes manifests, all or nothing if you wish.",
     usage: "keelsonctl apply [options] -f <file|folder|->",
     discussion: """

@@ -14,6 +14,7 @@ struct CheckFailed: Error {
 
 struct Diff: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "diff",
     abstract: "Shows what applying Kubernetes manifests would change.",
     usage: "keelsonctl diff [options] -f <file|folder|->",
     discussion: """

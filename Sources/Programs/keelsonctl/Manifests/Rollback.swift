@@ -4,6 +4,7 @@ internal import Primitives
 
 struct Rollback: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "rollback",
     abstract: "Returns an apply set to an earlier version, all or nothing.",
     usage: "keelsonctl rollback [options] --applyset <name>",
     discussion: """

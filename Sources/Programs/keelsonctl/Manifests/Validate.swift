@@ -4,6 +4,7 @@ internal import Primitives
 
 struct Validate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "validate",
     abstract: "Validates Kubernetes manifests without a server.",
     usage: "keelsonctl validate [options] -f <file|folder|->",
     discussion: """

@@ -3,6 +3,7 @@ internal import Serialization
 
 struct Kube: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "kube",
     abstract: "Reads, deletes and recovers Kubernetes objects in the store.",
     discussion: """
       The commands have the same flags as in kubectl. So -w after 'kube' means --watch.
