@@ -25,8 +25,8 @@ struct AccidentTests {
     "a drill that finds a segment missing or damaged causes a full backup",
     arguments: [true, false])
   func lostSegment(isMissing: Bool) async throws {
-    let nextCheck = ContinuousClock.now + ArchivingCluster.checkInterval
-    let cluster = try await ArchivingCluster.started(kubernetes: true, target: flags[1])
+    let cluster = try await ArchivingCluster.started(
+      kubernetes: true, target: flags[1], checksOnce: true)
     try await cluster.waitFor("default", in: "get backupschedules")
     let timeline = try #require(try await ListedTimeline.all(flags).first).timeline
     try await waitUntil("the first prune, which also checks the target", seconds: 60) {
@@ -43,10 +43,9 @@ struct AccidentTests {
     try await cluster.kubectl(
       "create -f -", input: "apiVersion: keelson.dev/v1\nkind: RestoreDrill\nmetadata: {name: now}")
     try await cluster.waitForLog("the archive has a gap")
-    let failures = ContinuousClock.now < nextCheck ? 1...1 : 0...1
     try await cluster.waitForLog("a restore drill passed", count: 2)
     try await cluster.waitForLog("a full backup is complete", count: 2)
-    #expect(failures.contains(cluster.count("a restore drill failed")))
+    #expect(cluster.count("a restore drill failed") == 1)
     #expect(try await cluster.metric("keelson_archive_gaps_total")[0] == 1)
     let copy = try ArchivingCluster()
     try await copy.restore(flags)

@@ -9,14 +9,13 @@ import TestSupport
 final class ArchivingCluster {
   /// Full backups and drills have a low priority, and get a few percent of a busy processor.
   static let backupSeconds = 400.0
-  /// The time between a leader's first check of the target and its second. Until then, only its tasks find a loss.
-  static let checkInterval = Duration.seconds(60)
 
   let folder: TemporaryDirectory
   let client: StoreClient
   private let ports: [(client: Int, peer: Int, kube: Int)]
   private let flags: [String]
   private let servesKubernetes: Bool
+  private var environment = ObjectStorage.environment
   private(set) var members: [Int: ChildProcess] = [:]
 
   /// Configures the members without starting them.
@@ -32,15 +31,17 @@ final class ArchivingCluster {
   }
 
   /// Starts members that archive to a target, and waits for the first full backup and its drill.
+  /// - Parameter checksOnce: whether a leader omits its periodic checks, so that only its tasks find a loss.
   static func started(
     _ count: Int = 1, kubernetes: Bool = false, target: String, keyFile: String? = nil,
-    flags: [String] = []
+    flags: [String] = [], checksOnce: Bool = false
   ) async throws -> ArchivingCluster {
     let own = [
       "--backup-target", target, "--backup-key-file", keyFile ?? "",
       "--backup-upload-interval=200ms",
     ]
     let cluster = try ArchivingCluster(count, kubernetes: kubernetes, flags: own + flags)
+    if checksOnce { cluster.environment["TEST_UPKEEP_SECONDS"] = "86400" }
     try await cluster.start()
     try await cluster.waitForLog("a restore drill passed")
     return cluster
@@ -77,8 +78,7 @@ final class ArchivingCluster {
       ]
       members[member] = try ChildProcess(
         try Programs.ours("keelson"), identity(member) + own + kube + flags + extra,
-        environment: ObjectStorage.environment,
-        in: folder.path)
+        environment: environment, in: folder.path)
     }
     try await waitUntil("the members: \(log)", seconds: 60) {
       new.allSatisfy { members[$0]?.errors.contains("ready to serve client requests") == true }

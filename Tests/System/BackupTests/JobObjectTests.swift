@@ -20,7 +20,9 @@ struct JobObjectTests {
   func backups() async throws {
     let folder = try TemporaryDirectory()
     let flags = ["--target", "file://\(folder.path)"]
-    let cluster = try await ArchivingCluster.started(3, kubernetes: true, target: flags[1])
+    // Each new leader checks the target, so a busy machine must not cause an election.
+    let cluster = try await ArchivingCluster.started(
+      3, kubernetes: true, target: flags[1], flags: ["--election-timeout=4000"], checksOnce: true)
     try await cluster.waitFor("Passed", in: "get restoredrills")
     try await cluster.waitFor("Completed", in: "get backups")
     try await cluster.waitFor("@every 6h", in: "get keelson")
@@ -38,12 +40,10 @@ struct JobObjectTests {
       "BackupSchedule", "often", "{schedule: '@every 1s', drill: false, retention: {count: 2}}",
       to: cluster)
     try await cluster.waitForLog("expired backups were deleted")
-    let nextCheck = ContinuousClock.now + ArchivingCluster.checkInterval
     cluster.kill(try await cluster.leader())
     try await cluster.waitForLog("expired backups were deleted")
     try await cluster.kubectl(
       #"patch backupschedule often --type=merge -p {"spec":{"suspend":true}}"#)
-    let leaders = cluster.count("this member archives the store")
     try await apply("RestoreDrill", "now", to: cluster)
     try await cluster.waitFor("Passed", in: "get restoredrill now")
     let listed = try await ListedTimeline.all(flags).flatMap(\.backups)
@@ -54,18 +54,15 @@ struct JobObjectTests {
       ).sorted() == listed.map { $0.id[...] }.sorted()
     }
 
-    // A drill notices a missing object, unless the periodic check is first.
+    // A drill notices a missing object.
     try await cluster.archive()
     let timeline = try #require(try await ListedTimeline.all(flags).first).timeline
     let data = "\(folder.path)/\(timeline)/full/\(listed[3].id).data"
     try FileManager.default.moveItem(atPath: data, toPath: folder.path + "/away")
     try await apply("RestoreDrill", "broken", to: cluster)
     try await cluster.waitFor("\(listed[3].id).data does not exist", in: "get events")
-    if ContinuousClock.now < nextCheck, cluster.count("this member archives the store") == leaders {
-      try await cluster.waitFor(
-        "\(listed[3].id).data does not exist", in: "get restoredrill broken")
-      try await cluster.waitFor("DrillFailed", in: "get events")
-    }
+    try await cluster.waitFor("\(listed[3].id).data does not exist", in: "get restoredrill broken")
+    try await cluster.waitFor("DrillFailed", in: "get events")
     try FileManager.default.moveItem(atPath: folder.path + "/away", toPath: data)
     try await waitUntil("a new full backup", seconds: ArchivingCluster.backupSeconds) {
       try await ListedTimeline.all(flags).first?.backups.count == listed.count + 1

@@ -93,6 +93,12 @@ struct BackupFlags {
     guard settings.uploadInterval >= .milliseconds(10) else {
       throw Self.invalid("backup-upload-interval", values, "at least 10ms")
     }
+    #if DEBUG || PLANTED_BUGS
+      // Lets a test ensure that a drill finds a loss before the periodic check does.
+      if let seconds = Keelson.environment()["TEST_UPKEEP_SECONDS"].flatMap({ Int($0) }) {
+        settings.upkeepInterval = .seconds(seconds)
+      }
+    #endif
     settings.spoolBytes = values.number("backup-spool-bytes")
     guard settings.spoolBytes >= 0 else {
       throw Self.invalid("backup-spool-bytes", values, "a number from 0")

@@ -5,7 +5,6 @@ internal import Primitives
 internal import Synchronization
 
 extension ArchiveJob {
-  private static let upkeepInterval = Duration.seconds(60)
   /// The pause while work is left, or until the first check of a session has succeeded.
   private static let backlogInterval = Duration.seconds(5)
 
@@ -33,7 +32,8 @@ extension ArchiveJob {
       note(problem, as: \.mergeProblem, "segments cannot be merged", session)
       // A listing takes a request for each thousand objects.
       return inspector.hasBacklog
-        ? Self.backlogInterval : Self.upkeepInterval * min(5, 1 + catalog.segments.count / 10_000)
+        ? Self.backlogInterval
+        : settings.upkeepInterval * min(5, 1 + catalog.segments.count / 10_000)
     }
     own.next = (session.epoch, environment.now() + (pause ?? Self.backlogInterval))
     signals.tasks.signal()

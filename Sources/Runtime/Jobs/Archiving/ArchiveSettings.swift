@@ -12,6 +12,8 @@ public struct ArchiveSettings: Sendable {
   public var directory: String
   /// How long changes are collected before they are uploaded.
   public var uploadInterval = Duration.seconds(4)
+  /// The time between two checks of a target with few objects.
+  package var upkeepInterval = Duration.seconds(60)
   /// The size of the segments that may wait on disk during an outage of the target.
   public var spoolBytes: Int64 = 256 << 20
   /// Returns the current schedules, one of which is named `ArchiveSchedule.defaultName`.
