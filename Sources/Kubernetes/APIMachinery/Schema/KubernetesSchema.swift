@@ -19,7 +19,7 @@ public final class KubernetesSchema: Sendable {
   let resources: [ResourceLine]
 
   public init() {
-    var reader = SchemaParser(Self.data)
+    let reader = SchemaParser(Self.data)
     reader.read()
     release = reader.release
     types = reader.types.map(Self.withoutNeedlessDefaults)

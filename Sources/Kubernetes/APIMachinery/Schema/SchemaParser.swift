@@ -3,8 +3,9 @@ internal import Primitives
 
 /// Parses the text of `KubernetesSchema`, whose format docs/adr/0006-schema.md describes.
 ///
-/// The text is compiled into the program, so a syntax error is fatal.
-struct SchemaParser {
+/// The text is compiled into the program, so a syntax error is fatal. It is a class, because unoptimised
+/// builds would copy a struct for every byte.
+final class SchemaParser {
   private(set) var release = ""
   private(set) var types: [SchemaFields] = []
   private(set) var resources: [ResourceLine] = []
@@ -17,17 +18,18 @@ struct SchemaParser {
 
   init(_ text: ByteString) { bytes = Bytes(text.utf8) }
 
-  mutating func read() {
+  func read() {
     index()
     types.reserveCapacity(lines.count)
     for line in lines { types.append(type(line.range, package: line.package)) }
   }
 
   /// Splits the text into lines and assigns each type its index, so that types can refer to later ones.
-  private mutating func index() {
+  private func index() {
     var start = 0
     while start < bytes.count {
-      let end = bytes[start...].firstIndex(of: UInt8(ascii: "\n")) ?? bytes.count
+      var end = start
+      while end < bytes.count, bytes[end] != UInt8(ascii: "\n") { end += 1 }
       offset = start
       let first = word(in: end)
       switch first {
@@ -47,7 +49,7 @@ struct SchemaParser {
   }
 
   /// Consumes the next word and the space after it. Returns an empty string at the end of the line.
-  private mutating func word(in end: Int) -> ByteString {
+  private func word(in end: Int) -> ByteString {
     let start = offset
     while offset < end, bytes[offset] != UInt8(ascii: " ") { offset += 1 }
     defer { offset += 1 }
@@ -58,7 +60,7 @@ struct SchemaParser {
     range.isEmpty ? "" : ByteString(decoding: bytes[range])
   }
 
-  private mutating func resource(until end: Int) -> ResourceLine {
+  private func resource(until end: Int) -> ResourceLine {
     var words: [ByteString] = []
     for _ in 0..<13 {
       let next = word(in: end)
@@ -93,7 +95,7 @@ struct SchemaParser {
       priority: parts.count > 1 ? Int(parts[1]) ?? 0 : 0)
   }
 
-  private mutating func type(_ range: Range<Int>, package: Int) -> SchemaFields {
+  private func type(_ range: Range<Int>, package: Int) -> SchemaFields {
     offset = range.lowerBound
     let first = word(in: range.upperBound)
     let isKind = first.contains("!")
@@ -101,9 +103,8 @@ struct SchemaParser {
     var written: [SchemaField] =
       isKind ? [.init("kind", .string), .init("apiVersion", .string)] : []
     while offset < range.upperBound { written.append(field(package, range.upperBound)) }
-    let order = written.indices.sorted {
-      written[$0].name < written[$1].name
-    }
+    let names = written.map { $0.name }
+    let order = names.indices.sorted { names[$0] < names[$1] }
     var writtenOrder = [Int](repeating: 0, count: order.count)
     for (offset, index) in order.enumerated() { writtenOrder[index] = offset }
     return SchemaFields(
@@ -119,7 +120,7 @@ struct SchemaParser {
     offset >= end || " !*@%+#|".utf8.contains(next)
   }
 
-  private mutating func field(_ package: Int, _ end: Int) -> SchemaField {
+  private func field(_ package: Int, _ end: Int) -> SchemaField {
     let start = offset
     while next != UInt8(ascii: "=") && next != UInt8(ascii: ":") { offset += 1 }
     let name = text(start..<offset)
@@ -133,7 +134,7 @@ struct SchemaParser {
   }
 
   /// Parses `=NUMBER/NUMBER^`, up to the colon.
-  private mutating func wireField() -> WireField {
+  private func wireField() -> WireField {
     var wire = WireField(path: [])
     while next != UInt8(ascii: ":") {
       switch next {
@@ -148,7 +149,7 @@ struct SchemaParser {
     return wire
   }
 
-  private mutating func fieldType(_ package: Int) -> FieldType {
+  private func fieldType(_ package: Int) -> FieldType {
     let code = next
     if (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(code) {
       return .structure(reference(package))
@@ -185,7 +186,7 @@ struct SchemaParser {
     }
   }
 
-  private mutating func reference(_ package: Int) -> SchemaType {
+  private func reference(_ package: Int) -> SchemaType {
     let start = offset
     while offset < bytes.count, isNameByte(next) { offset += 1 }
     let name = text(start..<offset)
@@ -199,7 +200,7 @@ struct SchemaParser {
     (0x30...0x39).contains(byte) || (0x41...0x5a).contains(byte) || (0x61...0x7a).contains(byte)
   }
 
-  private mutating func attribute(of field: inout SchemaField, _ end: Int) {
+  private func attribute(of field: inout SchemaField, _ end: Int) {
     let mark = next
     offset += 1
     let start = offset

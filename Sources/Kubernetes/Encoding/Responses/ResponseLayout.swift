@@ -211,6 +211,8 @@ final class ResponseLayout: Sendable {
 }
 
 extension ResponseLayout.Field {
+  private static let quoteAndPadding = [UInt8(ascii: "\"")] + Bytes(repeating: 0, count: 31)
+
   /// Computes a field's layout, and appends its JSON fragments to `text`.
   /// - Parameter isNull: whether the field is written as null if it is absent.
   fileprivate init(_ field: SchemaField, isNull: Bool, isRevision: Bool, _ text: inout Bytes) {
@@ -219,11 +221,9 @@ extension ResponseLayout.Field {
     text += label
     self.label = start..<Int32(text.count)
     labelCount = label.count
-    var labelStart = SIMD32<UInt8>()
-    for (position, byte) in (label + [UInt8(ascii: "\"")]).prefix(32).enumerated() {
-      labelStart[position] = byte
+    labelStart = unsafe (label + Self.quoteAndPadding).withUnsafeBytes {
+      unsafe $0.loadUnaligned(as: SIMD32<UInt8>.self)
     }
-    self.labelStart = labelStart
     isWrapped = field.wire?.isWrapped == true
     showsZero = field.keepsZero || field.defaultValue != nil
     switch field.type {
