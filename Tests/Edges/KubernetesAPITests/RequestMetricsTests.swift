@@ -81,11 +81,11 @@ struct RequestMetricsTests {
 
   @Test("are bounded, although watched kinds are created and deleted")
   func bound() throws {
-    guard case .objects(var path) = try RequestPath("/api/v1/pods", in: .kubernetes),
-      let type = path.resource.type
+    guard case .objects(var path) = try RequestPath("/api/v1/pods", in: .kubernetes)
     else { throw APIError.unknownResource }
+    let types = ResourceTable.kubernetes.types
     for number in 0..<5_000 {
-      path.resource = ServedResource(type, "v\(number)")
+      path.resource = ServedResource(types[number % types.count], "v\(number)")
       metrics.note(
         HTTPRequest(method: "GET", path: "/"), RequestSubject(.watch, path), code: 200,
         nanoseconds: 0)

@@ -55,7 +55,7 @@ struct CompletionTests {
 
   /// fish parses the line again for each of the script's rules, which takes seconds for one completion.
   @Test(
-    "fish completes commands, subcommands and flags",
+    "fish completes commands, subcommands and flags", .release,
     arguments: TestSettings.size(Array(lines.suffix(1)), long: lines))
   func fish(line: String, expected: String) throws {
     try withScript(.fish) { path in

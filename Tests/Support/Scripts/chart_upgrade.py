@@ -1,6 +1,6 @@
 """Installs and upgrades Keelson's chart. Only a real upgrade can look up the release and reuse its values.
 
-Usage: KUBECONFIG=FILE chart_upgrade.py OLD-CHART CHART, where OLD-CHART is chart 0.3.0.
+Usage: KUBECONFIG=FILE chart_upgrade.py [CLASS] OLD-CHART CHART, where OLD-CHART is chart 0.3.0.
 """
 
 import sys
@@ -51,6 +51,29 @@ class Upgrades(unittest.TestCase):
         (flag,) = (flag for flag in self.flags() if flag.startswith("--kube-cert-sans="))
         return set(flag.split("=")[1].split(","))
 
+
+class Essentials(Upgrades):
+    def test_new_release_keeps_its_certificates(self) -> None:
+        self.install("new", chart, {})
+        template, certificates = self.stateful_set()["template"], self.certificates()
+        self.assertEqual(sorted(certificates), ["keelson-etcd-client", "keelson-etcd-peer", "keelson-etcd-server"])
+        for reuse in (False, True):
+            self.upgrade({"replicaCount": 3}, reuse)
+            self.assertEqual((self.stateful_set()["template"], self.certificates()), (template, certificates))
+            self.assertEqual([port["name"] for port in self.service("keelson")["ports"]], ["client"])
+
+        # A deleted Secret is replaced together with the other one of its CA. It does not open the port.
+        core.delete_namespaced_secret("keelson-etcd-client", "new")
+        self.upgrade({}, reuse=True)
+        renewed = self.certificates()
+        self.assertEqual(self.stateful_set()["template"], template)
+        self.assertEqual(renewed["keelson-etcd-peer"], certificates["keelson-etcd-peer"])
+        self.assertNotEqual(renewed["keelson-etcd-client"], certificates["keelson-etcd-client"])
+        self.assertEqual(renewed["keelson-etcd-client"]["ca.crt"], renewed["keelson-etcd-server"]["ca.crt"])
+        self.assertNotEqual(renewed["keelson-etcd-client"]["ca.crt"], renewed["keelson-etcd-peer"]["ca.crt"])
+
+
+class Others(Upgrades):
     def test_old_release_keeps_its_ports(self) -> None:
         for reuse, count, node_port in ((False, 1, 30001), (True, 3, 30002)):
             with self.subTest(reuse=reuse):
@@ -73,25 +96,6 @@ class Upgrades(unittest.TestCase):
                 self.upgrade(values, reuse=False)
                 self.assertIn("--client-cert-auth", self.flags())
                 self.assertEqual("--listen-peer-urls=http://0.0.0.0:2380" in self.flags(), count == 3)
-
-    def test_new_release_keeps_its_certificates(self) -> None:
-        self.install("new", chart, {})
-        template, certificates = self.stateful_set()["template"], self.certificates()
-        self.assertEqual(sorted(certificates), ["keelson-etcd-client", "keelson-etcd-peer", "keelson-etcd-server"])
-        for reuse in (False, True):
-            self.upgrade({"replicaCount": 3}, reuse)
-            self.assertEqual((self.stateful_set()["template"], self.certificates()), (template, certificates))
-            self.assertEqual([port["name"] for port in self.service("keelson")["ports"]], ["client"])
-
-        # A deleted Secret is replaced together with the other one of its CA. It does not open the port.
-        core.delete_namespaced_secret("keelson-etcd-client", "new")
-        self.upgrade({}, reuse=True)
-        renewed = self.certificates()
-        self.assertEqual(self.stateful_set()["template"], template)
-        self.assertEqual(renewed["keelson-etcd-peer"], certificates["keelson-etcd-peer"])
-        self.assertNotEqual(renewed["keelson-etcd-client"], certificates["keelson-etcd-client"])
-        self.assertEqual(renewed["keelson-etcd-client"]["ca.crt"], renewed["keelson-etcd-server"]["ca.crt"])
-        self.assertNotEqual(renewed["keelson-etcd-client"]["ca.crt"], renewed["keelson-etcd-peer"]["ca.crt"])
 
     def test_release_keeps_its_encryption_key(self) -> None:
         values = {"kube": {"encryption": {"enabled": True}}}

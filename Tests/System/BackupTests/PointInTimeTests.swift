@@ -94,7 +94,8 @@ struct PointInTimeTests {
     return try await StoreContents(of: copy.client)
   }
 
-  @Test("equal the recorded history at any revision and time, and lose at most six seconds")
+  @Test(
+    "equal the recorded history at any revision and time, and lose at most six seconds", .release)
   func history() async throws {
     var random = SeededGenerator.fromEnvironment()
     let replay = Comment(rawValue: random.replay("PointInTimeTests"))

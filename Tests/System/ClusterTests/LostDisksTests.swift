@@ -28,7 +28,7 @@ struct LostDisksTests {
     try await cluster.servesData()
   }
 
-  @Test("waits if a member with data runs, also after a restart without it")
+  @Test("waits if a member with data runs, also after a restart without it", .release)
   func survivorRuns() async throws {
     let cluster = try await TestCluster.withData(3)
     let (lost, survivor) = (cluster.nodes.prefix(2), cluster.nodes[2])

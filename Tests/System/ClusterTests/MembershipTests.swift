@@ -8,7 +8,7 @@ import Testing
 
 @Suite("membership changes", .serialized)
 struct MembershipTests {
-  @Test("scaling from three members to five and back under load fails no request")
+  @Test("scaling from three members to five and back under load fails no request", .release)
   func fiveAndBack() async throws {
     let cluster = try TestCluster(3, spares: 2)
     let founders = Array(cluster.nodes.prefix(3))

@@ -1,19 +1,30 @@
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite(
   "upgrades of the Helm chart",
   .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct ChartUpgradeTests {
-  @Test("a release keeps its ports and certificates, and scales only if members can join")
-  func upgrades() async throws {
+  @Test("a release keeps its certificates")
+  func certificates() async throws { try await upgrade("Essentials") }
+
+  @Test(
+    "a release keeps its ports and its encryption key, and scales only if members can join",
+    .release)
+  func others() async throws { try await upgrade("Others") }
+
+  private func upgrade(_ cases: String) async throws {
     // A member stands in for the Kubernetes cluster into which Helm installs.
     let flags = ["--listen-kube-urls", "https://127.0.0.1:\(LoopbackPorts.next())"]
     try await withServer(.keelson, flags: flags) { server in
       let support = Programs.packageRoot + "/Tests/Support/"
       let result = try await run(
         try Programs.peer("python/bin/python3"),
-        [support + "Scripts/chart_upgrade.py", support + "Charts/keelson-0.3.0.tgz", Chart.path],
+        [
+          support + "Scripts/chart_upgrade.py", cases, support + "Charts/keelson-0.3.0.tgz",
+          Chart.path,
+        ],
         environment: [
           "KUBECONFIG": server.dataDirectory + "/kube/admin.kubeconfig",
           "HOME": server.folder.path, "PYTHONDONTWRITEBYTECODE": "1",

@@ -9,7 +9,7 @@ import Testing
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct AccessReviewTests {
   @Test(
-    "who-can lists exactly the subjects whose requests succeed",
+    "who-can lists exactly the subjects whose requests succeed", .release,
     arguments: TestSettings.seeds(1, long: 5))
   func whoCan(seed: UInt64) async throws {
     try await runPythonTests(

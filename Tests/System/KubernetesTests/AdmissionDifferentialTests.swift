@@ -6,7 +6,9 @@ import Testing
   "Admission on a member and on a kube-apiserver",
   .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct AdmissionDifferentialTests {
-  @Test("Pod Security, the default plugins, policies and every subresource give the same responses")
+  @Test(
+    "Pod Security, the default plugins, policies and every subresource give the same responses",
+    .release)
   func responses() async throws { try await responses(with: .defaults) }
 
   @Test("the responses are also the same with every feature on", .release)

@@ -7,7 +7,8 @@ import Testing
   .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct CRDDifferentialTests {
   @Test(
-    "random CRDs get the same status, causes and warnings, and their rules the same estimated cost")
+    "random CRDs get the same status, causes and warnings, and their rules the same estimated cost",
+    .release)
   func verdicts() async throws { try await verdicts(with: .defaults) }
 
   @Test("they are also the same with every feature on", .release)

@@ -86,7 +86,7 @@ struct CompactionTests {
     try await cluster.mustKubectl("create", "-f", "-", input: Self.configMap("again"))
   }
 
-  @Test("a store that history has filled recovers when it starts with the default policy")
+  @Test("a store that history has filled recovers when it starts with the default policy", .release)
   func filledByHistory() async throws {
     let cluster = try await KubernetesCluster(flags: ["--quota-backend-bytes", "1000000"])
     try await cluster.restart(by: SIGTERM, flags: ["--auto-compaction-retention=0"])

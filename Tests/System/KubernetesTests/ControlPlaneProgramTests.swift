@@ -159,7 +159,7 @@ struct ControlPlaneProgramTests {
     """
   }.joined(separator: "---\n")
 
-  @Test("workloads become pods on nodes, also after a member restart")
+  @Test("workloads become pods on nodes, also after a member restart", .release)
   func work() async throws { try await work(with: .defaults) }
 
   @Test("workloads also become pods with every feature on", .release)

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// What happens to objects after the response, without a kube-controller-manager.
@@ -94,7 +95,7 @@ struct ControllerTests {
     #expect(rest.output == "")
   }
 
-  @Test("a namespace is deleted with all its content, even if the leader fails meanwhile")
+  @Test("a namespace is deleted with all its content, even if the leader fails meanwhile", .release)
   func namespaceAndLeader() async throws {
     let cluster = try await KubernetesCluster(members: 3)
     _ = try await run(cluster, "create namespace crowd")

@@ -1,12 +1,13 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite(
   "Helm works with the Kubernetes API",
   .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
 struct HelmTests {
-  @Test("a chart is installed, upgraded, rolled back and uninstalled")
+  @Test("a chart is installed, upgraded, rolled back and uninstalled", .release)
   func releases() async throws {
     let cluster = try await KubernetesCluster()
     let chart = Programs.packageRoot + "/Tests/Support/Charts/shop"

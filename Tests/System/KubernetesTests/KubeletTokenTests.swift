@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite(
@@ -20,7 +21,7 @@ struct KubeletTokenTests {
     return ["create", "token", "app", "--as=system:node:n1", "--as-group=system:nodes"]
   }
 
-  @Test("with every feature on, a kubelet gets its pod's token, and no other")
+  @Test("with every feature on, a kubelet gets its pod's token, and no other", .release)
   func everyFeature() async throws {
     let cluster = try await KubernetesCluster(.all)
     let request = try await request(in: cluster)

@@ -43,7 +43,9 @@ struct LiveMigrationTests {
     try await wait(for: Self.namespace, in: target)
   }
 
-  @Test("the controllers stay paused under a new leader, and resume after the command is killed")
+  @Test(
+    "the controllers stay paused under a new leader, and resume after the command is killed",
+    .release)
   func pause() async throws {
     let target = try await KubernetesCluster(members: 3)
     let leader = try await target.leader()

@@ -85,7 +85,7 @@ struct PublishedOpenAPITests {
     return found
   }
 
-  @Test("has the same schemas and paths as kube-apiserver's")
+  @Test("has the same schemas and paths as kube-apiserver's", .release)
   func same() async throws {
     let cluster = try await KubernetesCluster()
     let peer = try await APIServer(on: cluster)

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// The package `kubernetes` of PyPI against a member.
@@ -16,7 +17,8 @@ struct PythonClientTests {
     #expect(outcome.code == 0, "\(outcome.errors)")
   }
 
-  @Test("an informer misses nothing while the server stops, crashes and compacts its history")
+  @Test(
+    "an informer misses nothing while the server stops, crashes and compacts its history", .release)
   func informer() async throws {
     let cluster = try await KubernetesCluster()
     let informer = try cluster.startPython("kubernetes_informer.py")

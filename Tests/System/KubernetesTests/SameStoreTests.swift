@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// Both APIs of a member serve the same objects.
@@ -15,7 +16,9 @@ struct SameStoreTests {
     return String(decoding: try JSONSerialization.data(withJSONObject: object), as: UTF8.self)
   }
 
-  @Test("while both write, both see the same objects at the same revisions, and nothing is lost")
+  @Test(
+    "while both write, both see the same objects at the same revisions, and nothing is lost",
+    .release)
   func both() async throws {
     let cluster = try await KubernetesCluster()
     #expect(try await cluster.kubectl(["create", "namespace", "shop"]).code == 0)
@@ -154,7 +157,8 @@ struct SameStoreTests {
     #expect(try await watch.wait(seconds: 30) { $0.output.hasSuffix(told) }, "\(watch.output)")
   }
 
-  @Test("services created at three members concurrently get unique ClusterIPs and NodePorts")
+  @Test(
+    "services created at three members concurrently get unique ClusterIPs and NodePorts", .release)
   func addresses() async throws {
     let cluster = try await KubernetesCluster(members: 3)
     #expect(try await cluster.kubectl(["create", "namespace", "shop"]).code == 0)

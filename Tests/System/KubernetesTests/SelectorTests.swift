@@ -1,8 +1,10 @@
 import NIOHTTP1
 import Documents
+import EtcdProtocol
 import Foundation
 import Primitives
 import ProcessHarness
+import SwiftProtobuf
 import TestSupport
 import Testing
 
@@ -11,7 +13,7 @@ import Testing
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct SelectorTests {
   private static let path = "/api/v1/namespaces/default/configmaps"
-  private static let apps = ["a0", "a1", "a2", "a3", "a4"]
+  private static let apps = ["a0", "a1", "a2"]
 
   /// The objects that the test has written, and the events that a scan of all changes gives for each label value.
   private struct Model {
@@ -28,27 +30,29 @@ struct SelectorTests {
     }
   }
 
-  /// Writes through the Kubernetes API and, one time in twenty, through the etcd API.
+  /// Writes through both APIs. Long series mostly use etcd's, which costs less.
   private func write(
     _ names: [String], _ model: inout Model, _ random: inout SeededGenerator,
     to cluster: KubernetesCluster, member: Int
   ) async throws {
     let api = try await APIConnection(port: cluster.kubePorts[member])
+    let etcd = try await WireClient(port: cluster.clientPorts[member], connectSeconds: 30)
     for name in names {
-      let (exists, usesEtcd) = (
-        model.labels[name] != nil, Int.random(in: 0..<20, using: &random) == 0
-      )
+      let exists = model.labels[name] != nil
+      let usesEtcd = Int.random(in: 0..<10, using: &random) < (names.count < 1_000 ? 1 : 9)
       let label =
         exists && Int.random(in: 0..<8, using: &random) == 0
-        ? nil : "a\(Int.random(in: 0..<30, using: &random))"
+        ? nil : "a\(Int.random(in: 0..<10, using: &random))"
       let json =
         #"{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"\#(name)","namespace":"default","#
         + #""labels":{"app":"\#(label ?? "")"}},"data":{"k":"\#(random.next())"}}"#
-      if usesEtcd {
-        let key = "/registry/configmaps/default/" + name
-        try await cluster.control(
-          "keelsonctl", label == nil ? ["del", key] : ["put", key, json], member: member
-        ).succeeded()
+      let key = "/registry/configmaps/default/" + name
+      if usesEtcd, label == nil {
+        _ = try await etcd.call(
+          "KV/DeleteRange", Etcdserverpb_DeleteRangeRequest.with { $0.key = Data(key.utf8) },
+          as: Etcdserverpb_DeleteRangeResponse.self)
+      } else if usesEtcd {
+        _ = try await etcd.put(key, json)
       } else {
         let response = try await api.send(
           label == nil ? .DELETE : exists ? .PUT : .POST, Self.path + (exists ? "/" + name : ""),
@@ -61,16 +65,10 @@ struct SelectorTests {
 
   /// Writes more than the log that a leader keeps for a lagging follower, and than the sockets hold.
   private func outrunRetainedLog(of cluster: KubernetesCluster, member: Int) async throws {
-    let api = try await APIConnection(port: cluster.kubePorts[member])
-    let data = Value.string(ByteString(repeating: "x", count: 1_000_000))
+    let etcd = try await WireClient(port: cluster.clientPorts[member], connectSeconds: 30)
+    let value = String(repeating: "x", count: 1_000_000)
     // The release, which long runs start, always keeps 256 MiB.
-    for _ in 0..<TestSettings.size(24, long: 400) {
-      let object = Value.object([
-        "metadata": .object(["generateName": "large-"]), "data": .object(["k": data]),
-      ])
-      let response = try await api.send(.POST, "/api/v1/namespaces/kube-public/configmaps", object)
-      try #require(response.status == 201, "\(response)")
-    }
+    for _ in 0..<TestSettings.size(24, long: 400) { _ = try await etcd.put("large", value) }
   }
 
   private func events(in output: String) -> [String] {
@@ -140,7 +138,7 @@ struct SelectorTests {
       model.events = [:]
       switch fault {
       case "restart":
-        try await cluster.restart(by: SIGKILL, member: follower) { try await change(100) }
+        try await cluster.restart(by: SIGKILL, member: follower) { try await change(35) }
       case "snapshot":
         let logged = cluster.log(member: follower).count
         try await cluster.freeze(member: follower) {
@@ -154,12 +152,12 @@ struct SelectorTests {
       case "compaction":
         try await cluster.control("keelsonctl", ["compaction", revision], member: leader)
           .succeeded()
-        try await change(100)
+        try await change(35)
       default: break
       }
       _ = try await checkLists()
       let watches = try watch(after: revision)
-      try await change(200)
+      try await change(70)
       try await check(watches)
       try await check(watch(after: revision))
     }

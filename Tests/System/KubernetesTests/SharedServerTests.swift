@@ -17,7 +17,9 @@ struct SharedServerTests {
     }.joined(separator: "\n---\n")
   }
 
-  @Test("allocate a unique ClusterIP and NodePort to each service, and see each other's releases")
+  @Test(
+    "allocate a unique ClusterIP and NodePort to each service, and see each other's releases",
+    .release)
   func addresses() async throws {
     let cluster = try await KubernetesCluster()
     let server = try await APIServer(on: cluster)

@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite(
@@ -92,7 +93,7 @@ struct WrongClockTests {
   }
 
   @Test(
-    "a CA that is expired or not yet valid is replaced by the command that the log names",
+    "a CA that is expired or not yet valid is replaced by the command that the log names", .release,
     arguments: [-11, 2])
   func remedy(yearsAtFirstStart years: Int) async throws {
     defer { server.kill() }

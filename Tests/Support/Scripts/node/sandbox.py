@@ -70,7 +70,8 @@ def _environment(folder: Path) -> dict[str, str]:
         _FOLDER: str(folder), "KEELSON_PROGRAMS": programs, "KEELSON_PEERS": peers,
         "PATH": f"{programs}:{peers}/kubernetes/bin:/usr/sbin:/usr/bin:/sbin:/bin",
         "HOME": f"{folder}/home", "TMPDIR": f"{folder}/tmp", "KUBECONFIG": f"{folder}/home/kubeconfig",
-        "AWS_EC2_METADATA_DISABLED": "true", "PYTHONDONTWRITEBYTECODE": "1", "PYTHONUNBUFFERED": "1"}
+        "AWS_EC2_METADATA_DISABLED": "true", "PYTHONDONTWRITEBYTECODE": "1", "PYTHONUNBUFFERED": "1",
+        "GOGC": "400", "GOMEMLIMIT": "768MiB"}
 
 
 def _own_cgroup() -> Path:

@@ -92,6 +92,8 @@ class Client:
     def __init__(self, port: int, token: str = "", pair: Pair | None = None, ca: Path | None = None) -> None:
         self.host, self.port, self.token = "127.0.0.1", port, token
         self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        # Each request has its own handshake, and this curve is fast also in an unoptimised member.
+        self.tls.set_ecdh_curve("prime256v1")
         if ca:
             self.tls.load_verify_locations(ca)
         else:

@@ -11,7 +11,8 @@ import Testing
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct CustomResourceDifferentialTests {
   @Test(
-    "random requests under random, changing schemas have the same status, causes and stored object")
+    "random requests under random, changing schemas have the same status, causes and stored object",
+    .release)
   func randomRequests() async throws { try await randomRequests(with: .defaults) }
 
   @Test("they are also the same with every feature on", .release)

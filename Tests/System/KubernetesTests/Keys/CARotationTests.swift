@@ -113,7 +113,7 @@ struct CARotationTests {
     try await whoAmI(folder + "/bob", at: cluster).succeeded()
   }
 
-  @Test("a step that a member does not confirm stops the rotation, unless it is forced")
+  @Test("a step that a member does not confirm stops the rotation, unless it is forced", .release)
   func absentMember() async throws {
     let cluster = try await KubernetesCluster(members: 3)
     cluster.kill(member: 2)

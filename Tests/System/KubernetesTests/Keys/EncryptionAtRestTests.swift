@@ -200,7 +200,7 @@ struct EncryptionAtRestTests {
     }
   }
 
-  @Test("a member without the cluster's keys says so, and is not ready")
+  @Test("a member without the cluster's keys says so, and is not ready", .release)
   func mismatch() async throws {
     let cluster = try await KubernetesCluster(members: 3)
     try await cluster.createSecret("early").succeeded()

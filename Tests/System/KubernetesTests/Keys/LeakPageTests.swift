@@ -49,7 +49,7 @@ struct LeakPageTests {
     keelsonctl kube decode --snapshot stolen.db /registry/secrets/default/stored | sed -n 's/^  token: //p' | base64 -d > stored.token
     """#
 
-  @Test("after its steps, no leaked credential works at either port")
+  @Test("after its steps, no leaked credential works at either port", .release)
   func procedure() async throws {
     try await shell(
       "keelsonctl pki ca; keelsonctl pki server 127.0.0.1; keelsonctl pki client root; keelsonctl pki client other; cp pki/ca.crt trusted.crt"

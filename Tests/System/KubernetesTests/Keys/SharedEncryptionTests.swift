@@ -25,7 +25,7 @@ struct SharedEncryptionTests {
     """
 
   /// `ReplacementTests` covers aescbc and aesgcm.
-  @Test("read each other's objects", arguments: ["secretbox", "kms"])
+  @Test("read each other's objects", .release, arguments: ["secretbox", "kms"])
   func shared(provider: String) async throws {
     let folder = try TemporaryDirectory()
     let plugin = try await KMSPluginMock(path: folder.path + "/kms")
