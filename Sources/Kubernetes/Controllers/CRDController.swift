@@ -109,7 +109,7 @@ struct CRDController: ObjectController {
       }
       givenNames.wait(for: taken, key)
       let texts = taken.map { "\"\($0.text)\" is already in use" }
-      conflict = (reason, texts.count == 1 ? texts[0] : "[\(texts.joined(separator: ", "))]")
+      conflict = (reason, texts.aggregated)
       let isOwn = given[field] == wanted[field]
       isContested = isContested || isOwn
       names[field] = isOwn ? nil : given[field]
@@ -132,9 +132,7 @@ struct CRDController: ObjectController {
     if errors.isEmpty {
       conditions.remove("NonStructuralSchema")
     } else {
-      conditions.set(
-        "NonStructuralSchema", true, "Violations",
-        errors.count == 1 ? errors[0] : "[\(errors.joined(separator: ", "))]")
+      conditions.set("NonStructuralSchema", true, "Violations", errors.aggregated)
     }
     return CustomResourceDefinition(conditions.applied(to: crd))
       .changed { $0.status.acceptedNames = names }.raw

@@ -25,26 +25,14 @@ struct ControllerPass: ReadBudget {
   private(set) var writes: [(type: ResourceType, write: WriteRequest)] = []
   /// Additional keys to enqueue.
   private(set) var others: [Bytes] = []
-  private var recordsLeft = Self.recordsMax
-  private var pause: Int64?
+  private(set) var recordsLeft = Self.recordsMax
+  private(set) var pause: Int64?
 
   /// The field manager of controllers that are part of the API server.
   static let server = "kube-apiserver"
   /// Soft limits on the reads and writes of one controller run.
   static let recordsMax = 1_000
   static let writesMax = 250
-
-  init(
-    _ stamp: RequestStamp, _ kinds: ResourceTable, _ program: ByteString, _ scan: StoreScan,
-    _ storedKinds: StoredKinds = StoredKinds(), observed revision: Revision? = nil
-  ) {
-    self.storedKinds = storedKinds
-    observedRevision = revision
-    self.stamp = stamp
-    self.kinds = kinds
-    self.program = program
-    self.scan = scan
-  }
 
   var time: Value { .string(Timestamp.text(stamp.seconds)) }
 
@@ -58,15 +46,9 @@ struct ControllerPass: ReadBudget {
 
   mutating func enqueue(_ keys: [Bytes]) { others += keys }
 
-  mutating func takeRequeueDelay() -> Int64? {
-    defer { pause = nil }
-    return pause
-  }
+  mutating func takeRequeueDelay() -> Int64? { pause.take() }
 
-  mutating func takeEnqueued() -> [Bytes] {
-    defer { others = [] }
-    return others
-  }
+  mutating func takeEnqueued() -> [Bytes] { exchange(&others, with: []) }
 
   // MARK: Writes
 
@@ -85,9 +67,7 @@ struct ControllerPass: ReadBudget {
     let type = ResourceType.resourceQuotas
     guard let identity = type.identity(ofKey: quota.key) else { return }
     let body = GenericObject { $0.metadata.name = identity.name }.raw
-    let write = try? write(
-      .update, type, identity, "status", body: body, options: WriteOptions())
-    guard var write else { return }
+    guard var write = try? write(.update, type, identity, "status", body: body) else { return }
     write.quotaCounter = counter
     writes.append((type, write))
   }
@@ -99,8 +79,7 @@ struct ControllerPass: ReadBudget {
     guard let identity = type.identity(ofKey: record.key) else { return }
     let body = change.changingMetadata { $0.resourceVersion = "\(record.modRevision)" }
     guard let patch = try? ObjectPatch(.merge, body) else { return }
-    let write = try? write(.patch, type, identity, patch: patch, options: WriteOptions())
-    guard var write else { return }
+    guard var write = try? write(.patch, type, identity, patch: patch) else { return }
     write.isMetadataOnly = isMetadataOnly
     writes.append((type, write))
   }
@@ -146,7 +125,8 @@ struct ControllerPass: ReadBudget {
   private func write(
     _ verb: WriteRequest.Verb, _ type: ResourceType,
     _ identity: (namespace: ByteString?, name: ByteString),
-    _ part: ByteString? = nil, body: Value? = nil, patch: ObjectPatch? = nil, options: WriteOptions
+    _ part: ByteString? = nil, body: Value? = nil, patch: ObjectPatch? = nil,
+    options: WriteOptions = WriteOptions()
   ) throws(APIError) -> WriteRequest {
     var options = options
     let isServer = program == Self.server

@@ -205,19 +205,14 @@ struct GarbageCollector: ObjectController {
     let references = references(
       object.metadata.owners, of: key, in: object.type.identity(ofKey: key)?.namespace,
       pass.storedKinds)
-    var states: [OwnerState] = []
-    for reference in references {
-      guard let reference else {
-        states.append(.present)
-        continue
-      }
+    return try references.map { reference throws(StoreFailure) in
+      guard let reference else { return .present }
       pass.spend(1)
       let owner = try view.record(reference.owner)
       let metadata = owner.flatMap { ObjectMetadata($0.value) }
       let isUnreadable = owner != nil && metadata == nil
-      states.append(isUnreadable ? .present : OwnerState(of: reference.uid, metadata))
+      return isUnreadable ? .present : OwnerState(of: reference.uid, metadata)
     }
-    return states
   }
 
   private func removeOwners(

@@ -52,5 +52,6 @@ struct ObservedObject {
   /// When the object changed, in seconds since 1970; nil if a scan found it.
   var changeSeconds: Int64?
 
+  var isTerminating: Bool { record.flatMap { ObjectMetadata($0.value) }?.isDeleted == true }
   var namespace: ByteString? { type.identity(ofKey: key)?.namespace }
 }

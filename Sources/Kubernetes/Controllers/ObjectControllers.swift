@@ -160,9 +160,9 @@ public struct ObjectControllers: Sendable {
     if entries[index].queue.isIdle { return }
     let kind = type(of: entries[index].controller)
     var pass = ControllerPass(
-      stamp, view.kinds, kind.isPartOfAPIServer ? ControllerPass.server : "kube-controller-manager",
-      scan, kinds, observed: revision)
-    pass.extensions = extensions
+      stamp: stamp, kinds: view.kinds, storedKinds: kinds,
+      program: kind.isPartOfAPIServer ? ControllerPass.server : "kube-controller-manager",
+      scan: scan, observedRevision: revision, extensions: extensions)
     var finished: [(key: Bytes, isWritten: Bool, pause: Int64?)] = []
     while pass.room > 0, let key = entries[index].queue.next(at: stamp.seconds) {
       let count = pass.writes.count

@@ -39,9 +39,7 @@ struct PVCProtection: ObjectController {
 
   private var usage = Usage()
 
-  func watches(_ type: ResourceType) -> Bool {
-    [Self.pods, Self.claims].contains { $0.storagePath == type.storagePath }
-  }
+  func watches(_ type: ResourceType) -> Bool { type.isA(.pods) || type.isA(Self.claims) }
 
   func isAffected(by object: ObservedObject) -> Bool {
     object.type.storagePath == Self.claims.storagePath || usage.isUser(object.key)
@@ -50,9 +48,7 @@ struct PVCProtection: ObjectController {
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     if object.type.storagePath == Self.claims.storagePath {
-      if object.record.flatMap({ ObjectMetadata($0.value) })?.isDeleted == true {
-        queue.add(object.key)
-      }
+      if object.isTerminating { queue.add(object.key) }
       return
     }
     usage.set(object.key, using: object.record.map(Self.claims(of:)) ?? [], &queue)
@@ -116,8 +112,7 @@ struct PVProtection: ObjectController {
   func watches(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
-    let metadata = object.record.flatMap { ObjectMetadata($0.value) }
-    if metadata?.isDeleted == true { queue.add(object.key) }
+    if object.isTerminating { queue.add(object.key) }
   }
 
   mutating func reconcile(
@@ -136,9 +131,8 @@ struct VACProtection: ObjectController {
 
   private static let finalizer = "kubernetes.io/vac-protection"
   private static let classes = ResourceType.builtIn("volumeattributesclasses")
-  private static let users = ["persistentvolumes", "persistentvolumeclaims"].map {
-    ResourceType.builtIn($0)
-  }
+  private static let users = ["persistentvolumes", "persistentvolumeclaims"].map(
+    ResourceType.builtIn)
   private static let references: [PersistentVolumeClaim.Field] = [
     \.spec.volumeAttributesClassName, \.status.currentVolumeAttributesClassName,
     \.status.modifyVolumeStatus?.targetVolumeAttributesClassName,
@@ -147,14 +141,12 @@ struct VACProtection: ObjectController {
   private var usage = Usage()
 
   func watches(_ type: ResourceType) -> Bool {
-    (Self.users + [Self.classes]).contains { $0.storagePath == type.storagePath }
+    (Self.users + [Self.classes]).contains(where: type.isA)
   }
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     if object.type.storagePath == Self.classes.storagePath {
-      if object.record.flatMap({ ObjectMetadata($0.value) })?.isDeleted == true {
-        queue.add(object.key)
-      }
+      if object.isTerminating { queue.add(object.key) }
       return
     }
     let user = PersistentVolumeClaim(

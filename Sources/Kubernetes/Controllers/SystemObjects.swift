@@ -25,15 +25,12 @@ struct SystemObjects: ObjectController {
   static let serviceKeys = [serviceKey("services")] + endpointKeys
 
   private let cluster: ClusterDescription
-  /// The system objects that do not depend on the store, in dependency order.
-  private let items: [Item]
-  private let keys: Set<Bytes>
+  private let keys = Set(orderedKeys)
 
-  init(_ cluster: ClusterDescription) {
-    self.cluster = cluster
-    items = Self.always
-    keys = Set(items.map(\.key) + [Self.authenticationKey] + Self.serviceKeys)
-  }
+  /// The keys of all system objects, in dependency order.
+  private static let orderedKeys = always.map(\.key) + [authenticationKey] + serviceKeys
+
+  init(_ cluster: ClusterDescription) { self.cluster = cluster }
 
   private static func serviceKey(_ resource: ByteString) -> Bytes {
     ResourceType.builtIn(resource).key(namespace: "default", name: "kubernetes")
@@ -41,9 +38,7 @@ struct SystemObjects: ObjectController {
 
   func watches(_ type: ResourceType) -> Bool { keys.contains { $0.starts(with: type.prefix()) } }
 
-  func begin(_ queue: inout WorkQueue) {
-    for key in items.map(\.key) + [Self.authenticationKey] + Self.serviceKeys { queue.add(key) }
-  }
+  func begin(_ queue: inout WorkQueue) { for key in Self.orderedKeys { queue.add(key) } }
 
   func isAffected(by object: ObservedObject) -> Bool { keys.contains(object.key) }
 
@@ -54,7 +49,7 @@ struct SystemObjects: ObjectController {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    var items = Self.serviceKeys.contains(key) ? try service(in: view) : items
+    var items = Self.serviceKeys.contains(key) ? try service(in: view) : Self.always
     if key == Self.authenticationKey { items = Self.authentication(cluster, try view.record(key)) }
     guard let item = items.first(where: { $0.key == key }) else { return }
     guard let record = try view.record(key) else {
@@ -79,22 +74,16 @@ struct SystemObjects: ObjectController {
   }
 
   /// The objects that do not depend on the cluster's settings.
-  static var always: [Item] { namespaces + priorityClasses }
+  static let always =
+    namespaceNames.map { Item(type: .namespaces, object: named($0)) } + priorityClasses
 
   static let namespaceNames = ["default", "kube-system", "kube-public", "kube-node-lease"]
 
-  private static var namespaces: [Item] {
-    namespaceNames.map { name in
-      Item(type: .namespaces, object: named(name))
-    }
-  }
-
   private static var priorityClasses: [Item] {
-    let type = ResourceType.builtIn("priorityclasses")
     func item(_ name: ByteString, _ value: Int64, _ description: ByteString) -> Item {
       var object = PriorityClass(named(name))
       (object.value, object.description) = (value, description)
-      return Item(type: type, object: object.raw)
+      return Item(type: .priorityClasses, object: object.raw)
     }
     return [
       item(

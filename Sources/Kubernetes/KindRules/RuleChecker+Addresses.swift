@@ -6,7 +6,7 @@ package import Primitives
 extension IPAddress {
   /// Parses the forms that Kubernetes no longer accepts too: with leading zeros, or IPv4 mapped to IPv6.
   package init?(legacy text: ByteString) {
-    guard let address = IPAddress(text) ?? IPAddress(Self.withoutLeadingZeros(text)) else {
+    guard let address = IPAddress(text) ?? IPAddress(StringFormat.withoutLeadingZeros(text)) else {
       return nil
     }
     self =
@@ -16,23 +16,6 @@ extension IPAddress {
   package var family: ByteString { isVersion6 ? "IPv6" : "IPv4" }
 
   fileprivate var isMapped: Bool { isVersion6 && bits >> 32 == 0xffff }
-
-  /// Removes the leading zeros of each number in an address or a CIDR.
-  fileprivate static func withoutLeadingZeros(_ text: ByteString) -> ByteString {
-    var bytes: [UInt8] = []
-    var length = 0
-    for byte in text.utf8 {
-      if ".:/".utf8.contains(byte) {
-        length = 0
-      } else if length == 1, bytes.last == UInt8(ascii: "0") {
-        bytes.removeLast()
-      } else {
-        length += 1
-      }
-      bytes.append(byte)
-    }
-    return ByteString(decoding: bytes)
-  }
 
   /// Returns the warning for an address or a CIDR that is not in canonical form.
   package static func warning(for text: ByteString, at field: @autoclosure () -> ByteString)
@@ -82,7 +65,7 @@ extension RuleChecker {
   )
     -> IPRange?
   {
-    guard let range = IPRange(IPAddress.withoutLeadingZeros(text)) else {
+    guard let range = IPRange(StringFormat.withoutLeadingZeros(text)) else {
       invalid(field, .string(text), IPAddressText.rangeRule)
       return nil
     }

@@ -279,7 +279,8 @@ extension WebhookTests {
     let record = try #require(server.records[type.key(namespace: "default", name: "m")])
     func deletion(by program: ByteString) throws -> WriteRequest {
       var pass = ControllerPass(
-        RequestStamp(seconds: 1_800_000_000, random: 1), .kubernetes, program, StoreScan())
+        stamp: RequestStamp(seconds: 1_800_000_000, random: 1), kinds: .kubernetes,
+        storedKinds: StoredKinds(), program: program, scan: StoreScan(), observedRevision: nil)
       pass.delete(record, type, .background)
       return try #require(pass.writes.first?.write)
     }

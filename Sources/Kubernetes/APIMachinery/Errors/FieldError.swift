@@ -70,6 +70,11 @@ extension [FieldError] {
   }
 }
 
+extension [ByteString] {
+  /// The messages as one, in brackets if there are several, like apimachinery's aggregate errors.
+  package var aggregated: ByteString { count > 1 ? "[\(joined(separator: ", "))]" : first ?? "" }
+}
+
 extension FieldError {
   /// Returns the position of the field in a manifest, or that of its closest ancestor if the field is absent.
   public func position(in root: SourceNode) -> Position {

@@ -11,22 +11,15 @@ public enum LastApplied {
   /// Returns the object with `applied` recorded in the annotation. The annotation is omitted if it would exceed
   /// `annotationBytesMax`, because an API server would then reject every later update.
   public static func annotated(_ object: Value, with applied: Value) -> Value {
-    guard case .object(var root) = object, case .object(var metadata)? = root["metadata"] else {
-      fatalError("a manifest has no metadata")
-    }
-    var annotations = metadata["annotations"]?.object ?? Value.Object()
-    annotations[annotation] = nil
-    metadata["annotations"] = .object(annotations)
-    root["metadata"] = .object(metadata)
+    let rest = noted(object)
+    let annotations = rest[path: "metadata", "annotations"]?.object ?? Value.Object()
     let configuration = text(of: applied)
     let bytes = annotations.members.reduce(annotation.utf8.count + configuration.count) {
       $0 + $1.name.utf8.count + ($1.value.string?.utf8.count ?? 0)
     }
-    guard bytes <= annotationBytesMax else { return .object(root) }
-    annotations[annotation] = .string(ByteString(decoding: configuration))
-    metadata["annotations"] = .object(annotations)
-    root["metadata"] = .object(metadata)
-    return .object(root)
+    guard bytes <= annotationBytesMax else { return rest }
+    return rest.with(
+      path: ["metadata", "annotations", annotation], .string(ByteString(decoding: configuration)))
   }
 
   /// Encodes a configuration exactly as kubectl does, because kubectl compares the bytes.
@@ -34,14 +27,9 @@ public enum LastApplied {
 
   /// Returns the configuration to record, which excludes the annotation itself.
   private static func noted(_ applied: Value) -> Value {
-    guard case .object(var root) = applied, case .object(var metadata)? = root["metadata"] else {
-      fatalError("a manifest has no metadata")
+    applied.withMetadata {
+      $0["annotations"] = Value.object($0["annotations"]?.object ?? .init()).with(annotation, nil)
     }
-    var annotations = metadata["annotations"]?.object ?? Value.Object()
-    annotations[annotation] = nil
-    metadata["annotations"] = .object(annotations)
-    root["metadata"] = .object(metadata)
-    return .object(root)
   }
 
   /// Returns the last applied configuration of a stored object; nil if it is absent or unreadable.

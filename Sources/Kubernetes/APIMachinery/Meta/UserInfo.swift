@@ -62,6 +62,14 @@ public struct UserInfo: Sendable {
 }
 
 extension UserInfo {
+  package static func name(ofAccount name: ByteString, in namespace: ByteString) -> ByteString {
+    "system:serviceaccount:\(namespace):\(name)"
+  }
+
+  package static func groups(ofAccountIn namespace: ByteString) -> [ByteString] {
+    ["system:serviceaccounts", "system:serviceaccounts:\(namespace)"]
+  }
+
   /// The group of all kubelets.
   public static let nodes = "system:nodes"
   public static let nodeUserPrefix = "system:node:"

@@ -122,8 +122,7 @@ public struct APIError: Error, Hashable, Sendable {
     var seen: Set<ByteString> = []
     let all = errors.map(\.description).filter { seen.insert(ByteString($0)).inserted }
     let title = group.isEmpty ? kind : "\(kind).\(group)"
-    let list = all.count == 1 ? all[0] : "[\(all.joined(separator: ", "))]"
-    return APIError(422, "Invalid", "\(title) \"\(name)\" is invalid: \(list)", details)
+    return APIError(422, "Invalid", "\(title) \"\(name)\" is invalid: \(all.aggregated)", details)
   }
 
   /// The response body.
@@ -154,16 +153,13 @@ extension APIError.Details {
     var value = Value.Object()
     for (field, text) in [("name", name), ("group", group), ("kind", kind), ("uid", uid)]
     where !text.isEmpty { value[field] = .string(text) }
-    if !causes.isEmpty {
-      value["causes"] = .array(
-        causes.map { cause in
-          var one = Value.Object()
-          if cause.reason != .unexpected { one["reason"] = .string(cause.reason.rawValue) }
-          one["message"] = .string(cause.message)
-          if !cause.field.isEmpty { one["field"] = .string(cause.field) }
-          return .object(one)
-        })
+    let causes = causes.map { cause in
+      var one = Value.object(["message": .string(cause.message)])
+      one.setField("reason", unlessEmpty: .string(cause.reason.rawValue))
+      one.setField("field", unlessEmpty: .string(cause.field))
+      return one
     }
+    if !causes.isEmpty { value["causes"] = .array(causes) }
     if retryAfterSeconds > 0 { value["retryAfterSeconds"] = .integer(retryAfterSeconds) }
     return .object(value)
   }

@@ -34,15 +34,7 @@ public enum NameRules {
   }
 
   public static func isSubdomain(_ text: ByteString) -> Bool {
-    unsafe withBytes(text) { unsafe $0.count <= 253 && isLabels($0) }
-  }
-
-  /// Evaluates a predicate on the contiguous UTF-8 bytes of a string.
-  @inline(__always)
-  private static func withBytes(
-    _ text: ByteString, _ predicate: (UnsafeBufferPointer<UInt8>) -> Bool
-  ) -> Bool {
-    return text.withUTF8(predicate)
+    text.withUTF8 { unsafe $0.count <= 253 && isLabels($0) }
   }
 
   /// Returns whether the bytes are DNS labels separated by dots. Lengths are not checked.
@@ -62,7 +54,7 @@ public enum NameRules {
 
   /// Returns whether a string is valid as the key of a label or an annotation.
   public static func isQualifiedName(_ text: ByteString) -> Bool {
-    unsafe withBytes(text) { text in
+    text.withUTF8 { text in
       guard let slash = unsafe text.firstIndex(of: UInt8(ascii: "/")) else {
         return unsafe text.count <= 63 && isWord(text)
       }
@@ -73,7 +65,7 @@ public enum NameRules {
   }
 
   public static func errorMessages(label text: ByteString) -> [ByteString] {
-    let isLabel = unsafe withBytes(text) { text in
+    let isLabel = text.withUTF8 { text in
       unsafe text.count <= 63 && isLabels(text) && !text.contains(UInt8(ascii: "."))
     }
     if isLabel { return [] }
@@ -97,7 +89,7 @@ public enum NameRules {
   }
 
   public static func errorMessages(subdomain text: ByteString) -> [ByteString] {
-    if unsafe withBytes(text, { unsafe $0.count <= 253 && isLabels($0) }) { return [] }
+    if isSubdomain(text) { return [] }
     return (text.utf8.count > 253 ? ["must be no more than 253 characters"] : [])
       + (isLabels(text.utf8[...]) ? [] : [subdomainRule])
   }
@@ -110,9 +102,7 @@ public enum NameRules {
 
   public static func errorMessages(qualifiedName text: ByteString) -> [ByteString] {
     if isQualifiedName(text) { return [] }
-    let parts = text.split(
-      separator: "/", maxSplits: 2, omittingEmptySubsequences: false
-    ).map(ByteString.init)
+    let parts = text.parts(separatedBy: "/", maxSplits: 2)
     guard parts.count <= 2, let name = parts.last else {
       return [
         "a valid label key " + wordRule
@@ -134,7 +124,7 @@ public enum NameRules {
 
   public static func errorMessages(labelValue text: ByteString) -> [ByteString] {
     if text.isEmpty { return [] }
-    if unsafe withBytes(text, { unsafe $0.count <= 63 && isWord($0) }) { return [] }
+    if text.withUTF8({ unsafe $0.count <= 63 && isWord($0) }) { return [] }
     return (text.utf8.count > 63 ? ["must be no more than 63 bytes"] : [])
       + (isWord(text) ? [] : [labelValueRule])
   }
@@ -161,7 +151,7 @@ public enum NameRules {
 
   /// Validates a key of a ConfigMap or a Secret.
   public static func errorMessages(dataKey text: ByteString) -> [ByteString] {
-    let isKey = unsafe withBytes(text) { text in
+    let isKey = text.withUTF8 { text in
       unsafe (1...253).contains(text.count) && text[0] != UInt8(ascii: ".")
         && text.allSatisfy(isInWord)
     }
@@ -227,10 +217,8 @@ public enum NameRules {
       || byte == UInt8(ascii: ".")
   }
 
-  private static func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
-
   private static func isLowerOrDigit(_ byte: UInt8) -> Bool {
-    isDigit(byte) || (0x61...0x7a).contains(byte)
+    (0x30...0x39).contains(byte) || (0x61...0x7a).contains(byte)
   }
 
   private static func isLetterOrDigit(_ byte: UInt8) -> Bool {

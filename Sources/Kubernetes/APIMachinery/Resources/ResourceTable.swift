@@ -163,7 +163,7 @@ public struct ResourceTable: Equatable, Sendable {
   public func type(named word: ByteString) -> ResourceType? {
     let word = word.lowercased()
     if let index = Self.builtInIndexByName[word] { return types[index] }
-    let parts = word.split(separator: ".", omittingEmptySubsequences: false).map(ByteString.init)
+    let parts = word.parts(separatedBy: ".")
     func isNamed(_ type: ResourceType) -> Bool { Self.names(of: type).contains(parts[0]) }
     if parts.count == 1 { return types.first(where: isNamed) }
     func type(in group: ArraySlice<ByteString>) -> ResourceType? {

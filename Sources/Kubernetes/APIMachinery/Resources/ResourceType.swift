@@ -102,15 +102,12 @@ public struct ResourceType: Hashable, Sendable {
   public var isCustom: Bool { shared.contents.isCustom }
   /// Whether the type's CRD is being deleted, together with its custom resources.
   public var isTerminating: Bool { shared.contents.isTerminating }
-  private var customSubresources: [ByteString: [ByteString]] { shared.contents.customSubresources }
-  private var customSelectors: [ByteString: [ByteString]] { shared.contents.customSelectors }
   /// The CRD's conversion webhook; nil if all versions have the same fields.
   public var conversion: ConversionWebhook? { shared.contents.conversion }
   /// The schema of each `apiVersion` of a CRD, served or not, because objects may still be stored in any of them.
   public var schemas: [ByteString: SchemaType] { shared.contents.schemas }
   /// Identifies everything in the CRD that affects how objects are served; empty for built-in resources.
   public var specDigest: Bytes { shared.contents.specDigest }
-  private var customScales: [ByteString: ScalePaths] { shared.contents.customScales }
 
   public static let root = "/registry/"
 
@@ -131,16 +128,16 @@ public struct ResourceType: Hashable, Sendable {
 
   /// Returns the CRD's `selectableFields`, which field selectors may use besides the name and namespace.
   public func selectableFields(in version: ByteString) -> [ByteString] {
-    customSelectors[version] ?? []
+    shared.contents.customSelectors[version] ?? []
   }
 
   public func subresources(in version: ByteString) -> [ByteString] {
-    isCustom ? customSubresources[version] ?? [] : subresources
+    isCustom ? shared.contents.customSubresources[version] ?? [] : subresources
   }
 
   /// Returns the fields behind the `scale` subresource; nil if the version lacks that subresource.
   public func scalePaths(in version: ByteString) -> ScalePaths? {
-    if isCustom { return customScales[version] }
+    if isCustom { return shared.contents.customScales[version] }
     return subresources.contains("scale") ? ScalePaths() : nil
   }
 
@@ -169,7 +166,6 @@ public struct ResourceType: Hashable, Sendable {
   }
 
   private func key(_ namespace: ByteString?, _ name: ByteString) -> Bytes {
-    let (namespace, name) = (namespace, name)
     var key: Bytes = []
     key.reserveCapacity(
       shared.prefix.count + (namespace?.utf8.count ?? 0) + 1 + name.utf8.count)
@@ -209,12 +205,8 @@ public struct ResourceType: Hashable, Sendable {
       .compactMap { $0["name"]?.string }
     if versions.isEmpty, let version = spec["version"]?.string { versions = [version] }
     guard !versions.isEmpty, !group.isEmpty, !plural.isEmpty, !kind.isEmpty else { return nil }
-    var contents = Contents()
-    contents.group = group
-    contents.versions = versions
-    contents.kind = kind
+    var contents = Contents(group: group, versions: versions, kind: kind, plural: plural)
     contents.listKind = spec[path: "names", "listKind"]?.string ?? kind + "List"
-    contents.plural = plural
     contents.singular = spec[path: "names", "singular"]?.string ?? kind.lowercased()
     contents.shortNames = (spec[path: "names", "shortNames"]?.elements ?? []).compactMap(\.string)
     contents.isNamespaced = spec["scope"]?.string == "Namespaced"
@@ -225,6 +217,7 @@ public struct ResourceType: Hashable, Sendable {
       let parts = own?["subresources"] ?? sharedSubresources
       contents.customSubresources[version] = ["scale", "status"].filter { parts?[$0] != nil }
       contents.customScales[version] = parts?["scale"].map(ScalePaths.init)
+      contents.columns[version] = CustomSchema.columns(of: crd, version: version)
       let selectable = own?["selectableFields"] ?? spec["selectableFields"]
       contents.customSelectors[version] = (selectable?.elements ?? []).compactMap {
         $0["jsonPath"]?.string.map { ByteString($0.drop { $0 == "." }) }
@@ -239,11 +232,6 @@ public struct ResourceType: Hashable, Sendable {
     contents.verbs = Self.usualVerbs
     let stored = (spec["versions"]?.elements ?? []).first { $0["storage"]?.boolValue == true }
     contents.storageVersion = "\(group)/\(stored?["name"]?.string ?? versions[0])"
-    contents.isStoredAsProtobuf = false
-    contents.columns = [:]
-    for version in versions {
-      contents.columns[version] = CustomSchema.columns(of: crd, version: version)
-    }
     for (kind, schema) in CustomSchema.types(of: crd) { contents.schemas[kind.apiVersion] = schema }
     contents.deprecations = VersionDeprecation.warnings(in: spec)
     contents.specDigest = Self.specDigest(of: crd)
@@ -262,24 +250,15 @@ public struct ResourceType: Hashable, Sendable {
   package var isVirtual: Bool { storagePath.isEmpty }
 
   init(_ line: ResourceLine) {
-    var contents = Contents()
-    contents.group = line.group
-    contents.versions = [line.version]
-    contents.kind = line.kind
-    contents.listKind = line.kind + "List"
-    contents.plural = line.plural
-    contents.singular = line.singular
-    contents.isNamespaced = line.isNamespaced
-    contents.storagePath = line.storagePath
-    contents.shortNames = line.shortNames
-    contents.subresources = line.subresources
-    contents.categories = line.categories
-    contents.verbs = line.verbs.isEmpty ? Self.usualVerbs : line.verbs
-    contents.storageVersion = line.storedAs
-    contents.isStoredAsProtobuf = line.isStoredAsProtobuf
-    contents.columns = line.columns.isEmpty ? [:] : [line.version: line.columns]
-    contents.isCustom = false
-    shared = Shared(contents)
+    shared = Shared(
+      Contents(
+        group: line.group, versions: [line.version], kind: line.kind, listKind: line.kind + "List",
+        plural: line.plural, singular: line.singular, shortNames: line.shortNames,
+        isNamespaced: line.isNamespaced, storagePath: line.storagePath,
+        subresources: line.subresources, categories: line.categories,
+        verbs: line.verbs.isEmpty ? Self.usualVerbs : line.verbs, storageVersion: line.storedAs,
+        isStoredAsProtobuf: line.isStoredAsProtobuf,
+        columns: line.columns.isEmpty ? [:] : [line.version: line.columns]))
   }
 
   private static let usualVerbs = [

@@ -72,14 +72,10 @@ public final class KubernetesSchema: Sendable {
     while !isSettled {
       isSettled = true
       for (index, type) in shared.types.enumerated() where !marks[index] {
-        for field in type.fields where isFollowed(field) {
-          guard let inner = field.type.innermostStructure?.builtInIndex, marks[inner] else {
-            continue
-          }
-          marks[index] = true
-          isSettled = false
-          break
+        marks[index] = type.fields.contains {
+          isFollowed($0) && $0.type.innermostStructure?.builtInIndex.map { marks[$0] } == true
         }
+        if marks[index] { isSettled = false }
       }
     }
     return marks

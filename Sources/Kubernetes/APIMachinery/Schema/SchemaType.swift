@@ -82,9 +82,6 @@ public struct SchemaType: Hashable, Sendable {
   /// The CRD's schema for pruning, defaulting and validation; nil unless this is the type of whole custom resources.
   public var structural: StructuralSchema? { contents.structural }
 
-  /// Whether the type's CRD has CEL validation rules.
-  public var hasRules: Bool { contents.rules != nil }
-
   public var hasMessage: Bool { contents.hasMessage }
 
   /// Whether a merge replaces values of this type as a whole.
@@ -135,7 +132,6 @@ public final class SchemaFields: Sendable {
     /// The field is a map with arbitrary keys.
     static let isMap = Flags(rawValue: 8)
     static let leavesZeroOut = Flags(rawValue: 16)
-    static let isNullable = Flags(rawValue: 32)
 
     init(rawValue: UInt8) { self.rawValue = rawValue }
 
@@ -144,7 +140,6 @@ public final class SchemaFields: Sendable {
       if field.wire?.isWrapped == true { insert(.isWrapped) }
       if field.type == .any { insert(.isAny) }
       if case .map = field.type { insert(.isMap) }
-      if field.isNullable { insert(.isNullable) }
       if !field.keepsZero, field.defaultValue == nil, field.type.canBeAbsent {
         insert(.leavesZeroOut)
       }
@@ -186,8 +181,6 @@ public final class SchemaFields: Sendable {
   public func leavesZeroOut(_ fieldIndex: Int) -> Bool {
     flags[fieldIndex].contains(.leavesZeroOut)
   }
-
-  public func isNullable(_ fieldIndex: Int) -> Bool { flags[fieldIndex].contains(.isNullable) }
 
   /// Returns whether kube-apiserver omits the value, because it is equivalent to an absent field.
   public func isOmitted(_ value: Value, at fieldIndex: Int) -> Bool {

@@ -96,7 +96,7 @@ public enum StringFormat: ByteString, Sendable {
   private static func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
 
   /// Removes the leading zeros of each number in an address. Kubernetes accepts them in `ipv4` and `cidr`.
-  private static func withoutLeadingZeros(_ text: ByteString) -> ByteString {
+  package static func withoutLeadingZeros(_ text: ByteString) -> ByteString {
     let separators = ".:/".utf8
     var result: Bytes = []
     for byte in text.utf8 {

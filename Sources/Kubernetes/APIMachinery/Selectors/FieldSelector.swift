@@ -13,9 +13,7 @@ public struct FieldSelector: Hashable, Sendable {
   /// Parses the syntax of kubectl's `--field-selector`. In values, a backslash escapes `,`, `=` and `\`.
   public init(_ text: ByteString) throws(SelectionError) {
     terms = try FieldTerm.terms(text)
-    paths = terms.map { term in
-      term.field.split(separator: ".", omittingEmptySubsequences: false).map(ByteString.init)
-    }
+    paths = terms.map { $0.field.parts(separatedBy: ".") }
     for (term, path) in zip(terms, paths) where path.contains("") {
       throw SelectionError("\"\(term.field)\" is no field, such as status.phase")
     }
@@ -28,9 +26,7 @@ public struct FieldSelector: Hashable, Sendable {
   }
 
   private static func text(_ object: Value, _ path: [ByteString]) -> ByteString {
-    var value: Value? = object
-    for name in path { value = value?[name] }
-    return switch value {
+    switch object.value(at: path) {
     case .string(let text)?: text
     case .bool(let boolValue)?: boolValue ? "true" : "false"
     case .integer(let number)?: ByteString(number)

@@ -13,11 +13,6 @@ public struct FieldTerm: Hashable, Sendable {
     self.isEqual = isEqual
   }
 
-  /// Compares the values bytewise.
-  public static func == (left: FieldTerm, right: FieldTerm) -> Bool {
-    left.field == right.field && left.value == right.value && left.isEqual == right.isEqual
-  }
-
   /// Parses a field selector. In values, a backslash escapes `,`, `=` and `\`.
   public static func terms(_ selector: ByteString) throws(SelectionError) -> [FieldTerm] {
     var parts: [Substring.UTF8View] = []

@@ -188,14 +188,8 @@ public struct SchemaChecker {
   /// Checks a field's constraints besides its type: enumerations, list keys and OpenAPI validations.
   private mutating func checkFurther(_ node: SourceNode, _ field: SchemaField) {
     if !field.enumeration.isEmpty {
-      if let text = node.string {
-        checkAllowed(text, at: node.position, field.enumeration)
-      } else {
-        for element in node.elements ?? [] {
-          if let text = element.string {
-            checkAllowed(text, at: element.position, field.enumeration)
-          }
-        }
+      for node in node.elements ?? [node] {
+        if let text = node.string { checkAllowed(text, at: node.position, field.enumeration) }
       }
     }
     switch field.listType {

@@ -22,11 +22,8 @@ extension AdmissionChain {
     for list in [\PodSpec.containers, \.initContainers, \.ephemeralContainers] as [PodSpec.Field] {
       for (index, container) in spec.containers(in: list).enumerated() {
         if container.securityContext?.privileged == true {
-          errors.append(
-            .forbidden(
-              "\(path).\(list)[\(index)].\(\Container.securityContext?.privileged)",
-              "disallowed by cluster policy"
-            ))
+          let field = "\(path).\(list)[\(index)].\(\Container.securityContext?.privileged)"
+          errors.append(.forbidden(field, "disallowed by cluster policy"))
         }
         if container[\.securityContext?.windowsOptions?.hostProcess] ?? inherited == true {
           hasHostProcess = true

@@ -73,7 +73,7 @@ public struct AdmissionPolicies: Sendable {
     return stored.validating.contains { $0.mayMatch(target, subresource, operations) }
       || stored.mutating.contains { $0.mayMatch(target, subresource, operations) }
       || !Self.isConfiguration(target.type)
-        && stored.webhooks.contains { $0.mayMatch(target, subresource, operations) }
+        && stored.webhooks.contains { $0.matcher.mayMatch(target, subresource, operations) }
   }
 
   /// Returns the keys that policies and webhooks read for a request: its namespace and the policy parameters.
@@ -125,7 +125,7 @@ public struct AdmissionPolicies: Sendable {
     else { return [] }
     return stored.webhooks.filter {
       $0.isMutating == isMutating
-        && $0.mayMatch(request.target, request.subresource, [request.operation])
+        && $0.matcher.mayMatch(request.target, request.subresource, [request.operation])
     }
   }
 }

@@ -13,9 +13,7 @@ struct CertificateSubjectRestrictionPlugin: AdmissionPlugin {
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
     let user = CertificateSigningRequestSpec(chain.target.options.requester.value)
     var request = CertificateSigningRequest(object)
-    for field: CertificateSigningRequestSpec.Field in [\.username, \.uid, \.groups, \.extra] {
-      request.spec[field] = user[field]
-    }
+    request.spec = request.spec.taking(\.username, \.uid, \.groups, \.extra, from: user)
     object = request.raw
   }
 

@@ -17,10 +17,8 @@ enum LimitRanger {
         pod = defaulted(pod, item, &notes)
       }
       if notes.isEmpty { continue }
-      pod = pod.changingMetadata {
-        $0[\.annotations] = ($0[\.annotations] ?? .emptyObject)
-          .with(annotation, .string("LimitRanger plugin set: " + notes.joined(separator: "; ")))
-      }
+      pod.metadata.annotations[annotation] =
+        "LimitRanger plugin set: " + notes.joined(separator: "; ")
     }
     return pod
   }
@@ -61,31 +59,25 @@ enum LimitRanger {
   }
 
   private struct Amounts {
-    var requests: [ByteString: Quantity] = [:]
-    var limits: [ByteString: Quantity] = [:]
+    var requests = ResourceList()
+    var limits = ResourceList()
 
     /// Computes a pod's totals: the sum over its containers, or the largest init container if that is greater.
     init(ofPod containers: [Amounts], _ first: [Amounts]) {
-      let lists: [WritableKeyPath<Amounts, [ByteString: Quantity]>] = [\.requests, \.limits]
-      for list in lists {
-        for amounts in containers {
-          self[keyPath: list].merge(amounts[keyPath: list]) { $0.adding($1) }
-        }
-        for amounts in first {
-          self[keyPath: list].merge(amounts[keyPath: list]) {
-            $0.billionths < $1.billionths ? $1 : $0
-          }
-        }
+      for amounts in containers {
+        requests.add(amounts.requests)
+        limits.add(amounts.limits)
+      }
+      for amounts in first {
+        requests.raise(to: amounts.requests)
+        limits.raise(to: amounts.limits)
       }
     }
 
     init(_ resources: ResourceRequirements) {
-      for member in resources.requests.object.members {
-        requests[member.name] = Quantity(member.value.string ?? "")
-      }
-      for member in resources.limits.object.members {
-        limits[member.name] = Quantity(member.value.string ?? "")
-      }
+      (requests, limits) = (
+        ResourceList(resources.requests.raw), ResourceList(resources.limits.raw)
+      )
     }
   }
 
@@ -126,19 +118,8 @@ enum LimitRanger {
     guard WorkBudget.spend(steps: 100 * bounds) else { return [] }
     var errorMessages: [ByteString] = []
     defer { WorkBudget.charge(bytes: errorMessages.reduce(0) { $0 + $1.utf8.count }) }
-    for member in item.min.object.members {
-      guard let bound = Quantity(member.value.string ?? "") else { continue }
-      let start = "minimum \(member.name) usage per \(title) is \(bound.canonical)"
-      if let request = amounts.requests[member.name] {
-        if request.billionths < bound.billionths {
-          errorMessages.append("\(start), but request is \(request.canonical)")
-        } else if let limit = amounts.limits[member.name], limit.billionths < bound.billionths {
-          errorMessages.append("\(start), but limit is \(limit.canonical)")
-        }
-      } else {
-        errorMessages.append("\(start).  No request is specified")
-      }
-    }
+    let (requests, limits) = (("request", amounts.requests), ("limit", amounts.limits))
+    errorMessages += violations(of: item.min, "minimum", by: <, in: [requests, limits], title)
     for member in item.maxLimitRequestRatio.object.members {
       guard let bound = Quantity(member.value.string ?? "") else { continue }
       let start =
@@ -158,38 +139,36 @@ enum LimitRanger {
             + ByteString(repeating: "0", count: 6 - fraction.utf8.count) + fraction)
       }
     }
-    for member in item.max.object.members {
-      guard let bound = Quantity(member.value.string ?? "") else { continue }
-      let start = "maximum \(member.name) usage per \(title) is \(bound.canonical)"
-      if let limit = amounts.limits[member.name] {
-        if limit.billionths > bound.billionths {
-          errorMessages.append("\(start), but limit is \(limit.canonical)")
-        } else if let request = amounts.requests[member.name], request.billionths > bound.billionths
-        {
-          errorMessages.append("\(start), but request is \(request.canonical)")
-        }
-      } else {
-        errorMessages.append("\(start).  No limit is specified")
-      }
-    }
+    errorMessages += violations(of: item.max, "maximum", by: >, in: [limits, requests], title)
     return errorMessages
   }
 
   private static func errorMessages(ofClaim amounts: Amounts, _ item: LimitRangeItem)
     -> [ByteString]
   {
-    guard let request = amounts.requests["storage"] else { return [] }
-    var errorMessages: [ByteString] = []
-    for (bounds, word) in [(item.min, "minimum"), (item.max, "maximum")] {
-      guard let bound = Quantity(bounds.raw.string("storage")) else { continue }
-      let isKept =
-        word == "minimum"
-        ? request.billionths >= bound.billionths : request.billionths <= bound.billionths
-      if isKept { continue }
-      errorMessages.append(
-        "\(word) storage usage per PersistentVolumeClaim is \(bound.canonical), but request is "
-          + request.canonical)
+    if amounts.requests["storage"] == nil { return [] }
+    let (lists, title) = ([("request", amounts.requests)], item.type)
+    let (least, most) = (item.min.raw.string("storage"), item.max.raw.string("storage"))
+    return violations(of: ["storage": least.raw], "minimum", by: <, in: lists, title)
+      + violations(of: ["storage": most.raw], "maximum", by: >, in: lists, title)
+  }
+
+  /// Reports, for each bound, the first list that is beyond it. The first list must have the resource.
+  private static func violations(
+    of bounds: MapView<Value>, _ word: ByteString, by isBeyond: (Int128, Int128) -> Bool,
+    in lists: [(ByteString, ResourceList)], _ title: ByteString
+  ) -> [ByteString] {
+    bounds.compactMap { name, value in
+      guard let bound = Quantity(value.string ?? "") else { return nil }
+      let start = "\(word) \(name) usage per \(title) is \(bound.canonical)"
+      if lists[0].1[name] == nil { return "\(start).  No \(lists[0].0) is specified" }
+      for (noun, list) in lists {
+        guard let amount = list[name], isBeyond(amount.billionths, bound.billionths) else {
+          continue
+        }
+        return "\(start), but \(noun) is \(amount.canonical)"
+      }
+      return nil
     }
-    return errorMessages
   }
 }

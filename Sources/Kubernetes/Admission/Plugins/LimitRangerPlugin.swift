@@ -23,8 +23,7 @@ struct LimitRangerPlugin: AdmissionPlugin {
     let messages = LimitRanger.errorMessages(
       about: object, chain.target.type, chain.objects(.limitRanges))
     if messages.isEmpty { return [] }
-    throw chain.forbidden(
-      messages.count == 1 ? messages[0] : "[\(messages.joined(separator: ", "))]")
+    throw chain.forbidden(messages.aggregated)
   }
 }
 

@@ -74,7 +74,7 @@ struct NodeRestriction: Sendable {
   }
 
   private func checkEviction(of pod: Value?) throws(APIError) {
-    guard let pod else { throw NodeRules.missingPod(target.name) }
+    guard let pod else { throw NodeRules.missing(.pods, target.name) }
     if isOnNode(pod) { return }
     throw forbidden("node \(node) can only evict pods with spec.nodeName set to itself")
   }
@@ -135,12 +135,7 @@ struct NodeRestriction: Sendable {
     if reference.blockOwnerDeletion == true {
       throw forbidden("\(title) must not set blockOwnerDeletion on an owner reference")
     }
-    guard let owner else {
-      var error = APIError.notFound(.builtIn("nodes"), node)
-      error.message = "node \(GoText.quoted(node)) not found"
-      error.details?.kind = "node"
-      throw error
-    }
+    guard let owner else { throw NodeRules.missing(.nodes, node) }
     let uid = owner.metadata.text(\.uid)
     if uid != reference.text(\.uid) {
       throw forbidden("node \(node) UID mismatch: expected \(reference.text(\.uid)) got \(uid)")

@@ -24,7 +24,9 @@ struct NodeTokenRules {
     if uid.isEmpty {
       throw chain.forbidden("node requested token with a pod binding without a uid")
     }
-    guard let pod = try chain.storedObject(.pods, name) else { throw NodeRules.missingPod(name) }
+    guard let pod = try chain.storedObject(.pods, name) else {
+      throw NodeRules.missing(.pods, name)
+    }
     if pod.metadata.text(\.uid) != uid {
       throw chain.forbidden(
         "the UID in the bound object reference (\(uid)) does not match the UID in record. The object "

@@ -17,15 +17,15 @@ struct PriorityPlugin: AdmissionPlugin {
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {
     guard chain.target.type.isA(.pods) else { return }
     try object.withSpec { (spec) throws(APIError) in
-      let classes = chain.objects(.priorityClasses).map(PriorityClass.init(raw:))
       let name = spec.priorityClassName
-      var found: PriorityClass?
-      if name.isEmpty {
-        found = classes.filter { $0.globalDefault }
-          .min { $0.value < $1.value }
-      } else {
-        found = classes.first { $0.metadata.text(\.name) == name }
-        if found == nil { throw chain.forbidden("no PriorityClass with name \(name) was found") }
+      let found =
+        name.isEmpty
+        ? globalDefault(chain)
+        : chain.objects(.priorityClasses).first { $0.metadata.text(\.name) == name }.map {
+          PriorityClass($0)
+        }
+      if found == nil, !name.isEmpty {
+        throw chain.forbidden("no PriorityClass with name \(name) was found")
       }
       let priority = found?.value ?? 0
       if let given = spec[\.priority]?.integerValue, given != priority {
@@ -47,21 +47,19 @@ struct PriorityPlugin: AdmissionPlugin {
   }
 
   func validate(_ object: Value, _ chain: AdmissionChain) throws(APIError) -> [ByteString] {
-    guard chain.target.type.isA(.priorityClasses), PriorityClass(object).globalDefault else {
-      return []
-    }
-    let defaults = chain.objects(.priorityClasses).map(PriorityClass.init(raw:)).filter {
-      $0.globalDefault
-    }
-    guard let other = defaults.min(by: { $0.value < $1.value })?.metadata.text(\.name),
-      other != chain.target.name
+    guard chain.target.type.isA(.priorityClasses), PriorityClass(object).globalDefault,
+      let other = globalDefault(chain)?.metadata.text(\.name), other != chain.target.name
     else { return [] }
     throw chain.forbidden(
       "PriorityClass \(other) is already marked as default. Only one default can exist")
   }
-}
 
-extension PriorityPlugin {
+  private func globalDefault(_ chain: AdmissionChain) -> PriorityClass? {
+    chain.objects(.priorityClasses).map { PriorityClass($0) }.filter { $0.globalDefault }.min {
+      $0.value < $1.value
+    }
+  }
+
   var updates: [ByteString] { [""] }
 
   func requiredKeys(forUpdateOf target: WriteTarget, _ subresource: ByteString) -> [Bytes] {

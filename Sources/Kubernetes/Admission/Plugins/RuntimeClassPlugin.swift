@@ -29,20 +29,16 @@ struct RuntimeClassPlugin: AdmissionPlugin {
         }
         spec[\.overhead] = overhead
       }
-      let wanted = runtime.scheduling?.nodeSelector.object.members ?? []
-      if !wanted.isEmpty {
-        var selector = spec.nodeSelector.object
-        for member in wanted {
-          if let given = selector[member.name], given != member.value {
-            throw chain.forbidden(
-              "conflict: runtimeClass.scheduling.nodeSelector[\(member.name)] = "
-                + "\(member.value.string ?? ""); pod.spec.nodeSelector[\(member.name)] = "
-                + "\(given.string ?? "")")
-          }
-          selector[member.name] = member.value
+      var selector = spec.nodeSelector
+      for (key, wanted) in runtime.scheduling?.nodeSelector ?? [:] {
+        if let given = selector[key], given != wanted {
+          throw chain.forbidden(
+            "conflict: runtimeClass.scheduling.nodeSelector[\(key)] = \(wanted); "
+              + "pod.spec.nodeSelector[\(key)] = \(given)")
         }
-        spec[\.nodeSelector] = .object(selector)
+        selector[key] = wanted
       }
+      if !selector.isEmpty { spec.nodeSelector = selector }
       let known = Set(spec.tolerations)
       let added = (runtime.scheduling?.tolerations ?? []).filter { !known.contains($0) }
       if !added.isEmpty { spec.tolerations += added }

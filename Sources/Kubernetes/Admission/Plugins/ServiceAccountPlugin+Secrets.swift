@@ -33,10 +33,8 @@ extension ServiceAccountPlugin {
   )
     throws(APIError) -> [ByteString]
   {
-    let (name, uses) = (
-      Pod(pod).spec.text(\.serviceAccountName),
-      Self.uses(in: pod, \.ephemeralContainers, "ephemeral container")
-    )
+    let name = Pod(pod).spec.text(\.serviceAccountName)
+    let uses = Self.uses(in: pod, \.ephemeralContainers, "ephemeral container")
     if uses.isEmpty { return [] }
     guard let account = try chain.storedObject(.serviceAccounts, name) else {
       throw Self.missingAccount(name, chain)
@@ -51,19 +49,14 @@ extension ServiceAccountPlugin {
     return ["1", "t", "T", "true", "True", "TRUE"].contains(text)
   }
 
+  private typealias Use = (user: ByteString, secret: ByteString)
+
   /// Returns the Secrets in the environment of one list of containers.
-  private static func uses(in pod: Value, _ list: PodSpec.Field, _ title: ByteString) -> [(
-    user: ByteString, secret: ByteString
-  )] {
+  private static func uses(in pod: Value, _ list: PodSpec.Field, _ title: ByteString) -> [Use] {
     Pod(pod).spec.containers(in: list).flatMap { container in
       let user = "\(title) \(container.text(\.name)) with"
-      let variables = container.env.compactMap { variable in
-        variable[\.valueFrom?.secretKeyRef].map {
-          (
-            "\(user) envVar \(variable.text(\.name)) referencing",
-            SecretKeySelector($0).text(\.name)
-          )
-        }
+      let variables = container.env.filter { $0[\.valueFrom?.secretKeyRef] != nil }.map {
+        ("\(user) envVar \($0.text(\.name)) referencing", $0.text(\.valueFrom?.secretKeyRef?.name))
       }
       return variables
         + container.envFrom.compactMap { $0[\.secretRef] }.map {
@@ -72,9 +65,7 @@ extension ServiceAccountPlugin {
     }
   }
 
-  private func check(
-    _ uses: [(user: ByteString, secret: ByteString)], _ account: Value, _ chain: AdmissionChain
-  ) throws(APIError) {
+  private func check(_ uses: [Use], _ account: Value, _ chain: AdmissionChain) throws(APIError) {
     let listed = Set(ServiceAccount(account).secrets.map { $0.text(\.name) })
     guard let use = uses.first(where: { !listed.contains($0.secret) }) else { return }
     throw chain.forbidden(

@@ -30,9 +30,7 @@ public final class WebhookDispatcher: @unchecked Sendable {
         replies.append(reply)
       } else {
         // The offset keeps these UIDs distinct from the other values that are derived from the request's random bits.
-        let random = stamp.numbered(1 << 32 + received.count + pendingCalls.count).random
-        call.uid = RequestStamp.uniqueIdentifier(
-          UInt64(truncatingIfNeeded: random >> 64), UInt64(truncatingIfNeeded: random))
+        call.uid = stamp.numbered(1 << 32 + received.count + pendingCalls.count).uniqueIdentifier
         pendingCalls.append(call)
       }
     }

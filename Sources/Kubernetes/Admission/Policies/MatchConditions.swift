@@ -1,5 +1,6 @@
 internal import Authorization
 internal import APITypes
+internal import APIMachinery
 internal import CEL
 internal import Documents
 internal import Primitives
@@ -24,6 +25,12 @@ struct MatchConditions: Sendable {
     }
   }
 
+  func errors(at list: ByteString) -> [FieldError] {
+    expressions.enumerated().flatMap {
+      $1.errors(at: "\(list)[\($0)].\(\MatchCondition.expression)")
+    }
+  }
+
   func outcome(_ scope: AdmissionScope) -> Outcome {
     if expressions.isEmpty { return .met }
     return scope.withBudget(Self.cost) {
@@ -37,9 +44,7 @@ struct MatchConditions: Sendable {
           failures.append(failure.message)
         }
       }
-      if failures.isEmpty { return .met }
-      return .failed(
-        failures.count == 1 ? failures[0] : "[\(failures.joined(separator: ", "))]")
+      return failures.isEmpty ? .met : .failed(failures.aggregated)
     }
   }
 }

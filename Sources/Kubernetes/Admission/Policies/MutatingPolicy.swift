@@ -152,10 +152,7 @@ extension Value {
       WorkBudget.charge(bytes: bytes.count)
       self = .string(ByteString(Base64.encoded(bytes)))
     case .list(let list):
-      var elements: [Value] = []
-      elements.reserveCapacity(list.count)
-      for element in try list.elements() { elements.append(try Value(evaluated: element)) }
-      self = .array(elements)
+      self = .array(try list.elements().map(Value.init(evaluated:)))
     case .map(let map):
       var members: [Value.Object.Member] = []
       members.reserveCapacity(map.count)

@@ -33,8 +33,8 @@ extension AdmissionAttributes {
 
   private static func user(_ account: (namespace: ByteString, name: ByteString)) -> UserInfo {
     var user = UserInfo()
-    user.name = "system:serviceaccount:\(account.namespace):\(account.name)"
-    user.groups = ["system:serviceaccounts", "system:serviceaccounts:\(account.namespace)"]
+    user.name = UserInfo.name(ofAccount: account.name, in: account.namespace)
+    user.groups = UserInfo.groups(ofAccountIn: account.namespace)
     return user
   }
 

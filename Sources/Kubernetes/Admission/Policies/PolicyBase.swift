@@ -32,10 +32,7 @@ struct PolicyBase: Sendable {
     var names = AdmissionExpression.Names()
     names.hasParameters = parameterKind != nil
     conditions = MatchConditions(spec.matchConditions, names)
-    var errors = conditions.expressions.enumerated().flatMap { index, expression in
-      expression.errors(
-        at: "\(\Policy.spec.matchConditions)[\(index)].\(\MatchCondition.expression)")
-    }
+    var errors = conditions.errors(at: "\(\Policy.spec.matchConditions)")
     var variables: [ByteString: AdmissionExpression] = [:]
     let written = spec.variables
     if written.count > Self.variablesMax {

@@ -14,16 +14,6 @@ struct PolicyEvaluation {
   private(set) var warnings: [ByteString] = []
   private(set) var rejection: APIError?
 
-  init(
-    request: AdmissionAttributes, namespace: Value?, records: [Bytes: StoredRecord],
-    annotations: AuditAnnotations?
-  ) {
-    self.request = request
-    self.namespace = namespace
-    self.records = records
-    self.annotations = annotations
-  }
-
   private static let codes = [
     "Unauthorized": 401, "Forbidden": 403, "RequestEntityTooLarge": 413,
   ]

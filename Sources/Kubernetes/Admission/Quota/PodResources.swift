@@ -1,6 +1,7 @@
 internal import Authorization
 internal import APITypes
 internal import Documents
+internal import Kinds
 internal import Primitives
 
 /// Computes a pod's usage by quota resource name.
@@ -32,7 +33,7 @@ enum PodResources {
     let ownNames = [\ResourceRequirements.requests, \.limits].flatMap {
       ResourceList(pod.spec.resources?[$0]).names
     }
-    if ownNames.contains(where: isPodLevel) { return nil }
+    if ownNames.contains(where: ContainerResources.isPodLevel) { return nil }
     let containers = pod.spec.containers + pod.spec.initContainers
     let errorMessages = required.filter(isLimited).compactMap { name -> ByteString? in
       let list: ResourceRequirements.Field = name.hasPrefix("limits.") ? \.limits : \.requests
@@ -42,10 +43,6 @@ enum PodResources {
       return silent.isEmpty ? nil : "\(name) for: \(silent.joined(separator: ","))"
     }
     return errorMessages.isEmpty ? nil : "must specify " + errorMessages.joined(separator: "; ")
-  }
-
-  private static func isPodLevel(_ name: ByteString) -> Bool {
-    ["cpu", "memory"].contains(name) || name.hasPrefix("hugepages-")
   }
 
   /// Returns a pod's effective `requests` or `limits`: the sum over its containers, or the init peak if that is
@@ -89,7 +86,7 @@ enum PodResources {
     }
     total.raise(to: initPeak)
     let own = ResourceList(pod.spec.resources?[list])
-    for name in own.names where isPodLevel(name) { total[name] = own[name] }
+    for name in own.names where ContainerResources.isPodLevel(name) { total[name] = own[name] }
     var overhead = ResourceList(pod.spec[\.overhead])
     // Overhead is added only to limits that are set.
     if isLimit { overhead = overhead.filter { (total[$0]?.billionths ?? 0) > 0 } }

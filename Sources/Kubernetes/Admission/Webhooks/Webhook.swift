@@ -20,7 +20,7 @@ struct Webhook: Sendable {
   let ignoresFailures: Bool
   let supportsDryRun: Bool
   let allowsReinvocation: Bool
-  private let matcher: RequestMatcher
+  let matcher: RequestMatcher
   private let conditions: MatchConditions
 
   init(_ webhook: MutatingWebhook, in configuration: MutatingWebhookConfiguration) {
@@ -48,17 +48,7 @@ struct Webhook: Sendable {
 
   /// Returns the validation errors of the match conditions. `field` is the webhook's path in its configuration.
   func errors(at field: ByteString) -> [FieldError] {
-    conditions.expressions.enumerated().flatMap { index, expression in
-      expression.errors(
-        at: "\(field).\(\MutatingWebhook.matchConditions)[\(index)].\(\MatchCondition.expression)")
-    }
-  }
-
-  /// Whether the webhook may match a request, without examining the request's objects.
-  func mayMatch(
-    _ target: WriteTarget, _ subresource: ByteString, _ operations: [AdmissionAttributes.Operation]
-  ) -> Bool {
-    matcher.mayMatch(target, subresource, operations)
+    conditions.errors(at: "\(field).\(\MutatingWebhook.matchConditions)")
   }
 
   /// Returns the call for a request, or nil if the webhook does not match.

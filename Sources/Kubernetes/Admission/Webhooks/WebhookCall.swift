@@ -19,13 +19,9 @@ public struct WebhookCall: WebhookRequest {
 
   /// Whether a reply to `other` is also valid for this call.
   func isSame(as other: WebhookCall) -> Bool {
-    func isSame(_ value: Value?, _ other: Value?) -> Bool {
-      guard let value, let other else { return value == nil && other == nil }
-      return value == other
-    }
-    return webhook.identity == other.webhook.identity && matched == other.matched
+    webhook.identity == other.webhook.identity && matched == other.matched
       && request.operation == other.request.operation
-      && isSame(request.object, other.request.object) && isSame(request.old, other.request.old)
+      && request.object == other.request.object && request.old == other.request.old
   }
 
   /// The fields of an `AdmissionRequest` and their nested fields, in kube-apiserver's order.

@@ -62,10 +62,7 @@ public struct AuditRecord: Sendable {
     self.addresses = addresses()
     self.received = received
     let isLong = userAgent.count > Self.userAgentMax
-    self.userAgent =
-      isLong
-      ? ByteString(ByteString(userAgent.prefix(Self.userAgentMax)))
-        + "...TRUNCATED" : userAgent
+    self.userAgent = isLong ? userAgent.prefix(Self.userAgentMax) + "...TRUNCATED" : userAgent
     isSecret = Self.isSecret(request)
     // Values written through the etcd API are opaque and may hold secrets, so they are never logged.
     level = isSecret || request.isEtcdCall ? .metadata : rule.level
@@ -106,7 +103,8 @@ public struct AuditRecord: Sendable {
       * (failure?.message.utf8.count ?? 0)
   }
 
-  /// MARK: Recording
+  // MARK: Recording
+
   public mutating func setDecision(_ isAllowed: Bool, because reason: ByteString) {
     decision = (isAllowed, reason)
   }

@@ -41,9 +41,7 @@ struct AuditRule: Sendable {
     verbs = try fields.strings("verbs")
     namespaces = try fields.strings("namespaces")
     paths = try fields.strings("nonResourceURLs")
-    var resources: [Resources] = []
-    for element in try fields.nodes("resources") { resources.append(try Self.resources(element)) }
-    self.resources = resources
+    resources = try fields.nodes("resources").map(Self.resources)
     let isAboutObjects = !resources.isEmpty || !namespaces.isEmpty
     if !paths.isEmpty, isAboutObjects {
       throw SyntaxError(node.position, "a rule is about resources or about nonResourceURLs")

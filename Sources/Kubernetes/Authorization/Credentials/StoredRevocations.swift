@@ -23,10 +23,7 @@ public struct StoredRevocations: Hashable, Sendable {
   }
 
   public var encoded: Bytes {
-    var users = Value.Object()
-    for (user, cutoff) in notBefore.sorted(by: { $0.key < $1.key }) {
-      users[user] = .integer(cutoff)
-    }
+    let users = Value.Object(keepingLast: notBefore.map { .init($0, .integer($1)) })
     return Value.object(["users": .object(users)]).json
   }
 

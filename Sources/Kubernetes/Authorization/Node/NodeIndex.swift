@@ -121,7 +121,6 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
   package var nodeNames: Set<ByteString> { Set(boundObjects.values.map(\.node)) }
 
   public func isReferenced(_ key: Bytes, by node: ByteString) -> Bool {
-    let node = node
     if boundObjects[key]?.node == node { return true }
     guard let references = references[node] else { return false }
     if references[key] != nil { return true }

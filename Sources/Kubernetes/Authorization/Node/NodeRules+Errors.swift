@@ -15,11 +15,11 @@ extension NodeRules {
     "can only access \(kind) with the same name as the requesting node"
   }
 
-  /// The error for a token request or eviction that refers to a missing pod.
-  public static func missingPod(_ name: ByteString) -> APIError {
-    var error = APIError.notFound(.builtIn("pods"), name)
-    error.message = "pod \(GoText.quoted(name)) not found"
-    error.details?.kind = "pod"
+  /// The error for a kubelet's request that refers to a missing pod or node.
+  public static func missing(_ type: ResourceType, _ name: ByteString) -> APIError {
+    var error = APIError.notFound(type, name)
+    error.message = "\(type.singular) \(GoText.quoted(name)) not found"
+    error.details?.kind = type.singular
     return error
   }
 }

@@ -102,8 +102,7 @@ public struct Impersonation: Sendable {
 
   /// The namespace and name, if the user is a service account.
   private var account: (namespace: ByteString, name: ByteString)? {
-    let parts = wanted.name.split(separator: ":", omittingEmptySubsequences: false).map(
-      ByteString.init)
+    let parts = wanted.name.parts(separatedBy: ":")
     guard parts.count == 4, parts[0] == "system", parts[1] == "serviceaccount",
       NamespaceName.errorMessage(parts[2]) == nil, NameRules.isSubdomain(parts[3])
     else { return nil }
@@ -135,9 +134,7 @@ public struct Impersonation: Sendable {
     var requester = wanted
     if let account {
       if wanted.groups.isEmpty {
-        requester.groups = [
-          "system:serviceaccounts", "system:serviceaccounts:\(account.namespace)",
-        ]
+        requester.groups = UserInfo.groups(ofAccountIn: account.namespace)
       }
       try check("serviceaccounts", account.name, group: mode.group, in: account.namespace)
     } else if let node, mode == .node {

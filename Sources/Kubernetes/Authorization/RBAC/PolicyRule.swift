@@ -37,13 +37,6 @@ public struct PolicyRule: Hashable, Sendable {
       resourceNames: rule.resourceNames.strings, nonResourceURLs: rule.nonResourceURLs.strings)
   }
 
-  /// Compares the strings bytewise.
-  public static func == (left: PolicyRule, right: PolicyRule) -> Bool {
-    zip(left.fields, right.fields).allSatisfy { $0.value == $1.value }
-  }
-
-  public func hash(into hasher: inout Hasher) { hasher.combine(value) }
-
   public static func all(of role: Value) -> [PolicyRule] {
     ClusterRole(role).rules.map(PolicyRule.init)
   }

@@ -68,13 +68,8 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
   // MARK: Updates
 
-  private static let clusterRoles = ResourceType.builtIn("clusterroles")
-  private static let clusterRoleBindings = ResourceType.builtIn("clusterrolebindings")
-  private static let namespacedRoles = ResourceType.builtIn("roles")
-  private static let namespacedBindings = ResourceType.builtIn("rolebindings")
-
-  public static let types = [
-    clusterRoles, namespacedRoles, clusterRoleBindings, namespacedBindings,
+  public static let types: [ResourceType] = [
+    .clusterRoles, .roles, .clusterRoleBindings, .roleBindings,
   ]
 
   public mutating func update(_ key: Bytes, _ value: Bytes?) {
@@ -184,24 +179,6 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
   // MARK: Decisions
 
-  /// Visits the user's bindings, cluster-wide ones first, until `body` returns false. A binding is visited once for
-  /// each matching subject.
-  private func visit(
-    _ user: UserInfo, in namespace: ByteString, _ body: (Grant) -> Bool
-  ) {
-    let userName = user.name
-    if !(users[userName]?.everywhere.allSatisfy(body) ?? true) { return }
-    for group in user.groups {
-      if !(groups[group]?.everywhere.allSatisfy(body) ?? true) { return }
-    }
-    if namespace.isEmpty { return }
-    let scope = namespace
-    if !(users[userName]?.inNamespaces[scope]?.allSatisfy(body) ?? true) { return }
-    for group in user.groups {
-      if !(groups[group]?.inNamespaces[scope]?.allSatisfy(body) ?? true) { return }
-    }
-  }
-
   /// Whether a role of the user allows the request. Cost: a few hundred nanoseconds for few bindings; no allocation.
   public func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool {
     if user.isAdministrator { return true }
@@ -255,15 +232,12 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     }
   }
 
-  /// Returns the user's bindings without duplicates.
+  /// Returns the user's bindings without duplicates, cluster-wide ones first.
   private func grants(of user: UserInfo, in namespace: ByteString) -> [Grant] {
-    var grants: [Grant] = []
+    let subjects = ([users[user.name]] + user.groups.map { groups[$0] }).compactMap(\.self)
+    let lists = subjects.map(\.everywhere) + subjects.compactMap { $0.inNamespaces[namespace] }
     var seen: Set<Int> = []
-    visit(user, in: namespace) { grant in
-      if seen.insert(grant.binding).inserted { grants.append(grant) }
-      return true
-    }
-    return grants
+    return lists.joined().filter { seen.insert($0.binding).inserted }
   }
 
   /// Names the missing roles that the user's bindings refer to; empty if there are none.
@@ -274,11 +248,9 @@ public struct RBACIndex: Authorizer, ObjectIndex {
       let role = roles[grant.role]
       if role.exists || !seen.insert(grant.role).inserted { continue }
       let kind = role.name.namespace.isEmpty ? "clusterrole" : "role"
-      let text =
-        "\(kind).\(Self.clusterRoles.group) \(GoText.quoted(role.name.name)) not found"
-      missing.append(text)
+      missing.append("\(kind).\(BootstrapPolicy.group) \(GoText.quoted(role.name.name)) not found")
     }
-    return missing.count > 1 ? "[\(missing.joined(separator: ", "))]" : missing.first ?? ""
+    return missing.aggregated
   }
 
   public func rules(

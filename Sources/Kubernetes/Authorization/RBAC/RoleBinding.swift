@@ -23,7 +23,7 @@ struct RoleBinding: Sendable {
       case "ServiceAccount":
         let own = subject.text(\.namespace, or: namespace)
         if own.isEmpty { return nil }
-        name = "system:serviceaccount:\(own):\(title)"
+        name = UserInfo.name(ofAccount: title, in: own)
         title += "/\(own)"
       default: return nil
       }
@@ -52,19 +52,13 @@ struct RoleBinding: Sendable {
   }
 
   var distinctSubjects: [Subject] {
-    var seen: Set<[ByteString]> = []
-    return subjects.filter {
-      seen.insert([$0.name, $0.isGroup ? "Group" : ""]).inserted
-    }
+    var seen: Set<AccessSubject> = []
+    return subjects.filter { seen.insert(AccessSubject($0.name, isGroup: $0.isGroup)).inserted }
   }
 
   /// Describes the binding, its role, and the first subject that matches the user.
   func description(for user: UserInfo) -> ByteString {
-    let subject = subjects.first { subject in
-      subject.isGroup
-        ? user.groups.contains { $0 == subject.name }
-        : user.name == subject.name
-    }
+    let subject = subjects.first { AccessSubject($0.name, isGroup: $0.isGroup).includes(user) }
     let title =
       namespace.isEmpty
       ? "ClusterRoleBinding \(GoText.quoted(name))"

@@ -12,7 +12,7 @@ package struct AccessSubject: Hashable, Comparable, Sendable {
   }
 
   package init(account: ByteString, in namespace: ByteString) {
-    self.init("system:serviceaccount:\(namespace):\(account)")
+    self.init(UserInfo.name(ofAccount: account, in: namespace))
   }
 
   package var account: (namespace: ByteString, name: ByteString)? {
@@ -29,9 +29,7 @@ package struct AccessSubject: Hashable, Comparable, Sendable {
   /// Returns the user, or a nameless member of the group, with the groups that the server adds.
   package func user(in groups: [ByteString] = []) -> UserInfo {
     if isGroup { return UserInfo("", groups: [name] + groups) }
-    let implied = account.map {
-      ["system:serviceaccounts", "system:serviceaccounts:\($0.namespace)"]
-    }
+    let implied = account.map { UserInfo.groups(ofAccountIn: $0.namespace) }
     return UserInfo(name, groups: groups + (implied ?? []))
   }
 

@@ -102,36 +102,28 @@ public struct Review: Sendable {
 
   private func validateAccess(_ review: Value) throws(APIError) {
     let spec = SubjectAccessReview(review).spec
-    let isAboutSelf = resource.name == "selfsubjectaccessreviews"
-    var errors = Self.errors(spec, isAboutSelf: isAboutSelf)
+    var checker = RuleChecker(root: review)
+    checker.inside(\SubjectAccessReview.spec) { check(spec, &$0) }
     let metadata = ObjectDefaults.normalized(
       SubjectAccessReview(review)[\.metadata] ?? .emptyObject, EmbeddedResources.metadataType)
     var others = ObjectMeta(metadata).changed { $0.managedFields = [] }
     if namespace != nil { others.namespace = "" }
     if !others.isEmpty {
-      errors.append(
-        .invalid(
-          \SubjectAccessReview.metadata, metadata,
-          namespace == nil ? "must be empty" : "must be empty except for namespace"))
+      let rule = namespace == nil ? "must be empty" : "must be empty except for namespace"
+      checker.invalid(\SubjectAccessReview.metadata, metadata, rule)
     }
-    if let namespace {
-      if spec[\.nonResourceAttributes] != nil {
-        errors.append(
-          .invalid(
-            \SubjectAccessReview.spec.nonResourceAttributes, Self.attributes(spec),
-            "disallowed on this kind of request"))
-      }
-      let named = spec.text(\.resourceAttributes?.namespace)
-      if spec[\.resourceAttributes] != nil, named != namespace {
-        errors.append(
-          .invalid(
-            \SubjectAccessReview.spec.resourceAttributes?.namespace, .string(named),
-            "must match metadata.namespace"))
-      }
+    if namespace != nil, spec[\.nonResourceAttributes] != nil {
+      let field = \SubjectAccessReview.spec.nonResourceAttributes
+      checker.invalid(field, Self.attributes(spec), "disallowed on this kind of request")
     }
-    if !errors.isEmpty {
+    let named = spec.text(\.resourceAttributes?.namespace)
+    if let namespace, spec[\.resourceAttributes] != nil, named != namespace {
+      let field = \SubjectAccessReview.spec.resourceAttributes?.namespace
+      checker.invalid(field, named.raw, "must match metadata.namespace")
+    }
+    if !checker.errors.isEmpty {
       // kube-apiserver omits the kind in this error.
-      throw .invalid(group: resource.group, kind: "", name: "", errors)
+      throw .invalid(group: resource.group, kind: "", name: "", checker.errors)
     }
   }
 
@@ -156,30 +148,25 @@ public struct Review: Sendable {
     return user
   }
 
-  private static func errors(_ spec: SubjectAccessReviewSpec, isAboutSelf: Bool) -> [FieldError] {
-    var errors: [FieldError] = []
+  private func check(_ spec: SubjectAccessReviewSpec, _ checker: inout RuleChecker) {
     let hasPath = spec[\.nonResourceAttributes] != nil
     if spec[\.resourceAttributes] != nil, hasPath {
-      errors.append(
-        .invalid(
-          \SubjectAccessReview.spec.nonResourceAttributes, attributes(spec),
-          "cannot be specified in combination with resourceAttributes"))
+      let rule = "cannot be specified in combination with resourceAttributes"
+      checker.invalid(\SubjectAccessReviewSpec.nonResourceAttributes, Self.attributes(spec), rule)
     } else if spec[\.resourceAttributes] == nil, !hasPath {
-      errors.append(
-        .invalid(
-          \SubjectAccessReview.spec.resourceAttributes, .null,
-          "exactly one of nonResourceAttributes or resourceAttributes must be specified"))
+      let rule = "exactly one of nonResourceAttributes or resourceAttributes must be specified"
+      checker.invalid(\.resourceAttributes, of: spec, rule)
     }
-    for field in [\.fieldSelector, \.labelSelector] as [ResourceAttributes.Field] {
-      guard let selector = spec.resourceAttributes?[field] else { continue }
-      errors += ReviewSelector.errors(in: selector, named: field.fieldPath)
+    checker.ifSet(\.resourceAttributes?.fieldSelector, of: spec) {
+      $0.checkReviewSelector(.init($1.raw), selectsLabels: false)
     }
-    if !isAboutSelf, spec.text(\.user).isEmpty, spec.groups.isEmpty {
-      errors.append(
-        .invalid(
-          \SubjectAccessReview.spec.user, "", "at least one of user or group must be specified"))
+    checker.ifSet(\.resourceAttributes?.labelSelector, of: spec) {
+      $0.checkReviewSelector($1, selectsLabels: true)
     }
-    return errors
+    if resource.name != "selfsubjectaccessreviews", spec.text(\.user).isEmpty, spec.groups.isEmpty {
+      checker.invalid(
+        \SubjectAccessReviewSpec.user, "", "at least one of user or group must be specified")
+    }
   }
 
   /// The non-resource attributes under their Go field names, as kube-apiserver's errors show them.
@@ -209,13 +196,29 @@ public struct Review: Sendable {
     status[\.nonResourceRules] = .array(paths.map(\.value))
     status.incomplete = incompletenessReason != nil
     let problems = [incompletenessReason ?? "", resolutionError].filter { !$0.isEmpty }
-    if !problems.isEmpty {
-      status.evaluationError =
-        problems.count == 1 ? problems[0] : "[\(problems.joined(separator: ", "))]"
-    }
+    status.evaluationError = problems.aggregated
     return GenericObject {
       ($0.apiVersion, $0.kind) = (resource.apiVersion, resource.kind.kind)
       ($0.metadata, $0.spec, $0.status) = (ObjectMeta(), .emptyObject, status.raw)
     }.raw
+  }
+}
+
+extension RuleChecker {
+  /// Validates a selector. Unknown operators are allowed, because a newer client may know more.
+  fileprivate mutating func checkReviewSelector(
+    _ selector: LabelSelectorAttributes, selectsLabels: Bool
+  ) {
+    if selector.rawSelector.isEmpty {
+      let rule = "when \(path.text) is specified, requirements or rawSelector is required"
+      require(\.requirements, of: selector, rule)
+    } else if !selector.requirements.isEmpty {
+      invalid(\.rawSelector, of: selector, "may not specified at the same time as requirements")
+    }
+    each(\.requirements, of: selector) { checker, _, requirement in
+      _ = checker.checkOperands(of: requirement)
+      if selectsLabels { return checker.checkLabelSyntax(of: requirement) }
+      checker.require(\.key, of: requirement, "must be specified")
+    }
   }
 }

@@ -46,19 +46,9 @@ public struct ServiceAccountClaims: Hashable, Sendable {
   static let legacyIssuer = "kubernetes/serviceaccount"
   private static let stored = "kubernetes.io/serviceaccount"
 
-  init(
-    issuer: ByteString, audiences: [ByteString], id: ByteString, start: Int64, end: Int64,
-    namespace: ByteString,
-    account: Reference
-  ) {
-    self.issuer = issuer
-    self.audiences = audiences
-    self.id = id
-    self.start = start
-    self.end = end
-    self.namespace = namespace
-    self.account = account
-  }
+}
+
+extension ServiceAccountClaims {
 
   /// Creates the claims of a legacy Secret-based token.
   public init(storedIn secret: ByteString, namespace: ByteString, account: Reference) {
@@ -75,7 +65,9 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     let account = Reference(name: text("service-account.name"), uid: text("service-account.uid"))
     self.init(storedIn: text("secret.name"), namespace: text("namespace"), account: account)
     let all = [namespace, account.name, account.uid, secret?.name ?? ""]
-    guard !all.contains(""), claims.string("sub") == Self.user(namespace, account.name) else {
+    guard !all.contains(""),
+      claims.string("sub") == UserInfo.name(ofAccount: account.name, in: namespace)
+    else {
       return nil
     }
   }
@@ -94,7 +86,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     guard let own = claims[Self.own], let account = Reference(own["serviceaccount"]),
       let end = claims["exp"]?.numericDate,
       case let namespace = own.string("namespace"), !namespace.isEmpty,
-      claims.string("sub") == Self.user(namespace, account.name)
+      claims.string("sub") == UserInfo.name(ofAccount: account.name, in: namespace)
     else { return nil }
     issuer = claims.string("iss")
     audiences = claims["aud"]?.string.map { [$0] } ?? claims.list("aud").compactMap(\.string)
@@ -117,7 +109,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
         "\(Self.stored)/secret.name": .string(secret?.name ?? ""),
         "\(Self.stored)/service-account.name": .string(account.name),
         "\(Self.stored)/service-account.uid": .string(account.uid),
-        "sub": .string(Self.user(namespace, account.name)),
+        "sub": .string(UserInfo.name(ofAccount: account.name, in: namespace)),
       ]).json
     }
     var own: Value.Object = [
@@ -130,18 +122,14 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     return Value.object([
       "aud": .array(audiences.map(Value.string)), "exp": .integer(end), "iat": .integer(start),
       "iss": .string(issuer), "jti": .string(id), Self.own: .object(own), "nbf": .integer(start),
-      "sub": .string(Self.user(namespace, account.name)),
+      "sub": .string(UserInfo.name(ofAccount: account.name, in: namespace)),
     ]).json
-  }
-
-  private static func user(_ namespace: ByteString, _ name: ByteString) -> ByteString {
-    "system:serviceaccount:\(namespace):\(name)"
   }
 
   public var requester: UserInfo {
     var requester = UserInfo(
-      Self.user(namespace, account.name), uid: account.uid,
-      groups: ["system:serviceaccounts", "system:serviceaccounts:\(namespace)"])
+      UserInfo.name(ofAccount: account.name, in: namespace), uid: account.uid,
+      groups: UserInfo.groups(ofAccountIn: namespace))
     func add(_ name: ByteString, _ value: ByteString) {
       if !value.isEmpty {
         requester.extra.append(("authentication.kubernetes.io/" + name, [value]))
@@ -166,21 +154,14 @@ public struct ServiceAccountClaims: Hashable, Sendable {
 
   /// The storage keys of the objects that the token is bound to, with the service account first.
   public var requiredKeys: [Bytes] {
-    boundObjects.map { boundRef in
-      ResourceType.builtIn(boundRef.plural).key(
-        namespace: boundRef.plural == "nodes" ? nil : namespace, name: boundRef.reference.name)
-    }
+    boundObjects.map { $0.type.key(namespace: namespace, name: $0.reference.name) }
   }
 
-  private var boundObjects: [(plural: ByteString, reference: Reference)] {
-    var boundObjects = [("serviceaccounts", account)]
-    if let secret { boundObjects.append(("secrets", secret)) }
-    if let pod {
-      boundObjects.append(("pods", pod))
-    } else if let node {
-      boundObjects.append(("nodes", node))
-    }
-    return boundObjects
+  private var boundObjects: [(type: ResourceType, reference: Reference)] {
+    let all: [(ResourceType, Reference?)] = [
+      (.serviceAccounts, account), (.secrets, secret), pod == nil ? (.nodes, node) : (.pods, pod),
+    ]
+    return all.compactMap { type, reference in reference.map { (type, $0) } }
   }
 
   /// Returns an error message if a bound object is missing, replaced or deleted.
@@ -190,7 +171,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
     of token: ByteString = "", about records: [StoredRecord?], at seconds: Int64, end: inout Int64
   ) -> ByteString? {
     for (boundRef, record) in zip(boundObjects, records) {
-      let isAccount = boundRef.plural == "serviceaccounts"
+      let isAccount = boundRef.type.isA(.serviceAccounts)
       let invalidated = "service account token has been invalidated"
       guard let record, let metadata = ObjectMetadata(record.value) else {
         return isAccount
@@ -204,7 +185,7 @@ public struct ServiceAccountClaims: Hashable, Sendable {
         }
         continue
       }
-      let title = isAccount ? "service account" : ByteString(boundRef.plural.dropLast())
+      let title = isAccount ? "service account" : boundRef.type.singular
       guard metadata.uid == boundRef.reference.uid else {
         return "\(title) UID (\(metadata.uid)) does not match "
           + (isAccount ? "claim" : "service account \(title) ref claim")

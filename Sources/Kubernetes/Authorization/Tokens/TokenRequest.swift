@@ -21,9 +21,7 @@ public struct TokenRequest: Sendable {
 
   private static let kind = GroupVersionKind(
     apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest")
-  private static let accounts = ResourceType.builtIn("serviceaccounts")
   private static let defaultSeconds: Int64 = 3_600
-  private static let secondsAllowed: ClosedRange<Int64> = 600...(1 << 32)
   /// The lifetime that injected pod tokens request. It is extended to a year for clients that never reload their token.
   private static let podSeconds: Int64 = 3_607
   private static let extendedSeconds: Int64 = 365 * 86_400
@@ -55,8 +53,8 @@ public struct TokenRequest: Sendable {
   /// the token gets. `record` is that of the ServiceAccount.
   package func prepared(_ request: Value, for record: StoredRecord?) throws(APIError) -> Value {
     try check(request.metadata)
-    guard let record else { throw .notFound(Self.accounts, account) }
-    let uid = try record.object(Self.accounts, in: "v1").metadata.text(\.uid)
+    guard let record else { throw .notFound(.serviceAccounts, account) }
+    let uid = try record.object(.serviceAccounts, in: "v1").metadata.text(\.uid)
     let wanted = request.metadata.text(\.uid)
     if !wanted.isEmpty, wanted != uid {
       throw .conflict(
@@ -88,9 +86,7 @@ public struct TokenRequest: Sendable {
     var spec = Object(request).spec
     var claims = ServiceAccountClaims(
       issuer: rules.issuers[0], audiences: spec.audiences.strings,
-      id: RequestStamp.uniqueIdentifier(
-        UInt64(truncatingIfNeeded: stamp.random >> 64), UInt64(truncatingIfNeeded: stamp.random)),
-      start: stamp.seconds, end: 0, namespace: namespace,
+      id: stamp.uniqueIdentifier, start: stamp.seconds, end: 0, namespace: namespace,
       account: .init(name: account, uid: request.metadata.text(\.uid)))
     if let boundRef = spec.boundObjectRef { try bind(&claims, to: boundRef, read) }
     var warnings: [ByteString] = []
@@ -120,24 +116,15 @@ public struct TokenRequest: Sendable {
     for (field, wanted) in [(\ObjectMeta.name, account), (\.namespace, namespace)] {
       let given = metadata.text(field)
       if given.isEmpty || given == wanted { continue }
-      throw invalid(
-        account,
-        .invalid(
-          "\(\Object.metadata).\(field)", .string(given),
-          "must match the service account \(field) if specified"
-        ))
+      let rule = "must match the service account \(field) if specified"
+      throw invalid(account, .invalid("\(\Object.metadata).\(field)", .string(given), rule))
     }
   }
 
   private func check(seconds: Int64) throws(APIError) {
-    if Self.secondsAllowed.contains(seconds) { return }
-    throw invalid(
-      "",
-      .invalid(
-        \Object.spec.expirationSeconds, .integer(seconds),
-        seconds < Self.secondsAllowed.lowerBound
-          ? "may not specify a duration less than 10 minutes"
-          : "may not specify a duration larger than 2^32 seconds"))
+    var checker = RuleChecker(root: .null)
+    checker.checkTokenLifetime(seconds, at: \Object.spec.expirationSeconds)
+    if let error = checker.errors.first { throw invalid("", error) }
   }
 
   private func invalid(_ name: ByteString, _ error: FieldError) -> APIError {
@@ -150,9 +137,8 @@ public struct TokenRequest: Sendable {
   ) throws(APIError) {
     let kind = boundRef.text(\.kind)
     let name = boundRef.text(\.name)
-    let parts = boundRef.text(\.apiVersion).split(
-      separator: "/", omittingEmptySubsequences: false)
-    let group = parts.count > 1 ? ByteString(parts[0]) : ""
+    let parts = boundRef.text(\.apiVersion).parts(separatedBy: "/")
+    let group = parts.count > 1 ? parts[0] : ""
     let uid: ByteString
     switch (group, kind) {
     case ("", "Pod"):

@@ -38,7 +38,7 @@ struct ValidationRule: Sendable {
     guard let rule = compiled("rule", .bool) else { return nil }
     self.rule = rule
     self.hasOptionalOldSelf = hasOptionalOldSelf
-    message = Self.trimmed(node["message"]?.string ?? "")
+    message = node["message"]?.string?.trimmed ?? ""
     reason = node["reason"]?.string ?? "FieldValueInvalid"
     messageExpression = compiled("messageExpression", .string)
     fieldPath =
@@ -73,7 +73,7 @@ struct ValidationRule: Sendable {
     return violation(inputs, &budget, timeZones)
   }
 
-  private var name: ByteString { message.isEmpty ? Self.trimmed(rule.source) : message }
+  private var name: ByteString { message.isEmpty ? rule.source.trimmed : message }
 
   /// Describes an error. If budget is left after a cost error, the limit of one call was reached.
   private func text(of error: EvaluationError, _ budget: CostBudget) -> ByteString {
@@ -98,7 +98,7 @@ struct ValidationRule: Sendable {
     do throws(EvaluationError) {
       let result = try messageExpression.evaluate(inputs, budget: &budget, timeZones: timeZones)
       guard case .string(let text) = result else { return fallback }
-      let message = Self.trimmed(text)
+      let message = text.trimmed
       let isFit =
         !message.isEmpty && message.utf8.count <= Self.messageBytes && !message.utf8.contains(0x0a)
       return isFit ? Failure(message: message) : fallback
@@ -113,9 +113,4 @@ struct ValidationRule: Sendable {
     }
   }
 
-  private static func trimmed(_ text: ByteString) -> ByteString {
-    let start = text.drop { $0.isWhitespace }
-    guard let end = start.lastIndex(where: { !$0.isWhitespace }) else { return "" }
-    return ByteString(start[...end])
-  }
 }

@@ -100,13 +100,6 @@ struct PatternParser {
     return set
   }
 
-  private func named(_ name: ScalarClass, isExcluded: Bool = false) -> Pattern {
-    var set = ScalarSet()
-    set.insert(name)
-    set.finish(isNegated: isExcluded)
-    return .set(set)
-  }
-
   /// Parses an operand of a repetition. Returns nil for a flag group such as `(?i)`.
   private mutating func atom() throws(RegularExpressionError) -> Pattern? {
     let scalar = rest.removeFirst()

@@ -49,9 +49,8 @@ struct DefaultValidator {
     var found: [FieldError]
     if let resource {
       let causes = Self.resourceErrors(in: resource(value), Self.anyResource).map(\.description)
-      let list = causes.count == 1 ? causes[0] : "[\(causes.joined(separator: ", "))]"
-      found =
-        causes.isEmpty ? [] : [.invalid(field, value, "must result in valid metadata: \(list)")]
+      let rule = "must result in valid metadata: \(causes.aggregated)"
+      found = causes.isEmpty ? [] : [.invalid(field, value, rule)]
     } else {
       var hasUnknownFields = false
       _ = schema.pruned(value) { _ in hasUnknownFields = true }

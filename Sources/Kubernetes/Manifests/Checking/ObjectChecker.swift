@@ -5,33 +5,13 @@ internal import Primitives
 
 /// Checks one object of a known type, and strips the fields that only the server sets.
 struct ObjectChecker {
-  private let file: ByteString
-  private let type: ResourceType
-  private let schema: SchemaType?
-  private let apiVersion: ByteString
-  private let root: SourceNode
-  private let rules: ManifestChecker
-  private var findings: [Diagnostic] = []
-
-  private static let metadataType: SchemaType = {
-    guard let type = Schema.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta") else {
-      fatalError("the schema has no ObjectMeta")
-    }
-    return type
-  }()
-
-  init(
-    file: ByteString, type: ResourceType, schema: SchemaType?, apiVersion: ByteString,
-    root: SourceNode,
-    rules: ManifestChecker
-  ) {
-    self.file = file
-    self.type = type
-    self.schema = schema
-    self.apiVersion = apiVersion
-    self.root = root
-    self.rules = rules
-  }
+  let file: ByteString
+  let type: ResourceType
+  let schema: SchemaType?
+  let apiVersion: ByteString
+  let root: SourceNode
+  let rules: ManifestChecker
+  private(set) var findings: [Diagnostic] = []
 
   mutating func checked() -> ManifestChecker.Outcome {
     guard let metadata = root["metadata"], !metadata.isNull else {
@@ -55,7 +35,7 @@ struct ObjectChecker {
     if let schema {
       fields.check(root, as: schema)
     } else {
-      fields.check(metadata, as: Self.metadataType, at: "metadata")
+      fields.check(metadata, as: EmbeddedResources.metadataType, at: "metadata")
     }
     // Prefer the more precise findings about the name and namespace above.
     findings += fields.diagnostics.filter { finding in
@@ -89,7 +69,7 @@ struct ObjectChecker {
       !findings.contains(where: \.isStrictOnly)
     else { return false }
     var fields = SchemaChecker(bytesHint: "")
-    fields.check(metadata, as: Self.metadataType, at: "metadata")
+    fields.check(metadata, as: EmbeddedResources.metadataType, at: "metadata")
     return fields.diagnostics.isEmpty
   }
 

@@ -25,8 +25,6 @@ public struct RecoveryPlan: Sendable {
     public var namespace: ByteString? { past.namespace }
     public var isWritten: Bool { action == .create || action == .overwrite }
 
-    var isConflict: Bool { if case .conflict = action { true } else { false } }
-
     /// The changes from the live object to the past one as a unified diff, with Secret data masked.
     public var difference: ByteString {
       func yaml(_ record: StoredRecord?) -> ByteString {
