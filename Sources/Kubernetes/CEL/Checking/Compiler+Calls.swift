@@ -35,8 +35,7 @@ extension Compiler {
     if let most = MathFunctions.extremes[name] {
       return Part(.dyn) { frame in
         try frame.charge(1)
-        var values: [ExpressionValue] = []
-        for code in codes { values.append(try code(&frame)) }
+        let values = try codes.map { try $0(&frame) }
         return try MathFunctions.extreme(of: values, isGreatest: most, &frame)
       }
     }
@@ -54,9 +53,7 @@ extension Compiler {
       return Part(type, PatternFunctions.code(name, pattern, codes))
     }
     return Part(type) { frame in
-      var values: [ExpressionValue] = []
-      values.reserveCapacity(codes.count)
-      for code in codes { values.append(try code(&frame)) }
+      let values = try codes.map { try $0(&frame) }
       try frame.charge(1)
       for function in candidates where function.accepts(values) {
         return try function.body(values, &frame)
@@ -113,15 +110,9 @@ extension Compiler {
     return Part(type) { [parts] frame in
       try frame.charge(10)
       try frame.traverse(parts.count)
-      var values: [ExpressionValue] = []
-      values.reserveCapacity(parts.count)
-      for part in parts {
+      let values = try parts.compactMap { part in
         let value = try part.code(&frame)
-        if !part.isOptional {
-          values.append(value)
-        } else if let value = try Selection.content(of: value) {
-          values.append(value)
-        }
+        return part.isOptional ? try Selection.content(of: value) : value
       }
       return try .bounded(ListValue(values))
     }
@@ -130,7 +121,7 @@ extension Compiler {
   mutating func map(_ entries: [Syntax.Entry]) -> Part {
     var key: ExpressionType?
     var value: ExpressionType?
-    var parts: [(key: Code, value: Code, isOptional: Bool)] = []
+    var parts: [EntryCode] = []
     for entry in entries {
       let (keyPart, valuePart) = (part(entry.key), part(entry.value))
       let keyType = solver.shape(keyPart.type)
@@ -141,19 +132,19 @@ extension Compiler {
     }
     let (keys, values) = (key ?? solver.open(), value ?? solver.open())
     let type = ExpressionType.map(solver.resolved(keys), solver.resolved(values))
-    return Part(type) { [parts] frame in
-      try frame.charge(30)
+    return Part(type, Self.mapCode(parts, cost: 30))
+  }
+
+  typealias EntryCode = (key: Code, value: Code, isOptional: Bool)
+
+  static func mapCode(_ parts: [EntryCode], cost: Int) -> Code {
+    { frame in
+      try frame.charge(cost)
       try frame.traverse(parts.count)
-      var entries: [MapValue.Entry] = []
-      entries.reserveCapacity(parts.count)
-      for part in parts {
-        let key = try part.key(&frame)
-        let value = try part.value(&frame)
-        if !part.isOptional {
-          entries.append(MapValue.Entry(key: key, value: value))
-        } else if let value = try Selection.content(of: value) {
-          entries.append(MapValue.Entry(key: key, value: value))
-        }
+      let entries = try parts.compactMap { part in
+        let (key, value) = (try part.key(&frame), try part.value(&frame))
+        let content = part.isOptional ? try Selection.content(of: value) : value
+        return content.map { MapValue.Entry(key: key, value: $0) }
       }
       return try frame.map(entries)
     }

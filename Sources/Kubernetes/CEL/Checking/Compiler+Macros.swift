@@ -29,7 +29,7 @@ extension Compiler {
     }
   }
 
-  private mutating func expectBool(_ part: Part, at offset: Int) {
+  mutating func expectBool(_ part: Part, at offset: Int) {
     if !solver.assign(part.type, to: .bool) {
       report("expected type 'bool' but found '\(text(part.type))'", at: offset)
     }

@@ -12,7 +12,7 @@ extension Compiler {
     guard allowsPatchTypes, isStep || name == "Object" || name.hasPrefix("Object.") else {
       return failure("undeclared reference to '\(name)' (in container '')", at: offset)
     }
-    var parts: [(name: ByteString, value: Code, isOptional: Bool)] = []
+    var parts: [EntryCode] = []
     for field in fields {
       let value = part(field.value)
       var type = value.type
@@ -31,23 +31,9 @@ extension Compiler {
       } else if let part = partName(type), part != "\(name).\(field.name)" {
         report("unexpected type name \"\(part)\", expected \"\(name).\(field.name)\"", at: index)
       }
-      parts.append((field.name, value.code, field.isOptional))
+      parts.append(({ [name = field.name] _ in .string(name) }, value.code, field.isOptional))
     }
-    return Part(.extended(name)) { [parts] frame in
-      try frame.charge(40)
-      try frame.traverse(parts.count)
-      var entries: [MapValue.Entry] = []
-      entries.reserveCapacity(parts.count)
-      for part in parts {
-        let value = try part.value(&frame)
-        if !part.isOptional {
-          entries.append(MapValue.Entry(key: .string(part.name), value: value))
-        } else if let value = try Selection.content(of: value) {
-          entries.append(MapValue.Entry(key: .string(part.name), value: value))
-        }
-      }
-      return try frame.map(entries)
-    }
+    return Part(.extended(name), Self.mapCode(parts, cost: 40))
   }
 
   /// Returns the type name of an `Object` literal, or of the elements of a list of them.

@@ -29,7 +29,7 @@ struct Compiler {
   /// Whether all elements of a list or map literal must have the same type.
   var requiresHomogeneousLiterals: Bool
   /// Whether the `Object` and `JSONPatch` types of mutating admission policies are available.
-  let allowsPatchTypes: Bool
+  var allowsPatchTypes = false
   var solver = TypeSolver()
   var locals: [Local] = []
   /// The number of slots that local variables need.
@@ -39,15 +39,6 @@ struct Compiler {
   var used: Set<Int> = []
   /// The type of each compiled node. They are recorded only if this is not nil.
   var inferredTypes: [ObjectIdentifier: ExpressionType]?
-
-  init(
-    variables: [ExpressionVariable], requiresHomogeneousLiterals: Bool,
-    allowsPatchTypes: Bool = false
-  ) {
-    self.variables = variables
-    self.requiresHomogeneousLiterals = requiresHomogeneousLiterals
-    self.allowsPatchTypes = allowsPatchTypes
-  }
 
   /// Records a compile error. Only the first ten are kept.
   mutating func report(_ message: ByteString, at offset: Int) {
@@ -127,9 +118,7 @@ struct Compiler {
     _ name: ByteString, _ terms: [Syntax], _ code: ([Code]) -> Code, at offset: Int
   ) -> Part {
     let parts = terms.map { part($0) }
-    for (syntax, part) in zip(terms, parts) where !solver.assign(part.type, to: .bool) {
-      report("expected type 'bool' but found '\(text(part.type))'", at: syntax.offset)
-    }
+    for (syntax, part) in zip(terms, parts) { expectBool(part, at: syntax.offset) }
     return Part(.bool, code(parts.map(\.code)))
   }
 
@@ -142,10 +131,7 @@ struct Compiler {
     let (condition, first, second) = (condition.code, first.code, second.code)
     return Part(type ?? .dyn) { frame in
       try frame.work(1)
-      guard case .bool(let boolValue) = try condition(&frame) else {
-        throw EvaluationError.noOverload
-      }
-      return try boolValue ? first(&frame) : second(&frame)
+      return try condition(&frame).truth ? first(&frame) : second(&frame)
     }
   }
 

@@ -40,18 +40,13 @@ struct CostEstimator {
   static let mapCost: Estimate = 30
 
   let tree: TypedSyntax
-  private let schema: SchemaSize
-  private var locals: [(name: ByteString, term: Term)] = []
+  let schema: SchemaSize
+  private(set) var locals: [(name: ByteString, term: Term)] = []
 
   /// - Parameter schema: the bounds of `self` and `oldSelf`.
   static func cost(of tree: TypedSyntax, _ schema: SchemaSize) -> Estimate {
     var estimator = CostEstimator(tree: tree, schema: schema)
     return estimator.term(tree.root).cost
-  }
-
-  private init(tree: TypedSyntax, schema: SchemaSize) {
-    self.tree = tree
-    self.schema = schema
   }
 
   // MARK: Sizes

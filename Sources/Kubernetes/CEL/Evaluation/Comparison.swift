@@ -15,7 +15,7 @@ enum Comparison {
     case (.string(let left), .string(let right)):
       guard left.utf8.count == right.utf8.count else { return false }
       try frame.traverse(left.utf8.count)
-      return left.utf8.elementsEqual(right.utf8)
+      return left == right
     case (.bytes(let left), .bytes(let right)):
       try frame.traverse(min(left.count, right.count))
       return left == right
@@ -77,10 +77,10 @@ enum Comparison {
     case (.bool(let left), .bool(let right)): return (left ? 1 : 0) - (right ? 1 : 0)
     case (.string(let left), .string(let right)):
       try frame.traverse(min(left.utf8.count, right.utf8.count))
-      return order(left.utf8, right.utf8)
+      return order(left, right)
     case (.bytes(let left), .bytes(let right)):
       try frame.traverse(min(left.count, right.count))
-      return order(left, right)
+      return left == right ? 0 : left.lexicographicallyPrecedes(right) ? -1 : 1
     case (.timestamp(let left), .timestamp(let right)):
       return order(left.seconds, right.seconds, then: order(left.nanoseconds, right.nanoseconds))
     case (.duration(let left), .duration(let right)): return order(left, right)
@@ -94,18 +94,6 @@ enum Comparison {
     _ left: Number, _ right: Number, then next: Int = 0
   ) -> Int {
     left < right ? -1 : left > right ? 1 : next
-  }
-
-  private static func order<Bytes: Collection<UInt8>>(_ left: Bytes, _ right: Bytes) -> Int {
-    var (first, second) = (left.makeIterator(), right.makeIterator())
-    while true {
-      switch (first.next(), second.next()) {
-      case (nil, nil): return 0
-      case (nil, _): return -1
-      case (_, nil): return 1
-      case (let left?, let right?): if left != right { return left < right ? -1 : 1 }
-      }
-    }
   }
 
   /// Compares two numbers. The outer optional is nil if an operand is not a number, and the inner one if an operand is
@@ -123,7 +111,7 @@ enum Comparison {
     }
   }
 
-  private static func double(_ value: ExpressionValue) -> Double? {
+  static func double(_ value: ExpressionValue) -> Double? {
     switch value {
     case .double(let number): number
     case .int(let number): Double(number)

@@ -19,7 +19,7 @@ struct Loop: Sendable {
         let value = try frame.read(list.element(at: index))
         if names == 2 { frame.locals[slot] = .int(Int64(index)) }
         frame.locals[slot + names - 1] = value
-        if try !passesFilter(&frame) { continue }
+        if try filter?(&frame).truth == false { continue }
         if try !step(&frame) { return }
       }
     case .map(let map):
@@ -29,20 +29,23 @@ struct Loop: Sendable {
         _ = try frame.read(entry.value)
         frame.locals[slot] = entry.key
         if names == 2 { frame.locals[slot + 1] = entry.value }
-        if try !passesFilter(&frame) { continue }
+        if try filter?(&frame).truth == false { continue }
         if try !step(&frame) { return }
       }
     default: throw EvaluationError.noOverload
     }
   }
 
-  private func passesFilter(_ frame: inout Frame) throws -> Bool {
-    try filter.map { try Self.boolValue(try $0(&frame)) } ?? true
-  }
-
-  private static func boolValue(_ value: ExpressionValue) throws -> Bool {
-    guard case .bool(let boolValue) = value else { throw EvaluationError.noOverload }
-    return boolValue
+  /// Returns what `step` yields for each element that passes the filter, without the nils.
+  private func collect<Item>(_ frame: inout Frame, _ step: (inout Frame) throws -> Item?) throws
+    -> [Item]
+  {
+    var items: [Item] = []
+    try run(&frame) { frame in
+      if let item = try step(&frame) { items.append(item) }
+      return true
+    }
+    return items
   }
 
   /// Implements `exists` (search for true) and `all` (search for false). An error is thrown only if the search finds
@@ -53,7 +56,7 @@ struct Loop: Sendable {
       var isFound = false
       try run(&frame) { frame in
         do {
-          isFound = try Self.boolValue(try body(&frame)) == wanted
+          isFound = try body(&frame).truth == wanted
         } catch {
           failure = try Operators.absorbed(error, after: failure)
         }
@@ -65,45 +68,23 @@ struct Loop: Sendable {
   }
 
   var existsOne: Code {
-    { frame in
-      var count = 0
-      try run(&frame) { frame in
-        if try Self.boolValue(try body(&frame)) { count += 1 }
-        return true
-      }
-      return .bool(count == 1)
-    }
+    { frame in .bool(try collect(&frame) { try body(&$0).truth ? true : nil }.count == 1) }
   }
 
   var filtered: Code {
     { frame in
-      var values: [ExpressionValue] = []
-      try run(&frame) { frame in
-        if try Self.boolValue(try body(&frame)) { values.append(frame.locals[slot]) }
-        return true
-      }
-      return .list(ListValue(values))
+      .list(ListValue(try collect(&frame) { try body(&$0).truth ? $0.locals[slot] : nil }))
     }
   }
 
   var mapped: Code {
-    { frame in
-      var values: [ExpressionValue] = []
-      try run(&frame) { frame in
-        values.append(try body(&frame))
-        return true
-      }
-      return try .bounded(ListValue(values))
-    }
+    { frame in try .bounded(ListValue(collect(&frame, body))) }
   }
 
   var transformedMap: Code {
     { frame in
-      var entries: [MapValue.Entry] = []
-      try run(&frame) { frame in
-        let value = try body(&frame)
-        entries.append(MapValue.Entry(key: frame.locals[slot], value: value))
-        return true
+      let entries = try collect(&frame) {
+        MapValue.Entry(key: $0.locals[slot], value: try body(&$0))
       }
       return try frame.map(entries)
     }
@@ -125,12 +106,7 @@ struct Loop: Sendable {
   /// Implements `sortBy`, where the body computes the sort key.
   var sorted: Code {
     { frame in
-      var pairs: [(key: ExpressionValue, value: ExpressionValue)] = []
-      try run(&frame) { frame in
-        let key = try body(&frame)
-        pairs.append((key, frame.locals[slot]))
-        return true
-      }
+      let pairs = try collect(&frame) { (key: try body(&$0), value: $0.locals[slot]) }
       return .list(ListValue(try Comparison.sorted(pairs, &frame)))
     }
   }

@@ -6,10 +6,7 @@ enum Operators {
     if name == "!_" {
       return { frame in
         try frame.charge(1)
-        guard case .bool(let boolValue) = try operand(&frame) else {
-          throw EvaluationError.noOverload
-        }
-        return .bool(!boolValue)
+        return .bool(try !operand(&frame).truth)
       }
     }
     return { frame in
@@ -64,10 +61,7 @@ enum Operators {
       for term in terms {
         try frame.work(1)
         do {
-          guard case .bool(let boolValue) = try term(&frame) else {
-            throw EvaluationError.noOverload
-          }
-          if boolValue == deciding { return .bool(deciding) }
+          if try term(&frame).truth == deciding { return .bool(deciding) }
         } catch {
           failure = try absorbed(error, after: failure)
         }

@@ -17,19 +17,10 @@ enum AddressFunctions {
     Function("(net.IP).family() -> int") { values, frame in
       .int(try address(values, 0, &frame).isVersion6 ? 6 : 4)
     },
-    Function("(net.IP).isUnspecified() -> bool") { values, _ in
-      .bool(try own(values).bits == 0)
-    },
-    Function("(net.IP).isLoopback() -> bool") { values, _ in .bool(try own(values).isLoopback) },
-    Function("(net.IP).isLinkLocalMulticast() -> bool") { values, _ in
-      .bool(try own(values).isLinkLocalMulticast)
-    },
-    Function("(net.IP).isLinkLocalUnicast() -> bool") { values, _ in
-      .bool(try own(values).isLinkLocalUnicast)
-    },
-    Function("(net.IP).isGlobalUnicast() -> bool") { values, _ in
-      .bool(try own(values).isGlobalUnicast)
-    },
+    test("isUnspecified") { $0.bits == 0 }, test("isLoopback") { $0.isLoopback },
+    test("isLinkLocalMulticast") { $0.isLinkLocalMulticast },
+    test("isLinkLocalUnicast") { $0.isLinkLocalUnicast },
+    test("isGlobalUnicast") { $0.isGlobalUnicast },
   ]
 
   private static let ranges: [Function] = [
@@ -69,9 +60,10 @@ enum AddressFunctions {
     return .bool(outer.length <= inner.length && outer.contains(inner.address))
   }
 
-  private static func own(_ values: [ExpressionValue]) throws -> IPAddress {
-    if case .address(let address) = try values.extended(0) { return address.unmapped }
-    throw EvaluationError.noOverload
+  private static func test(_ name: ByteString, _ body: @escaping @Sendable (IPAddress) -> Bool)
+    -> Function
+  {
+    Function("(net.IP).\(name)() -> bool") { .bool(body(try address($0, 0, &$1).unmapped)) }
   }
 
   /// Returns an IP address argument, and parses it if it is a string.
@@ -79,8 +71,7 @@ enum AddressFunctions {
     _ values: [ExpressionValue], _ index: Int, _ frame: inout Frame
   ) throws -> IPAddress {
     if case .extended(.address(let address)) = values[index] { return address }
-    let text = try values.string(index)
-    try frame.traverse(text.utf8.count)
+    let text = try values.string(index, &frame)
     guard let address = IPAddress(strict: text) else {
       throw EvaluationError("IP Address \(quoted(text)) parse error during conversion from string")
     }
@@ -92,8 +83,7 @@ enum AddressFunctions {
     _ values: [ExpressionValue], _ index: Int, _ frame: inout Frame
   ) throws -> IPRange {
     if case .extended(.range(let range)) = values[index] { return range }
-    let text = try values.string(index)
-    try frame.traverse(text.utf8.count)
+    let text = try values.string(index, &frame)
     guard let range = IPRange(strict: text) else {
       throw EvaluationError(
         "network address parse error during conversion from string: \(quoted(text))")

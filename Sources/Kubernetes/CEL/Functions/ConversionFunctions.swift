@@ -47,13 +47,11 @@ enum ConversionFunctions {
         }
       },
       Function("bytes(string) -> bytes") { values, frame in
-        let text = try values.string(0)
-        try frame.traverse(text.utf8.count)
+        let text = try values.string(0, &frame)
         return .bytes(Array(text.utf8))
       },
       Function("timestamp(string) -> timestamp") { values, frame in
-        let text = try values.string(0)
-        try frame.traverse(text.utf8.count)
+        let text = try values.string(0, &frame)
         guard let timestamp = Timestamp(dateTime: text) else {
           throw conversion("string", "google.protobuf.Timestamp")
         }
@@ -66,8 +64,7 @@ enum ConversionFunctions {
         return .timestamp(timestamp)
       },
       Function("duration(string) -> duration") { values, frame in
-        let text = try values.string(0)
-        try frame.traverse(text.utf8.count)
+        let text = try values.string(0, &frame)
         guard let span = DurationText.nanoseconds(text) else {
           throw conversion("string", "google.protobuf.Duration")
         }
@@ -80,8 +77,7 @@ enum ConversionFunctions {
         return .string(ByteString(Base64.encoded(bytes)))
       },
       Function("base64.decode(string) -> bytes") { values, frame in
-        let text = try values.string(0)
-        try frame.traverse(text.utf8.count)
+        let text = try values.string(0, &frame)
         guard let bytes = Base64.decodedWithOptionalPadding(text) else {
           throw EvaluationError("illegal base64 data")
         }

@@ -25,10 +25,7 @@ struct Function: Sendable {
   /// Returns whether the runtime types of the arguments match this overload.
   func accepts(_ arguments: [ExpressionValue]) -> Bool {
     guard arguments.count == parameters.count else { return false }
-    for index in arguments.indices where !parameters[index].accepts(arguments[index]) {
-      return false
-    }
-    return true
+    return arguments.indices.allSatisfy { parameters[$0].accepts(arguments[$0]) }
   }
 
   static let all: [ByteString: [Function]] = {
@@ -130,13 +127,15 @@ extension [ExpressionValue] {
     throw EvaluationError.noOverload
   }
 
-  func int(_ index: Int) throws -> Int64 {
-    if case .int(let number) = self[index] { return number }
-    throw EvaluationError.noOverload
+  /// Returns a string argument, and charges for reading it once.
+  func string(_ index: Int, _ frame: inout Frame) throws -> ByteString {
+    let text = try string(index)
+    try frame.traverse(text.utf8.count)
+    return text
   }
 
-  func bool(_ index: Int) throws -> Bool {
-    if case .bool(let boolValue) = self[index] { return boolValue }
+  func int(_ index: Int) throws -> Int64 {
+    if case .int(let number) = self[index] { return number }
     throw EvaluationError.noOverload
   }
 

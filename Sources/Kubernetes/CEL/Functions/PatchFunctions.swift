@@ -9,17 +9,8 @@ enum PatchFunctions {
 
   static let all: [Function] = [
     Function("\(escapeKey)(string) -> string") { values, frame in
-      let key = try values.string(0)
-      try frame.traverse(key.utf8.count)
-      var escaped: [UInt8] = []
-      for byte in key.utf8 {
-        switch byte {
-        case UInt8(ascii: "~"): escaped += Array("~0".utf8)
-        case UInt8(ascii: "/"): escaped += Array("~1".utf8)
-        default: escaped.append(byte)
-        }
-      }
-      return .string(ByteString(decoding: escaped))
+      let key = try values.string(0, &frame)
+      return .string(key.map { $0 == "~" ? "~0" : $0 == "/" ? "~1" : ByteString($0) }.joined())
     }
   ]
 }

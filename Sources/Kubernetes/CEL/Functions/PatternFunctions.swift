@@ -29,8 +29,7 @@ enum PatternFunctions {
   static func code(_ name: ByteString, _ expression: RegularExpression, _ arguments: [Code]) -> Code
   {
     { frame in
-      var values: [ExpressionValue] = []
-      for argument in arguments { values.append(try argument(&frame)) }
+      let values = try arguments.map { try $0(&frame) }
       try frame.charge(1)
       return try run(name, expression, values, &frame)
     }
@@ -48,8 +47,7 @@ enum PatternFunctions {
     _ name: ByteString, _ expression: RegularExpression, _ values: [ExpressionValue],
     _ frame: inout Frame
   ) throws -> ExpressionValue {
-    let text = try values.string(0)
-    try frame.traverse(text.utf8.count)
+    let text = try values.string(0, &frame)
     var matcher = Matcher(expression, text)
     if name.hasSuffix("matches") {
       return .bool(
@@ -86,9 +84,5 @@ enum PatternFunctions {
 }
 
 extension Matcher {
-  func part(_ range: Range<Int>) -> ByteString {
-    var part = ""
-    part.append(contentsOf: text[range])
-    return part
-  }
+  func part(_ range: Range<Int>) -> ByteString { ByteString(text[range]) }
 }

@@ -9,16 +9,14 @@ enum QuantityFunctions {
 
   private static let reading: [Function] = [
     Function("quantity(string) -> kubernetes.Quantity") { values, frame in
-      let text = try values.string(0)
-      try frame.traverse(text.utf8.count)
+      let text = try values.string(0, &frame)
       guard let parsed = Quantity(saturating: text) else {
         throw EvaluationError("quantities must match the regular expression: \(quoted(text))")
       }
       return .extended(.quantity(parsed))
     },
     Function("isQuantity(string) -> bool") { values, frame in
-      let text = try values.string(0)
-      try frame.traverse(text.utf8.count)
+      let text = try values.string(0, &frame)
       return .bool(Quantity(saturating: text) != nil)
     },
     Function("sign(kubernetes.Quantity) -> int") { values, _ in

@@ -15,10 +15,8 @@ enum SetFunctions {
     },
     Function("sets.intersects(list(A), list(A)) -> bool") { values, frame in
       let elements = try values.list(0).elements(&frame)
-      for element in try values.list(1).elements(&frame) {
-        if try contains(elements, element, &frame) { return .bool(true) }
-      }
-      return .bool(false)
+      return .bool(
+        try values.list(1).elements(&frame).contains { try contains(elements, $0, &frame) })
     },
   ]
 
@@ -26,10 +24,7 @@ enum SetFunctions {
     of part: ListValue, in whole: ListValue, _ frame: inout Frame
   ) throws -> Bool {
     let elements = try whole.elements(&frame)
-    for element in try part.elements(&frame) {
-      if try !contains(elements, element, &frame) { return false }
-    }
-    return true
+    return try part.elements(&frame).allSatisfy { try contains(elements, $0, &frame) }
   }
 
   static func contains(

@@ -64,33 +64,27 @@ enum StringFormatter {
   private static func text(
     _ value: ExpressionValue, _ clause: Unicode.Scalar, places: Int?, _ frame: inout Frame
   ) throws -> ByteString {
-    switch clause {
-    case "s": return try string(value, &frame)
-    case "f", "e":
+    let radix = clause == "d" ? 10 : clause == "b" ? 2 : clause == "o" ? 8 : 16
+    func digits(_ number: some BinaryInteger) -> ByteString {
+      ByteString(number, radix: radix, uppercase: clause == "X")
+    }
+    func hexadecimal(_ bytes: some Collection<UInt8>) throws -> ByteString {
+      try frame.traverse(bytes.count * 2)
+      return bytes.map { ($0 < 16 ? "0" : "") + digits($0) }.joined()
+    }
+    switch (clause, value) {
+    case ("s", _): return try string(value, &frame)
+    case ("f", _), ("e", _):
       // Charge extra, because the exact expansion of a double can have about a thousand digits at any precision.
       try frame.charge(10)
       return try number(value, isScientific: clause == "e", places: places ?? 6)
-    case "d":
-      switch value {
-      case .int(let number): return ByteString(number)
-      case .uint(let number): return ByteString(number)
-      case .double(let number) where !number.isFinite: return name(number)
-      default: throw failure("d", given: value.typeName)
-      }
-    case "b":
-      switch value {
-      case .bool(let boolValue): return boolValue ? "1" : "0"
-      case .int(let number): return ByteString(number, radix: 2)
-      case .uint(let number): return ByteString(number, radix: 2)
-      default: throw failure("b", given: value.typeName)
-      }
-    case "o":
-      switch value {
-      case .int(let number): return ByteString(number, radix: 8)
-      case .uint(let number): return ByteString(number, radix: 8)
-      default: throw failure("o", given: value.typeName)
-      }
-    default: return try hexadecimal(value, isUppercase: clause == "X", &frame)
+    case (_, .int(let number)): return digits(number)
+    case (_, .uint(let number)): return digits(number)
+    case ("d", .double(let number)) where !number.isFinite: return name(number)
+    case ("b", .bool(let truth)): return truth ? "1" : "0"
+    case (_, .string(let text)) where radix == 16: return try hexadecimal(text.utf8)
+    case (_, .bytes(let bytes)) where radix == 16: return try hexadecimal(bytes)
+    default: throw failure(clause, given: value.typeName)
     }
   }
 
@@ -118,35 +112,12 @@ enum StringFormatter {
   private static func number(
     _ value: ExpressionValue, isScientific: Bool, places: Int
   ) throws -> ByteString {
-    let number: Double
-    switch value {
-    case .double(let double): number = double
-    case .int(let int): number = Double(int)
-    case .uint(let uint): number = Double(uint)
-    default:
+    guard let number = Comparison.double(value) else {
       throw failure(isScientific ? "e" : "f", given: value.typeName)
     }
     if !number.isFinite { return name(number) }
     let decimal = Decimal(exact: number)
     return isScientific ? decimal.scientific(places: places) : decimal.fixed(places: places)
-  }
-
-  private static func hexadecimal(
-    _ value: ExpressionValue, isUppercase: Bool, _ frame: inout Frame
-  ) throws -> ByteString {
-    let bytes: [UInt8]
-    switch value {
-    case .int(let number): return ByteString(number, radix: 16, uppercase: isUppercase)
-    case .uint(let number): return ByteString(number, radix: 16, uppercase: isUppercase)
-    case .string(let text): bytes = Array(text.utf8)
-    case .bytes(let value): bytes = value
-    default:
-      throw failure("x", given: value.typeName)
-    }
-    try frame.traverse(bytes.count * 2)
-    return bytes.map { byte in
-      (byte < 16 ? "0" : "") + ByteString(byte, radix: 16, uppercase: isUppercase)
-    }.joined()
   }
 
   /// Formats a value for `%s`. Map entries are sorted by the string form of their keys.

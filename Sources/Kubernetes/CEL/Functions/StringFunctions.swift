@@ -25,7 +25,7 @@ enum StringFunctions {
         ).isEmpty)
     },
     Function("(string).charAt(int) -> string") { values, frame in
-      let text = try scalars(values, &frame)
+      let text = try Array(values.string(0, &frame))
       let offset = try checkedIndex(values.int(1), in: 0...text.count)
       return string(text[offset...].prefix(1))
     },
@@ -34,30 +34,28 @@ enum StringFunctions {
     Function("(string).lastIndexOf(string) -> int") { try index($0, isLast: true, &$1) },
     Function("(string).lastIndexOf(string, int) -> int") { try index($0, isLast: true, &$1) },
     Function("(string).lowerAscii() -> string") { values, frame in
-      string(try scalars(values, &frame).map { ("A"..."Z").contains($0) ? shifted($0, 32) : $0 })
+      string(
+        try Array(values.string(0, &frame)).map { ("A"..."Z").contains($0) ? shifted($0, 32) : $0 })
     },
     Function("(string).upperAscii() -> string") { values, frame in
-      string(try scalars(values, &frame).map { ("a"..."z").contains($0) ? shifted($0, -32) : $0 })
+      string(
+        try Array(values.string(0, &frame)).map { ("a"..."z").contains($0) ? shifted($0, -32) : $0 }
+      )
     },
-    Function("(string).reverse() -> string") { string(try scalars($0, &$1).reversed()) },
-    Function("(string).trim() -> string") { values, frame in
-      let text = try scalars(values, &frame).drop { $0.isWhitespace }
-      let rest = text.lastIndex { !$0.isWhitespace }.map { text[...$0] }
-      return string(rest ?? [])
-    },
+    Function("(string).reverse() -> string") { string(try $0.string(0, &$1).reversed()) },
+    Function("(string).trim() -> string") { .string(try $0.string(0, &$1).trimmed) },
     Function("(string).substring(int) -> string") { values, frame in
-      let text = try scalars(values, &frame)
+      let text = try Array(values.string(0, &frame))
       return string(text[try checkedIndex(values.int(1), in: 0...text.count)...])
     },
     Function("(string).substring(int, int) -> string") { values, frame in
-      let text = try scalars(values, &frame)
-      let (start, end) = (try values.int(1), try values.int(2))
-      _ = try checkedIndex(start, in: 0...text.count)
-      _ = try checkedIndex(end, in: 0...text.count)
+      let text = try Array(values.string(0, &frame))
+      let start = try checkedIndex(values.int(1), in: 0...text.count)
+      let end = try checkedIndex(values.int(2), in: 0...text.count)
       guard start <= end else {
         throw EvaluationError("invalid substring range. start: \(start), end: \(end)")
       }
-      return string(text[Int(start)..<Int(end)])
+      return string(text[start..<end])
     },
     Function("(string).replace(string, string) -> string", replace),
     Function("(string).replace(string, string, int) -> string", replace),
@@ -66,7 +64,7 @@ enum StringFunctions {
     Function("(list(string)).join() -> string", join),
     Function("(list(string)).join(string) -> string", join),
     Function("strings.quote(string) -> string") { values, frame in
-      let text = try scalars(values, &frame)
+      let text = try Array(values.string(0, &frame))
       return .string("\"" + text.map { quotes[$0] ?? ByteString($0) }.joined() + "\"")
     },
     Function("(string).format(list(dyn)) -> string") { values, frame in
@@ -84,17 +82,7 @@ enum StringFunctions {
   }
 
   private static func string(_ scalars: some Sequence<Unicode.Scalar>) -> ExpressionValue {
-    var text = ""
-    text.append(contentsOf: scalars)
-    return .string(text)
-  }
-
-  private static func scalars(
-    _ values: [ExpressionValue], _ frame: inout Frame
-  ) throws -> [Unicode.Scalar] {
-    let text = try values.string(0)
-    try frame.traverse(text.utf8.count)
-    return Array(text)
+    .string(ByteString(scalars))
   }
 
   private static func checkedIndex(_ offset: Int64, in range: ClosedRange<Int>) throws -> Int {
@@ -107,9 +95,8 @@ enum StringFunctions {
   private static func index(
     _ values: [ExpressionValue], isLast: Bool, _ frame: inout Frame
   ) throws -> ExpressionValue {
-    let text = try scalars(values, &frame)
-    let part = try values.string(1)
-    try frame.traverse(part.utf8.count)
+    let text = try Array(values.string(0, &frame))
+    let part = try values.string(1, &frame)
     let search = SubstringSearch(part, inTextOf: text.count)
     let bound = values.count > 2 ? try checkedIndex(values.int(2), in: 0...text.count) : nil
     if isLast {
@@ -124,7 +111,7 @@ enum StringFunctions {
   private static func replace(
     _ values: [ExpressionValue], _ frame: inout Frame
   ) throws -> ExpressionValue {
-    let text = try scalars(values, &frame)
+    let text = try Array(values.string(0, &frame))
     let (part, other) = (try values.string(1), try values.string(2))
     let limit = values.count > 3 ? Int(clamping: try values.int(3)) : -1
     let search = SubstringSearch(part, inTextOf: text.count)
@@ -145,7 +132,7 @@ enum StringFunctions {
   private static func split(
     _ values: [ExpressionValue], _ frame: inout Frame
   ) throws -> ExpressionValue {
-    let text = try scalars(values, &frame)
+    let text = try Array(values.string(0, &frame))
     let separator = try values.string(1)
     let limit = values.count > 2 ? Int(clamping: try values.int(2)) : -1
     if limit == 0 { return .list(ListValue([])) }

@@ -9,13 +9,13 @@ enum URLFunctions {
   private static let others: [Function] =
     [
       Function("url(string) -> kubernetes.URL") { values, frame in
-        let text = try values.string(0)
-        guard let url = try parse(text, &frame) else {
+        let text = try values.string(0, &frame)
+        guard let url = URLParts(text) else {
           throw EvaluationError("URL parse error during conversion from string: \(quoted(text))")
         }
         return .extended(.url(url))
       },
-      Function("isURL(string) -> bool") { .bool(try parse($0.string(0), &$1) != nil) },
+      Function("isURL(string) -> bool") { .bool(URLParts(try $0.string(0, &$1)) != nil) },
       Function("(kubernetes.URL).getQuery() -> map(string, list(string))") { values, frame in
         let url = try own(values)
         try frame.traverse(url.byteCount)
@@ -44,11 +44,6 @@ enum URLFunctions {
       try frame.traverse(url.byteCount)
       return .string(part(url))
     }
-  }
-
-  private static func parse(_ text: ByteString, _ frame: inout Frame) throws -> URLParts? {
-    try frame.traverse(text.utf8.count)
-    return URLParts(text)
   }
 
   private static func own(_ values: [ExpressionValue]) throws -> URLParts {

@@ -34,9 +34,8 @@ enum VersionFunctions {
   private static func parse(
     _ values: [ExpressionValue], _ frame: inout Frame
   ) throws -> SemanticVersion? {
-    let text = try values.string(0)
-    try frame.traverse(text.utf8.count)
-    return SemanticVersion(text, isNormalizing: values.count > 1 ? try values.bool(1) : false)
+    let text = try values.string(0, &frame)
+    return SemanticVersion(text, isNormalizing: values.count > 1 ? try values[1].truth : false)
   }
 
   private static func version(

@@ -80,12 +80,7 @@ public final class SchemaRules: Sendable {
     var budget: CostBudget
     let timeZones: TimeZoneSource?
     var violations: [Violation] = []
-    private var isFinished = false
-
-    init(budget: CostBudget, timeZones: TimeZoneSource?) {
-      self.budget = budget
-      self.timeZones = timeZones
-    }
+    private(set) var isFinished = false
 
     /// Evaluates the rules for a node and its descendants. `around` is the parent node's `UnchangedCheck`.
     mutating func run(

@@ -101,7 +101,6 @@ struct Matcher {
   }
 
   private func isWord(_ offset: Int) -> Bool {
-    guard text.indices.contains(offset), text[offset].value < 128 else { return false }
-    return isLetterOrDigit(UInt8(text[offset].value)) || text[offset] == "_"
+    text.indices.contains(offset) && PatternParser.isWord(text[offset])
   }
 }

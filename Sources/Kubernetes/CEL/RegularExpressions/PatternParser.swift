@@ -162,7 +162,7 @@ struct PatternParser {
     return inner
   }
 
-  private static func isWord(_ scalar: Unicode.Scalar) -> Bool {
+  static func isWord(_ scalar: Unicode.Scalar) -> Bool {
     scalar == "_" || (scalar.value < 128 && isLetterOrDigit(UInt8(scalar.value)))
   }
 

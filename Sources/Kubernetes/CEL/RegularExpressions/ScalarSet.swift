@@ -73,16 +73,7 @@ struct ScalarSet: Sendable {
   /// Sorts and merges the ranges, and builds the ASCII bitmap. It must be called before `contains`.
   mutating func finish(isNegated: Bool = false) {
     self.isNegated = isNegated
-    ranges.sort { $0.lowerBound < $1.lowerBound }
-    var merged: [ClosedRange<UInt32>] = []
-    for range in ranges {
-      if let last = merged.last, range.lowerBound <= last.upperBound + 1 {
-        merged[merged.count - 1] = last.lowerBound...max(last.upperBound, range.upperBound)
-      } else {
-        merged.append(range)
-      }
-    }
-    ranges = merged
+    mergeOverlapping()
     for range in ranges where range.lowerBound < 128 {
       for value in range.lowerBound...min(range.upperBound, 127) { insertASCII(value) }
     }

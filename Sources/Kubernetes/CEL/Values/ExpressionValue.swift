@@ -42,6 +42,13 @@ public enum ExpressionValue: Sendable {
     }
   }
 
+  /// The value of a condition.
+  var truth: Bool {
+    get throws {
+      if case .bool(let truth) = self { truth } else { throw EvaluationError.noOverload }
+    }
+  }
+
   /// The nesting depth, which is 0 for a scalar.
   var depth: Int {
     switch self {

@@ -57,10 +57,7 @@ public final class ListValue: Sendable {
   /// Returns all elements. Cost: O(n).
   public func elements() throws(EvaluationError) -> [ExpressionValue] {
     if case .values(let values) = storage { return values }
-    var values: [ExpressionValue] = []
-    values.reserveCapacity(count)
-    for index in 0..<count { values.append(try element(at: index)) }
-    return values
+    return try (0..<count).map(element(at:))
   }
 }
 

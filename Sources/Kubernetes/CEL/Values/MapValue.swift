@@ -109,10 +109,7 @@ public final class MapValue: Sendable {
   /// Returns all entries in their original order. Cost: O(n).
   public func entries() throws(EvaluationError) -> [Entry] {
     if case .entries(let entries, _) = storage { return entries }
-    var entries: [Entry] = []
-    entries.reserveCapacity(count)
-    for index in 0..<count { entries.append(try entry(at: index)) }
-    return entries
+    return try (0..<count).map(entry(at:))
   }
 }
 
@@ -155,14 +152,4 @@ enum MapKey: Hashable {
     self.init(value)
   }
 
-  static func == (left: MapKey, right: MapKey) -> Bool {
-    switch (left, right) {
-    case (.bool(let left), .bool(let right)): left == right
-    case (.int(let left), .int(let right)): left == right
-    case (.uint(let left), .uint(let right)): left == right
-    // Compare bytewise, because `==` on strings uses Unicode canonical equivalence.
-    case (.string(let left), .string(let right)): left.utf8.elementsEqual(right.utf8)
-    default: false
-    }
-  }
 }

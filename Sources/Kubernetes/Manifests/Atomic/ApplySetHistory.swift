@@ -46,11 +46,7 @@ package struct ApplySetHistory: Sendable {
     guard let index = try? Value(json: bytes), index["format"] == Self.format else {
       throw unreadable(bytes)
     }
-    let listed = index.list("versions").map { entry in
-      var version = Version(entry)
-      version.chunks = entry.number("chunks")
-      return version
-    }
+    let listed = index.list("versions").map(Version.init)
     let chunks = 1...Int64(BatchLimits.bytesMax / Self.chunkBytes)
     guard listed.allSatisfy({ chunks.contains($0.chunks) && $0.number < .max }) else {
       throw unreadable(bytes)
@@ -158,7 +154,8 @@ extension ApplySetHistory.Version {
   package init(_ value: Value) {
     self.init(
       number: value.number("version"), time: value.string("time"), user: value.string("user"),
-      objects: value.number("objects"), restores: value["restores"]?.integerValue)
+      objects: value.number("objects"), restores: value["restores"]?.integerValue,
+      chunks: value.number("chunks"))
   }
 
   package var value: Value {

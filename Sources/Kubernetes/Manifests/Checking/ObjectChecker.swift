@@ -15,11 +15,7 @@ struct ObjectChecker {
 
   mutating func checked() -> ManifestChecker.Outcome {
     guard let metadata = root["metadata"], !metadata.isNull else {
-      let message = "the object has no metadata"
-      findings.append(
-        Diagnostic(
-          position: root.position, message: message,
-          cause: FieldError(reason: .required, field: "metadata.name", message: message)))
+      reportMissingName(root.position, "the object has no metadata")
       return outcome(nil)
     }
     guard metadata.members != nil else {
@@ -90,16 +86,18 @@ struct ObjectChecker {
     findings.append(Diagnostic(position: position, message: message))
   }
 
+  private mutating func reportMissingName(_ position: Position, _ message: ByteString) {
+    let cause = FieldError(reason: .required, field: "metadata.name", message: message)
+    findings.append(Diagnostic(position: position, message: message, cause: cause))
+  }
+
   private mutating func checkedName(_ metadata: SourceNode) -> ByteString? {
     guard let node = metadata["name"], !node.isNull, node.string != "" else {
       let message =
         metadata["generateName"] == nil
         ? "metadata has no name"
         : "metadata has no name, and generateName gives a new one with every import: use name"
-      findings.append(
-        Diagnostic(
-          position: metadata.position, message: message,
-          cause: FieldError(reason: .required, field: "metadata.name", message: message)))
+      reportMissingName(metadata.position, message)
       return nil
     }
     guard let name = node.string else {

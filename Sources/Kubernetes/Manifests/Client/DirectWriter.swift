@@ -79,30 +79,19 @@ struct DirectWriter: Sendable {
     var others = others
     var rereadsCRD = false
     for _ in 0..<Self.attemptsMax {
-      let basis: [Bytes: StoredRecord]
-      if let others {
-        basis = others
-      } else {
-        let requiredKeys = write.request.requiredKeys
-        basis = try await accessingStore { () async throws(StoreFailure) in
-          try await store.admissionRecords(requiredKeys)
-        }
-        others = basis
-      }
+      do throws(StoreFailure) {
+        if others == nil { others = try await store.admissionRecords(write.request.requiredKeys) }
+      } catch { throw .store(error) }
       var plan: WritePlan
       do throws(APIError) {
-        plan = try await write.plan(current.record, basis, by: admission)
+        plan = try await write.plan(current.record, others ?? [:], by: admission)
       } catch {
         if let record = current.record { throw Self.failure(error, write, record) }
         // The create was rejected, but the object may exist and an update may be valid, so read its record. NotFound is
         // final, because an object cannot exist in a missing namespace.
         guard case .unknown = current, error.reason != "NotFound" else { throw .rejected(error) }
-        let key = write.request.key
-        let record = try await accessingStore { () async throws(StoreFailure) in
-          try await store.record(key)
-        }
-        if record == nil { throw .rejected(error) }
-        current = .record(record)
+        current = .record(try await record(write.request.key))
+        if current.record == nil { throw .rejected(error) }
         continue
       }
       if let crds, write.request.type.isCustom, plan.change != .none {
@@ -113,9 +102,8 @@ struct DirectWriter: Sendable {
         return Done(
           plan: plan, former: current.record, revision: current.record?.modRevision ?? .zero)
       }
-      let outcome = try await accessingStore { () async throws(StoreFailure) in
-        try await store.commit(transaction)
-      }
+      let outcome: WriteOutcome
+      do { outcome = try await store.commit(transaction) } catch { throw .store(error) }
       switch outcome {
       case .written(let revision):
         return Done(plan: plan, former: current.record, revision: revision)
@@ -139,10 +127,8 @@ struct DirectWriter: Sendable {
     return isUnreadable ? .unreadable(record) : .rejected(error)
   }
 
-  private func accessingStore<Result>(
-    _ body: () async throws(StoreFailure) -> Result
-  ) async throws(WriteFailure) -> Result {
-    do throws(StoreFailure) { return try await body() } catch { throw .store(error) }
+  func record(_ key: Bytes) async throws(WriteFailure) -> StoredRecord? {
+    do throws(StoreFailure) { return try await store.record(key) } catch { throw .store(error) }
   }
 }
 

@@ -20,10 +20,7 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
 
   /// Returns the CRDs that can be decoded and are served, with their accepted names.
   public func definitions() async throws(StoreFailure) -> [Value] {
-    guard let type = ResourceTable.kubernetes.type(named: "customresourcedefinitions") else {
-      fatalError("the table has no CustomResourceDefinition")
-    }
-    return StoredCRDs.served(try await list(type).map { ($0.key, $0.stored) })
+    StoredCRDs.served(try await list(.customResourceDefinitions).map { ($0.key, $0.stored) })
   }
 
   /// Returns one object, or nil if it does not exist. A zero `revision` reads the latest.
@@ -57,12 +54,9 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
 
   /// Returns the events about an object, by scanning all events in its namespace.
   public func events(about object: StoredObject) async throws(StoreFailure) -> [Value] {
-    guard let type = ResourceTable.kubernetes.type(named: "events") else {
-      fatalError("the table has no Event")
-    }
     let identity = object.stored.object?[path: "metadata", "uid"]?.string
     // Events about cluster-scoped objects are in the `default` namespace.
-    var pages = pages(type, namespace: object.namespace ?? "default")
+    var pages = pages(.builtIn("events"), namespace: object.namespace ?? "default")
     var events: [Value] = []
     while let page = try await pages.next() {
       events += page.compactMap(\.stored.object).filter { event in
@@ -128,12 +122,9 @@ public struct StoredObject: Sendable {
     key = record.key
     byteCount = record.value.count
     stored = StoredValue(record.value)
-    if let value = stored.object, case .object(var object) = Self.served(value, type) {
-      var metadata = object["metadata"]?.object ?? Value.Object()
-      metadata["resourceVersion"] = .string(ByteString(record.modRevision.rawValue))
-      object["metadata"] = .object(metadata)
-      stored = stored.replacing(.object(object))
-    }
+    guard let value = stored.object.map({ Self.served($0, type) }) else { return }
+    let version = Value.string(ByteString(record.modRevision.rawValue))
+    stored = stored.replacing(value.withMetadata { $0["resourceVersion"] = version })
   }
 
   /// Returns the object as an API server would serve it.
@@ -153,12 +144,7 @@ public struct StoredObject: Sendable {
 
 extension Value {
   public var withoutManagedFields: Value {
-    guard case .object(var object) = self, case .object(var metadata)? = object["metadata"],
-      metadata["managedFields"] != nil
-    else { return self }
-    metadata["managedFields"] = nil
-    object["metadata"] = .object(metadata)
-    return .object(object)
+    with(path: ["metadata", "managedFields"], nil)
   }
 
   /// Returns the time of the last change: the creation time if `isFirst`, or else the latest `managedFields` time.

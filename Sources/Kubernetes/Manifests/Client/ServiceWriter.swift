@@ -16,12 +16,7 @@ struct ServiceWriter: Sendable {
     var current: StoredRecord?
     var attempts = 0
     /// The allocator's resync count when the Service was last planned.
-    fileprivate var chain = 0
-
-    init(write: ObjectWrite, others: [Bytes: StoredRecord]) {
-      self.write = write
-      self.others = others
-    }
+    fileprivate(set) var chain = 0
   }
 
   enum Step: Sendable {
@@ -58,7 +53,7 @@ struct ServiceWriter: Sendable {
       guard isTaken == true else { throw Self.failure(error, service) }
     }
     // The address or port may have been released since the allocator was loaded.
-    try await accessingStore { (self) async throws(StoreFailure) in try await self.renew() }
+    do throws(StoreFailure) { try await renew() } catch { throw .store(error) }
     do throws(APIError) { return try await next(&service) } catch {
       throw Self.failure(error, service)
     }
@@ -85,15 +80,13 @@ struct ServiceWriter: Sendable {
   /// Resyncs the allocator with the store after a conflict, and rereads the records that the Service's admission needs.
   private mutating func catchUp(_ service: inout Service) async throws(WriteFailure) {
     chain += 1
-    let requiredKeys = service.write.request.requiredKeys
-    service.others = try await accessingStore { (self) async throws(StoreFailure) in
-      let records = try await self.store.admissionRecords(
-        requiredKeys + ServiceAllocator.recordKeys)
+    let keys = service.write.request.requiredKeys + ServiceAllocator.recordKeys
+    do throws(StoreFailure) {
+      service.others = try await store.admissionRecords(keys)
       // Most conflicts are with this writer's own plans, and need no reload. After a repeated conflict, reload the
       // Services, because the range records lack the ClusterIPs that a kube-apiserver allocated.
-      if service.attempts > 1 || !self.allocator.resume(from: records) { try await self.renew() }
-      return records
-    }
+      if service.attempts > 1 || !allocator.resume(from: service.others) { try await renew() }
+    } catch { throw .store(error) }
   }
 
   private mutating func renew() async throws(StoreFailure) {
@@ -103,9 +96,4 @@ struct ServiceWriter: Sendable {
     }
   }
 
-  private mutating func accessingStore<Result>(
-    _ body: (inout Self) async throws(StoreFailure) -> Result
-  ) async throws(WriteFailure) -> Result {
-    do throws(StoreFailure) { return try await body(&self) } catch { throw .store(error) }
-  }
 }

@@ -225,8 +225,7 @@ package final class StagedStore: WritableObjectStore {
   /// - Returns: these keys; nil if other writes depend on them, so that the whole plan is void.
   func refresh() async throws(StoreFailure) -> [Bytes]? {
     let keys = state.withLock { $0.entries.keys.filter { $0.last != Self.slash } }
-    let found = try await base?.records(at: keys) ?? []
-    let current = Dictionary(found.map { ($0.key, $0) }) { $1 }
+    let current = try await base?.recordsByKey(at: keys) ?? [:]
     return state.withLock { state in
       let changed = keys.filter { state.entries[$0]?.original != current[$0]?.modRevision ?? .zero }
       for key in changed {

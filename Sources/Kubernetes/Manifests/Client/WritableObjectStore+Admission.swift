@@ -11,8 +11,7 @@ extension WritableObjectStore {
   func admissionRecords(_ requiredKeys: [Bytes]) async throws(StoreFailure) -> [Bytes: StoredRecord]
   {
     if requiredKeys.isEmpty { return [:] }
-    var others: [Bytes: StoredRecord] = [:]
-    for record in try await records(at: requiredKeys) { others[record.key] = record }
+    var others = try await recordsByKey(at: requiredKeys)
     ImpliedObjects.add(to: &others, for: requiredKeys)
     return others
   }
@@ -23,11 +22,8 @@ extension WritableObjectStore {
 
   func crds() async throws(StoreFailure) -> [Value] { try await ObjectReader(self).definitions() }
 
-  /// Reads the records that describe the ClusterIP and NodePort ranges.
-  func ranges() async throws(StoreFailure) -> [Bytes: StoredRecord] {
-    var ranges: [Bytes: StoredRecord] = [:]
-    for record in try await records(at: ServiceAllocator.recordKeys) { ranges[record.key] = record }
-    return ranges
+  func recordsByKey(at keys: [Bytes]) async throws(StoreFailure) -> [Bytes: StoredRecord] {
+    Dictionary(try await records(at: keys).map { ($0.key, $0) }) { $1 }
   }
 
   /// Builds an allocator by reading all Services. Returns nil if the store defines no ClusterIP range,
@@ -36,16 +32,12 @@ extension WritableObjectStore {
     -> ServiceAllocator?
   {
     // Read the ranges first: if they are unchanged at commit time, no allocation was missed.
-    var ranges = try await ranges()
+    var ranges = try await recordsByKey(at: ServiceAllocator.recordKeys)
     // A user who may read only the default ServiceCIDR allocates from that one.
-    for record in (try? await records(at: [ServiceRanges.type.prefix()])) ?? [] {
-      ranges[record.key] = record
-    }
-    guard var allocator = ServiceAllocator(ranges, flags),
-      let type = ResourceTable.kubernetes.type(named: "services")
-    else { return nil }
+    ranges.merge((try? await recordsByKey(at: [ServiceRanges.type.prefix()])) ?? [:]) { $1 }
+    guard var allocator = ServiceAllocator(ranges, flags) else { return nil }
     try await forEach(below: ServiceAllocator.addressPrefix) { allocator.update(address: $0) }
-    try await forEach(below: type.prefix()) { record in
+    try await forEach(below: ResourceType.services.prefix()) { record in
       if let service = StoredValue(record.value).object {
         allocator.markAllocated(ServiceAllocations(service))
       }

@@ -13,13 +13,8 @@ enum ImportPass {
   static let initial = [namespacesAndCRDs, admissionInputs, remaining]
 
   init(of manifest: Manifest) {
-    if manifest.isPrerequisite {
-      self = .namespacesAndCRDs
-    } else {
-      self =
-        Self.admissionInputKinds.contains(manifest.type.kind) && !manifest.type.isCustom
-        ? .admissionInputs : .remaining
-    }
+    let isInput = Self.admissionInputKinds.contains(manifest.type.kind) && !manifest.type.isCustom
+    self = manifest.isPrerequisite ? .namespacesAndCRDs : isInput ? .admissionInputs : .remaining
   }
 
   /// Every document that this import phase handles contains one of these strings. If empty, no document can be skipped.

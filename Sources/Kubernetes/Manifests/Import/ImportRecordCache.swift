@@ -52,16 +52,13 @@ struct ImportRecordCache {
   mutating func admissionRecords(
     for write: inout WriteRequest
   ) async throws(StoreFailure) -> [Bytes: StoredRecord] {
-    if let policies {
-      write.policies = policies
-    } else {
+    if policies == nil {
       // Read everything in one round trip, because most imports are small.
       let prefixes = AdmissionPolicies.prefixes
       try await read(write.requiredKeys + prefixes)
-      let policies = AdmissionPolicies().updated(prefixes.flatMap { reads[$0]?.records ?? [] })
-      self.policies = policies
-      write.policies = policies
+      policies = AdmissionPolicies().updated(prefixes.flatMap { reads[$0]?.records ?? [] })
     }
+    if let policies { write.policies = policies }
     let requiredKeys = write.requiredKeys
     if let known = gathered[requiredKeys], now() - known.time <= Self.secondsMax {
       return known.records

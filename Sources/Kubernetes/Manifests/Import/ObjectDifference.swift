@@ -24,16 +24,12 @@ enum ObjectDifference {
 
   /// Removes the last-applied annotation, `managedFields` and `resourceVersion`.
   static func content(of object: Value) -> Value {
-    guard case .object(var root) = object, case .object(var metadata)? = root["metadata"] else {
-      return object
+    guard object["metadata"]?.object != nil else { return object }
+    return object.withMetadata { metadata in
+      let annotations = metadata["annotations"]?.with(LastApplied.annotation, nil)
+      metadata["annotations"] = annotations == .emptyObject ? nil : annotations
+      for field in ["managedFields", "resourceVersion"] { metadata[field] = nil }
     }
-    if case .object(var annotations)? = metadata["annotations"] {
-      annotations[LastApplied.annotation] = nil
-      metadata["annotations"] = annotations.isEmpty ? nil : .object(annotations)
-    }
-    for field in ["managedFields", "resourceVersion"] { metadata[field] = nil }
-    root["metadata"] = .object(metadata)
-    return .object(root)
   }
 
   /// Replaces each value with a short digest, which shows a change without revealing the secret.

@@ -77,11 +77,8 @@ final class ObjectImport: Sendable {
         }
         // The annotation records the manifest as it was written, without the label.
         manifest.applied = manifest.applied ?? manifest.object
-        manifest.object = manifest.object.withMetadata { metadata in
-          var labels = metadata["labels"]?.object ?? Value.Object()
-          labels[ApplySetLabel.member] = .string(membership.id)
-          metadata["labels"] = .object(labels)
-        }
+        manifest.object = manifest.object.with(
+          path: ["metadata", "labels", ApplySetLabel.member], .string(membership.id))
       }
 
       var request = try WriteRequest(
@@ -131,7 +128,7 @@ final class ObjectImport: Sendable {
   func apply(
     _ write: ObjectWrite, among others: [Bytes: StoredRecord]
   ) async throws(WriteFailure) -> ImportResult {
-    let current = try await record(write.request.key)
+    let current = try await writer.record(write.request.key)
     let done = try await writer.execute(write, replacing: .record(current), among: others)
     return result(of: done, write)
   }
@@ -145,16 +142,14 @@ final class ObjectImport: Sendable {
     var found: [Bytes: StoredRecord]?
     if keys.count > 1, readsFirst {
       // If the batch is too large for one response, each record is read separately below.
-      found = (try? await store.records(at: keys)).map { records in
-        Dictionary(records.map { ($0.key, $0) }) { $1 }
-      }
+      found = try? await store.recordsByKey(at: keys)
     }
 
     var outcomes: [ImportQueue.Outcome] = []
     for (item, key) in zip(items, keys) {
       do throws(WriteFailure) {
         var current = found.map { DirectWriter.CurrentRecord.record($0[key]) } ?? .unknown
-        if found == nil, readsFirst { current = .record(try await record(key)) }
+        if found == nil, readsFirst { current = .record(try await writer.record(key)) }
         let done = try await writer.execute(item.write, replacing: current, among: item.others)
         outcomes.append(.success(result(of: done, item.write)))
       } catch {
@@ -200,7 +195,7 @@ final class ObjectImport: Sendable {
 
     do throws(WriteFailure) {
       let done = try await DirectWriter(store: store, admission: admission)
-        .execute(write, replacing: .record(try await record(object.key)))
+        .execute(write, replacing: .record(try await writer.record(object.key)))
       return done.plan.change == .none ? nil : done.former.flatMap { Self.shown($0, request) }
     } catch {
       if error.code == 404 { return nil }
@@ -210,14 +205,10 @@ final class ObjectImport: Sendable {
 
   // MARK: Reading
 
-  private func record(_ key: Bytes) async throws(WriteFailure) -> StoredRecord? {
-    do throws(StoreFailure) { return try await store.record(key) } catch { throw .store(error) }
-  }
-
   /// Returns the UID of a stored object; nil if there is none.
   func uid(of object: ObjectReference) async throws(WriteFailure) -> Value? {
     do throws(APIError) { try admission.authorize("get", object) } catch { throw .rejected(error) }
-    guard let record = try await record(object.key) else { return nil }
+    guard let record = try await writer.record(object.key) else { return nil }
     guard let stored = cache.object(of: record) else { throw .unreadable(record) }
     return stored[path: "metadata", "uid"]
   }

@@ -1,3 +1,4 @@
+internal import APIMachinery
 public import Documents
 public import Primitives
 
@@ -15,17 +16,14 @@ public struct CustomColumns: Hashable, Sendable {
     guard !text.isEmpty else {
       throw SelectionError("custom-columns format specified but no custom columns given")
     }
-    var columns: [Column] = []
-    for part in text.split(separator: ",", omittingEmptySubsequences: false) {
-      let pair = part.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+    columns = try text.parts(separatedBy: ",").map { part throws(SelectionError) in
+      let pair = part.parts(separatedBy: ":", maxSplits: 1)
       guard pair.count == 2 else {
         throw SelectionError(
           "unexpected custom-columns spec: \(part), expected <header>:<json-path-expr>")
       }
-      columns.append(
-        Column(title: ByteString(pair[0]), path: try JSONPath(relaxed: ByteString(pair[1]))))
+      return Column(title: pair[0], path: try JSONPath(relaxed: pair[1]))
     }
-    self.columns = columns
   }
 
   /// Parses a template with one line of column headers and one line of paths, separated by whitespace.
@@ -43,26 +41,19 @@ public struct CustomColumns: Hashable, Sendable {
         "number of headers (\(lines[0].count)) and field specifications (\(lines[1].count)) don't "
           + "match")
     }
-    var columns: [Column] = []
-    for (title, path) in zip(lines[0], lines[1]) {
-      columns.append(Column(title: title, path: try JSONPath(relaxed: path)))
+    columns = try zip(lines[0], lines[1]).map { pair throws(SelectionError) in
+      Column(title: pair.0, path: try JSONPath(relaxed: pair.1))
     }
-    self.columns = columns
   }
 
   public var titles: [ByteString] { columns.map(\.title) }
 
   /// Returns an object's row, with `<none>` for missing values.
   public func cells(of object: Value) throws(SelectionError) -> [ByteString] {
-    var cells: [ByteString] = []
-    for column in columns {
+    try columns.map { column throws(SelectionError) in
       let found = try column.path.find(object)
-      if found.first?.isEmpty ?? true {
-        cells.append("<none>")
-      } else {
-        cells.append(found.joined().map(GoText.text).joined(separator: ","))
-      }
+      if found.first?.isEmpty ?? true { return "<none>" }
+      return found.joined().map(GoText.text).joined(separator: ",")
     }
-    return cells
   }
 }

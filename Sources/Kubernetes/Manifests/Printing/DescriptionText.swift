@@ -1,3 +1,4 @@
+internal import Documents
 internal import Kinds
 internal import Primitives
 
@@ -13,6 +14,18 @@ struct DescriptionText {
   /// Adds a `Label: value` line.
   mutating func pair(_ label: ByteString, _ value: ByteString, indent: Int = 0) {
     add(["\(label):", value.isEmpty ? " " : value], indent: indent)
+  }
+
+  /// Adds a `Label: value` line unless the value is empty.
+  mutating func pair(_ label: ByteString, ifSet value: ByteString?, indent: Int = 0) {
+    if let value, !value.isEmpty { pair(label, value, indent: indent) }
+  }
+
+  /// Adds a heading with a line for each entry of a map, unless the map is empty.
+  mutating func section(_ label: ByteString, _ map: Value?, indent: Int = 0) {
+    guard let entries = map?.object?.members, !entries.isEmpty else { return }
+    line("\(label):", indent: indent)
+    for entry in entries { pair(entry.name, GoText.text(entry.value), indent: indent + 1) }
   }
 
   /// Adds a label with one value per line.

@@ -110,8 +110,7 @@ public struct FieldExplanation {
 
   static func name(of type: FieldType) -> ByteString {
     switch type {
-    case .string: "string"
-    case .bytes: "string"
+    case .string, .bytes: "string"
     case .boolean: "boolean"
     case .int32, .int64: "integer"
     case .double: "number"

@@ -74,13 +74,8 @@ public enum LineDiff {
   }
 
   private static func edits(_ left: [ByteSubstring], _ right: [ByteSubstring]) -> [Edit] {
-    let bound = min(left.count, right.count)
-    var head = 0
-    while head < bound, left[head].utf8.elementsEqual(right[head].utf8) { head += 1 }
-    var tail = 0
-    while tail < bound - head,
-      left[left.count - 1 - tail].utf8.elementsEqual(right[right.count - 1 - tail].utf8)
-    { tail += 1 }
+    let head = zip(left, right).prefix(while: ==).count
+    let tail = zip(left[head...].reversed(), right[head...].reversed()).prefix(while: ==).count
     let middle = shortest(
       left[head..<left.count - tail], right[head..<right.count - tail])
     return Array(repeating: .keep, count: head) + middle + Array(repeating: .keep, count: tail)
@@ -99,13 +94,10 @@ public enum LineDiff {
     // The furthest column reached on each diagonal. `history` keeps a copy for each edit count.
     var furthest = [1: 0]
     var history: [[Int: Int]] = []
-    search: for edits in 0...min(left.count + right.count, editsMax) {
+    for edits in 0...min(left.count + right.count, editsMax) {
       history.append(furthest)
       for diagonal in stride(from: -edits, through: edits, by: 2) {
-        let isDown =
-          diagonal == -edits
-          || (diagonal != edits
-            && furthest[diagonal - 1, default: 0] < furthest[diagonal + 1, default: 0])
+        let isDown = isInsertion(diagonal, after: edits, furthest)
         var column =
           isDown ? furthest[diagonal + 1, default: 0] : furthest[diagonal - 1, default: 0] + 1
         var row = column - diagonal
@@ -124,16 +116,18 @@ public enum LineDiff {
     return blocks
   }
 
+  /// Whether the best path reaches a diagonal by an insertion, and not by a removal.
+  private static func isInsertion(_ diagonal: Int, after edits: Int, _ ends: [Int: Int]) -> Bool {
+    abs(diagonal) == edits ? diagonal <= 0 : ends[diagonal - 1] ?? 0 < ends[diagonal + 1] ?? 0
+  }
+
   /// Backtracks through the search history to recover the edits.
   private static func trace(_ history: [[Int: Int]], _ columns: Int, _ rows: Int) -> [Edit] {
     var reversed: [Edit] = []
     var (column, row) = (columns, rows)
     for (edits, furthest) in history.enumerated().reversed() {
       let diagonal = column - row
-      let isDown =
-        diagonal == -edits
-        || (diagonal != edits
-          && furthest[diagonal - 1, default: 0] < furthest[diagonal + 1, default: 0])
+      let isDown = isInsertion(diagonal, after: edits, furthest)
       let before = isDown ? diagonal + 1 : diagonal - 1
       let beforeColumn = furthest[before, default: 0]
       let beforeRow = beforeColumn - before

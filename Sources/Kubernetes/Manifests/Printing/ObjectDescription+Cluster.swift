@@ -20,12 +20,8 @@ extension ObjectDescription {
     for address in node.list("status", "addresses") {
       text.pair(address.string("type"), address.string("address"), indent: 1)
     }
-    for (label, field) in [("Capacity", "capacity"), ("Allocatable", "allocatable")] {
-      let amounts = node[path: "status", field]?.object?.members ?? []
-      if amounts.isEmpty { continue }
-      text.line("\(label):")
-      for amount in amounts { text.pair(amount.name, GoText.text(amount.value), indent: 1) }
-    }
+    text.section("Capacity", node[path: "status", "capacity"])
+    text.section("Allocatable", node[path: "status", "allocatable"])
     let system = node[path: "status", "nodeInfo"]?.object?.members ?? []
     if !system.isEmpty { text.line("System Info:") }
     for member in system where member.value.string != nil {
@@ -33,8 +29,7 @@ extension ObjectDescription {
     }
     let ranges = node.list("spec", "podCIDRs").map(GoText.text)
     if !ranges.isEmpty { text.pair("PodCIDRs", ranges.joined(separator: ",")) }
-    let provider = node.string("spec", "providerID")
-    if !provider.isEmpty { text.pair("ProviderID", provider) }
+    text.pair("ProviderID", ifSet: node.string("spec", "providerID"))
   }
 
   mutating func describeService(_ service: Value) {
@@ -45,9 +40,7 @@ extension ObjectDescription {
       ("IP Family Policy", "ipFamilyPolicy"), ("External Name", "externalName"),
       ("Session Affinity", "sessionAffinity"), ("External Traffic Policy", "externalTrafficPolicy"),
       ("Internal Traffic Policy", "internalTrafficPolicy"),
-    ] where !service.string("spec", field).isEmpty {
-      text.pair(label, service.string("spec", field))
-    }
+    ] { text.pair(label, ifSet: service.string("spec", field)) }
     let families = service.list("spec", "ipFamilies").map(GoText.text)
     if !families.isEmpty { text.pair("IP Families", families.joined(separator: ",")) }
     text.pair("IP", service.string("spec", "clusterIP"))
@@ -96,13 +89,8 @@ extension ObjectDescription {
     text.pairs("Labels", Self.entries(template[path: "metadata", "labels"], "="), indent: 1)
     let annotations = Self.entries(template[path: "metadata", "annotations"], ": ")
     if !annotations.isEmpty { text.pairs("Annotations", annotations, indent: 1) }
-    let account = template.string("spec", "serviceAccountName")
-    if !account.isEmpty { text.pair("Service Account", account, indent: 1) }
-    describe(
-      containers: template.list("spec", "initContainers"), statuses: [], title: "Init Containers",
-      indent: 1)
-    describe(
-      containers: template.list("spec", "containers"), statuses: [], title: "Containers", indent: 1)
+    text.pair("Service Account", ifSet: template.string("spec", "serviceAccountName"), indent: 1)
+    describe(containersOf: template, indent: 1)
     describe(volumes: template.list("spec", "volumes"))
     describeConditions(deployment, details: false)
   }

@@ -6,62 +6,49 @@ extension ObjectDescription {
   mutating func describePod(_ pod: Value) {
     let summary = PodSummary(pod)
     describeIdentity(pod) { text in
-      if let priority = pod[path: "spec", "priority"]?.integerValue {
-        text.pair("Priority", ByteString(priority))
-      }
-      for (label, field) in [
-        ("Priority Class Name", "priorityClassName"), ("Runtime Class Name", "runtimeClassName"),
-        ("Service Account", "serviceAccountName"),
-      ] where !pod.string("spec", field).isEmpty { text.pair(label, pod.string("spec", field)) }
+      text.pair("Priority", ifSet: pod.string("spec", "priority"))
+      text.pair("Priority Class Name", ifSet: pod.string("spec", "priorityClassName"))
+      text.pair("Runtime Class Name", ifSet: pod.string("spec", "runtimeClassName"))
+      text.pair("Service Account", ifSet: pod.string("spec", "serviceAccountName"))
       let host = pod.string("status", "hostIP")
       let node = pod.string("spec", "nodeName", or: Cells.none)
       text.pair("Node", host.isEmpty ? node : "\(node)/\(host)")
-      let start = pod.string("status", "startTime")
-      if !start.isEmpty { text.pair("Start Time", start) }
+      text.pair("Start Time", ifSet: pod.string("status", "startTime"))
     }
     text.pair("Status", summary.reason)
-    for (label, field) in [("Reason", "reason"), ("Message", "message")]
-    where !pod.string("status", field).isEmpty { text.pair(label, pod.string("status", field)) }
+    text.pair("Reason", ifSet: pod.string("status", "reason"))
+    text.pair("Message", ifSet: pod.string("status", "message"))
     text.pair("IP", pod.string("status", "podIP"))
     let addresses = pod.list("status", "podIPs").map { $0.string("ip") }
     if addresses.count > 1 { text.pairs("IPs", addresses) }
-    let owner = pod.list("metadata", "ownerReferences").first {
-      $0["controller"]?.boolValue == true
-    }
+    let owner = pod.list("metadata", "ownerReferences").first { $0["controller"] == true }
     if let owner { text.pair("Controlled By", owner.string("kind") + "/" + owner.string("name")) }
-    describe(
-      containers: pod.list("spec", "initContainers"),
-      statuses: pod.list("status", "initContainerStatuses"), title: "Init Containers")
-    describe(
-      containers: pod.list("spec", "containers"), statuses: pod.list("status", "containerStatuses"),
-      title: "Containers")
+    describe(containersOf: pod)
     describeConditions(pod, details: false)
     describe(volumes: pod.list("spec", "volumes"))
-    let quality = pod.string("status", "qosClass")
-    if !quality.isEmpty { text.pair("QoS Class", quality) }
+    text.pair("QoS Class", ifSet: pod.string("status", "qosClass"))
     text.pairs("Node-Selectors", Self.entries(pod[path: "spec", "nodeSelector"], "="))
     text.pairs("Tolerations", pod.list("spec", "tolerations").map(Self.toleration))
   }
 
   /// Describes the containers of a pod or pod template.
-  mutating func describe(containers: [Value], statuses: [Value], title: ByteString, indent: Int = 0)
-  {
-    if containers.isEmpty { return }
-    text.line("\(title):", indent: indent)
-    for container in containers {
-      let name = container.string("name")
-      text.line("\(name):", indent: indent + 1)
-      describe(
-        container, status: statuses.first { $0.string("name") == name }, indent: indent + 2)
+  mutating func describe(containersOf pod: Value, indent: Int = 0) {
+    for (title, kind) in [("Init Containers", "initContainer"), ("Containers", "container")] {
+      let containers = pod.list("spec", kind + "s")
+      if !containers.isEmpty { text.line("\(title):", indent: indent) }
+      for container in containers {
+        let name = container.string("name")
+        let status = pod.list("status", kind + "Statuses").first { $0.string("name") == name }
+        text.line("\(name):", indent: indent + 1)
+        describe(container, status: status, indent: indent + 2)
+      }
     }
   }
 
   private mutating func describe(_ container: Value, status: Value?, indent: Int) {
-    if let id = status?.string("containerID"), !id.isEmpty {
-      text.pair("Container ID", id, indent: indent)
-    }
+    text.pair("Container ID", ifSet: status?.string("containerID"), indent: indent)
     text.pair("Image", container.string("image"), indent: indent)
-    if let id = status?.string("imageID"), !id.isEmpty { text.pair("Image ID", id, indent: indent) }
+    text.pair("Image ID", ifSet: status?.string("imageID"), indent: indent)
     let ports = container.list("ports").map {
       "\($0.number("containerPort"))/\($0.string("protocol", or: "TCP"))"
         + ($0.string("name").isEmpty ? "" : " (\($0.string("name")))")
@@ -83,18 +70,11 @@ extension ObjectDescription {
       text.pair("Ready", status["ready"]?.boolValue == true ? "True" : "False", indent: indent)
       text.pair("Restart Count", ByteString(status.number("restartCount")), indent: indent)
     }
-    for (label, field) in [("Limits", "limits"), ("Requests", "requests")] {
-      let amounts = container[path: "resources", field]?.object?.members ?? []
-      if amounts.isEmpty { continue }
-      text.line("\(label):", indent: indent)
-      for amount in amounts {
-        text.pair(amount.name, GoText.text(amount.value), indent: indent + 1)
-      }
-    }
-    for (label, field) in [
-      ("Liveness", "livenessProbe"), ("Readiness", "readinessProbe"), ("Startup", "startupProbe"),
-    ] {
-      if let probe = container[field] { text.pair(label, Self.probe(probe), indent: indent) }
+    text.section("Limits", container[path: "resources", "limits"], indent: indent)
+    text.section("Requests", container[path: "resources", "requests"], indent: indent)
+    for label in ["Liveness", "Readiness", "Startup"] {
+      let probe = container[label.lowercased() + "Probe"]
+      text.pair(label, ifSet: probe.map(Self.probe), indent: indent)
     }
     describe(environment: container, indent: indent)
     let mounts = container.list("volumeMounts")
@@ -109,10 +89,8 @@ extension ObjectDescription {
 
   private mutating func describe(environment container: Value, indent: Int) {
     let sources = container.list("envFrom").map { source in
-      let reference =
-        source["configMapRef"].map { ($0.string("name"), "ConfigMap") }
+      source["configMapRef"].map { ($0.string("name"), "ConfigMap") }
         ?? source["secretRef"].map { ($0.string("name"), "Secret") } ?? ("", "")
-      return (reference.0, reference.1)
     }
     if !sources.isEmpty { text.line("Environment Variables from:", indent: indent) }
     for (name, kind) in sources { text.add([name, kind], indent: indent + 1) }
@@ -136,23 +114,17 @@ extension ObjectDescription {
 
   private mutating func describe(state: Value?, label: ByteString, indent: Int) {
     guard let member = state?.object?.members.first else {
-      text.pair(label, "Waiting", indent: indent)
-      return
+      return text.pair(label, "Waiting", indent: indent)
     }
     text.pair(label, Self.label(member.name), indent: indent)
     for (label, field) in [
       ("Reason", "reason"), ("Message", "message"), ("Exit Code", "exitCode"),
       ("Signal", "signal"), ("Started", "startedAt"), ("Finished", "finishedAt"),
-    ] where !member.value.string(field).isEmpty {
-      text.pair(label, member.value.string(field), indent: indent + 1)
-    }
+    ] { text.pair(label, ifSet: member.value.string(field), indent: indent + 1) }
   }
 
   mutating func describe(volumes: [Value]) {
-    if volumes.isEmpty {
-      text.pair("Volumes", Cells.none)
-      return
-    }
+    if volumes.isEmpty { return text.pair("Volumes", Cells.none) }
     text.line("Volumes:")
     for volume in volumes {
       text.line("\(volume.string("name")):", indent: 1)

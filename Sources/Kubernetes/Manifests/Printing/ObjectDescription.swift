@@ -38,8 +38,7 @@ public struct ObjectDescription {
     _ value: Value, _ between: (inout DescriptionText) -> Void = { _ in }
   ) {
     text.pair("Name", value.string("metadata", "name"))
-    let namespace = value.string("metadata", "namespace")
-    if !namespace.isEmpty { text.pair("Namespace", namespace) }
+    text.pair("Namespace", ifSet: value.string("metadata", "namespace"))
     between(&text)
     text.pairs("Labels", Self.entries(value[path: "metadata", "labels"], "="))
     text.pairs(
@@ -87,8 +86,7 @@ public struct ObjectDescription {
         }
       }
     default:
-      let lines = GoText.text(value).split(separator: "\n", omittingEmptySubsequences: false)
-      text.pairs(Self.label(name), lines.map(ByteString.init), indent: indent)
+      text.pairs(Self.label(name), GoText.text(value).parts(separatedBy: "\n"), indent: indent)
     }
   }
 
@@ -98,8 +96,7 @@ public struct ObjectDescription {
     guard name.utf8.allSatisfy({ $0 == 0x2d || (0x61...0x7a).contains($0 | 0x20) }) else {
       return name
     }
-    var words: [ByteString] = []
-    var word = ""
+    var words = [""]
     let letters = Array(name)
     for (index, letter) in letters.enumerated() {
       let isStart =
@@ -107,13 +104,9 @@ public struct ObjectDescription {
         && (!letters[index - 1].properties.isUppercase
           || (index + 1 < letters.count && letters[index + 1].properties.isLowercase
             && letters[index + 1] != "s"))
-      if isStart, !word.isEmpty {
-        words.append(word)
-        word = ""
-      }
-      word.append(letter)
+      if isStart { words.append("") }
+      words[words.count - 1].append(letter)
     }
-    words.append(word)
     let acronyms: Set<ByteString> = ["API", "URL", "UID", "OSB", "GUID", "IP", "CIDR", "TLS", "OS"]
     return words.map { word in
       let upper = word.uppercased()
@@ -124,8 +117,7 @@ public struct ObjectDescription {
 
   private mutating func describeData(_ value: Value, showsText: Bool) {
     describeIdentity(value)
-    let type = value.string("type")
-    if !showsText { text.pair("Type", type.isEmpty ? "Opaque" : type) }
+    if !showsText { text.pair("Type", value.string("type", or: "Opaque")) }
     text.line("")
     text.line("Data")
     text.line("====")
@@ -133,9 +125,7 @@ public struct ObjectDescription {
       if showsText {
         text.line("\(member.name):")
         text.line("----")
-        for line in GoText.text(member.value).split(
-          separator: "\n", omittingEmptySubsequences: false)
-        { text.line(ByteString(line)) }
+        for line in GoText.text(member.value).parts(separatedBy: "\n") { text.line(line) }
         text.line("")
       } else {
         text.pair(member.name, Self.byteCount(member.value.string ?? ""))
@@ -157,25 +147,14 @@ public struct ObjectDescription {
     let conditions = value.list("status", "conditions")
     if conditions.isEmpty { return }
     text.line("Conditions:")
-    text.table(
-      details
-        ? ["Type", "Status", "LastTransitionTime", "Reason", "Message"]
-        : ["Type", "Status", "Reason"],
-      conditions.map { condition in
-        let head = [condition.string("type"), condition.string("status")]
-        let reason = condition.string("reason")
-        return head
-          + (details
-            ? [condition.string("lastTransitionTime"), reason, condition.string("message")]
-            : [reason])
-      }, indent: 1)
+    let fields =
+      ["type", "status"] + (details ? ["lastTransitionTime", "reason", "message"] : ["reason"])
+    let rows = conditions.map { condition in fields.map { condition.string($0) } }
+    text.table(fields.map { $0.prefix(1).uppercased() + $0.dropFirst() }, rows, indent: 1)
   }
 
   private mutating func describe(events: [Value]) {
-    if events.isEmpty {
-      text.pair("Events", Cells.none)
-      return
-    }
+    if events.isEmpty { return text.pair("Events", Cells.none) }
     func last(_ event: Value) -> Int64 {
       EventTimes(event).lastTime?.string.flatMap(Timestamp.seconds) ?? .min
     }

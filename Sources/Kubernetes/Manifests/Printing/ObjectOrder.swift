@@ -13,7 +13,7 @@ public struct ObjectOrder: Sendable {
     text = path
   }
 
-  private enum Key {
+  private enum Key: Equatable {
     case missing
     case boolValue(Bool)
     case number(Double)
@@ -24,21 +24,11 @@ public struct ObjectOrder: Sendable {
 
   /// Sorts stably. Throws if no object has the field, or the path cannot be evaluated.
   public func sorted(_ objects: [StoredObject]) throws(SelectionError) -> [StoredObject] {
-    var keyed: [(key: Key, index: Int)] = []
-    var found = false
-    for (index, object) in objects.enumerated() {
-      let key = try key(of: object)
-      if case .missing = key {} else { found = true }
-      keyed.append((key, index))
-    }
-    guard found || objects.isEmpty else {
+    let keys = try objects.map(key)
+    guard keys.contains(where: { $0 != .missing }) || objects.isEmpty else {
       throw SelectionError("couldn't find any field with path \"\(text)\" in the list of objects")
     }
-    keyed.sort { left, right in
-      if Self.isLess(left.key, right.key) { return true }
-      return !Self.isLess(right.key, left.key) && left.index < right.index
-    }
-    return keyed.map { objects[$0.index] }
+    return zip(keys, objects).sorted { Self.isLess($0.0, $1.0) }.map(\.1)
   }
 
   private func key(of object: StoredObject) throws(SelectionError) -> Key {
@@ -57,9 +47,6 @@ public struct ObjectOrder: Sendable {
 
   private static func isLess(_ left: Key, _ right: Key) -> Bool {
     switch (left, right) {
-    case (.missing, .missing): false
-    case (.missing, _): true
-    case (_, .missing): false
     case (.boolValue(let left), .boolValue(let right)): !left && right
     case (.number(let left), .number(let right)): left < right
     case (.quantity(let left, _), .quantity(let right, _)): left < right

@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Documents
 public import Primitives
 
@@ -26,11 +27,8 @@ public enum TerminalText {
 
   /// Escapes control characters other than newlines and tabs.
   public static func lines(_ text: ByteString) -> ByteString {
-    text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
-      line.split(separator: "\t", omittingEmptySubsequences: false).map {
-        printable(ByteString($0))
-      }
-      .joined(separator: "\t")
+    text.parts(separatedBy: "\n").map { line in
+      line.parts(separatedBy: "\t").map(printable).joined(separator: "\t")
     }.joined(separator: "\n")
   }
 }

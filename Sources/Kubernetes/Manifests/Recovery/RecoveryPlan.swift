@@ -67,9 +67,7 @@ public struct RecoveryPlan: Sendable {
     for item in items where live[item.past.record.key]?.modRevision == .zero {
       live[item.past.record.key] = nil
     }
-    for record in try await store.records(at: items.map(\.past.record.key)) {
-      live[record.key] = record
-    }
+    live.merge(try await store.recordsByKey(at: items.map(\.past.record.key))) { $1 }
     for index in items.indices {
       items[index].live = live[items[index].past.record.key]
       items[index].action = Self.action(for: items[index], overwrites: overwrites)
