@@ -1,4 +1,3 @@
-internal import Authorization
 internal import APITypes
 internal import APIMachinery
 public import Documents

@@ -1,5 +1,4 @@
 internal import APITypes
-internal import Authorization
 internal import APIMachinery
 internal import Documents
 internal import FieldManager
