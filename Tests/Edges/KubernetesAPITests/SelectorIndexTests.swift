@@ -292,13 +292,15 @@ struct SelectorIndexTests {
     var index = try #require(SelectorIndex(scope, server.api.context.store) { _ in true })
     let (store, built) = (server.member.store, server.member.store.currentRevision)
     try await Self.write(["big/late": Pod(node: "n1", app: "a7")], to: server)
-    #expect(
-      index.candidates(for: [Bytes("a7".utf8)], at: store.currentRevision, maximum: 100) == nil)
+    let found = index.candidates(for: [Bytes("a7".utf8)], at: store.currentRevision, maximum: 100)
+    #expect(found?.contains(Self.prefix + "big/late".utf8) == true)
 
     let filler = String(repeating: "x", count: 1_000_000)
     while store.recentEvents(from: built.next, through: built.next, maxEvents: 1) != nil {
       try await server.put("/filler", filler)
     }
+    #expect(
+      index.candidates(for: [Bytes("a7".utf8)], at: store.currentRevision, maximum: 100) == nil)
     let isCurrent = index.catchUp()
     #expect(!isCurrent)
     await server.stop()

@@ -35,7 +35,9 @@ struct PartialUpdateTests {
     let empty = ObjectServer()
     var partialWrites = 0
     for type in ResourceTable.kubernetes.types where type.isStoredAsProtobuf {
+      // A Service gets random addresses, and is always decoded whole.
       guard let schema = type.storageSchema, schema.hasMessage,
+        !type.strategy.traits.allocatesAddresses,
         type.versions.map(type.apiVersion).contains(type.storageVersion)
       else { continue }
       let identity = Value.object(["name": "a", "uid": "u"])
