@@ -42,6 +42,7 @@ enum LimitRanger {
           guard WorkBudget.spend(steps: 50 + count * (100 + amounts.count / 4)) else { return pod }
           let added = source.object.members.filter { amounts[$0.name] == nil }
           if added.isEmpty { continue }
+          guard WorkBudget.spend(bytes: 64 * added.count) else { return pod }
           for member in added { amounts[member.name] = member.value }
           resources[field] = .object(amounts)
           let note =

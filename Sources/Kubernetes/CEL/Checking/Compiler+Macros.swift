@@ -58,7 +58,7 @@ extension Compiler {
     }
     let (code, body) = (value.code, result.code)
     return Part(result.type) { frame in
-      try frame.work(1)
+      try frame.work(3)
       frame.locals[slot] = try code(&frame)
       return try body(&frame)
     }

@@ -130,7 +130,7 @@ struct Compiler {
     if !isBool || type == nil { mismatch("_?_:_", [condition, first, second], at: offset) }
     let (condition, first, second) = (condition.code, first.code, second.code)
     return Part(type ?? .dyn) { frame in
-      try frame.work(1)
+      try frame.work(3)
       return try condition(&frame).truth ? first(&frame) : second(&frame)
     }
   }

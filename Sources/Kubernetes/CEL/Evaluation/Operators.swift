@@ -59,7 +59,7 @@ enum Operators {
     { frame in
       var failure: EvaluationError?
       for term in terms {
-        try frame.work(1)
+        try frame.work(3)
         do {
           if try term(&frame).truth == deciding { return .bool(deciding) }
         } catch {

@@ -18,7 +18,7 @@ struct StrategicListMerge {
     if patch.isEmpty, stored.isEmpty { return [] }
     if !merges, order == nil { return patch }
     // A patch can name the same element many times, and so merge its lists again and again.
-    try WorkBudget.require(steps: 100 * (stored.count + patch.count))
+    try WorkBudget.require(steps: 200 * (stored.count + patch.count))
     let isOfMaps = try Self.isOfMaps(stored, patch)
     guard isOfMaps else {
       if let order { try check(patch, order, nil) }
