@@ -158,11 +158,10 @@ struct StrategyTests {
     let map = try await Self.stored(
       "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: s, creationTimestamp: null}\n"
         + "data: {run: \"a && b > <c\\u2028\\b\\f\"}\n", "configmaps/default/s")
-    #expect(
-      map[path: "metadata", "annotations", LastApplied.annotation]?.string
-        == #"{"apiVersion":"v1","data":{"run":"a \u0026\u0026 b \u003e \u003cc\u2028\b\f"},"kind":"ConfigMap","#
-        + #""metadata":{"annotations":{},"creationTimestamp":null,"name":"s","namespace":"default"}}"#
-        + "\n")
+    let expected: ByteString =
+      #"{"apiVersion":"v1","data":{"run":"a \u0026\u0026 b \u003e \u003cc\u2028\b\f"},"kind":"ConfigMap","#
+      + #""metadata":{"annotations":{},"creationTimestamp":null,"name":"s","namespace":"default"}}\#n"#
+    #expect(map[path: "metadata", "annotations", LastApplied.annotation]?.string == expected)
   }
 
   @Test("strings of custom resources are kept unchanged, whatever their format")

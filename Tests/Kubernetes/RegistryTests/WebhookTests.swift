@@ -195,13 +195,12 @@ struct WebhookTests {
     let start =
       #"{"kind":"AdmissionReview","apiVersion":"admission.k8s.io/v1beta1","request":{"uid":""#
     #expect(body.hasPrefix(start))
-    #expect(
-      body.dropFirst(start.count + 36).hasPrefix(
-        #"","kind":\#(kind),"resource":\#(resource),"requestKind":\#(kind),"requestResource":"#
-          + #"\#(resource),"name":"m","namespace":"default","operation":"CREATE","userInfo":"#
-          + #"{"username":"admin","groups":["system:masters","system:authenticated"]},"object":"#
-          + #"{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"m","namespace":"default","uid":"#
-      ), "\(body)")
+    let middle: ByteString =
+      #"","kind":\#(kind),"resource":\#(resource),"requestKind":\#(kind),"requestResource":"#
+      + #"\#(resource),"name":"m","namespace":"default","operation":"CREATE","userInfo":"#
+      + #"{"username":"admin","groups":["system:masters","system:authenticated"]},"object":"#
+      + #"{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"m","namespace":"default","uid":"#
+    #expect(body.dropFirst(start.count + 36).hasPrefix(middle), "\(body)")
     #expect(
       body.hasSuffix(
         #","data":{"a":"1"}},"oldObject":null,"dryRun":false,"options":{"kind":"CreateOptions","#

@@ -35,14 +35,12 @@ final class KubernetesCluster: Sendable {
     let ports = (0..<3 * count).map { _ in LoopbackPorts.next() }
     let program = try Programs.ours("keelson")
     if features == .all {
-      let script = try ChildProcess(
-        try Programs.peer("python/bin/python3"),
-        [
-          Self.scripts + "every_feature.py",
-          URL(filePath: program).deletingLastPathComponent().path, folder.path,
-        ]
-          + ports.map { "\($0)" } + flags.map { "--flag=\($0)" }
-          + restoreFlags.map { "--restore-flag=\($0)" }, in: folder.path)
+      let programs = URL(filePath: program).deletingLastPathComponent().path
+      var words = [Self.scripts + "every_feature.py", programs, folder.path]
+      words += ports.map { "\($0)" }
+      words += flags.map { "--flag=\($0)" }
+      words += restoreFlags.map { "--restore-flag=\($0)" }
+      let script = try ChildProcess(try Programs.peer("python/bin/python3"), words, in: folder.path)
       let isRestored = try await script.wait(seconds: 180) { $0.output.hasSuffix("\n") }
       guard isRestored else { throw HarnessError(script.errors) }
       commands = try JSONDecoder().decode([[String]].self, from: script.outputBytes)

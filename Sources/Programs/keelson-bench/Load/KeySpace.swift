@@ -12,7 +12,10 @@ struct KeySpace: Sendable {
     prefix = Bytes("/registry/\(name)/".utf8)
     self.count = count
     // A long cycle of letters, so that the value is neither trivially compressible nor random.
-    value = Bytes((0..<valueBytes).map { UInt8(ascii: "a") + UInt8(($0 * 7 + $0 / 26) % 26) })
+    value = (0..<valueBytes).map { (index: Int) -> UInt8 in
+      let letter: Int = (index * 7 + index / 26) % 26
+      return UInt8(ascii: "a") + UInt8(letter)
+    }
   }
 
   /// The end of the range of all keys.

@@ -88,11 +88,10 @@ struct AuditedCredentialTests {
         "Content-Type: application/json",
       ]
       let url = "https://127.0.0.1:\(cluster.kubePorts[0])/api/v1/namespaces/default/" + path
-      try await run(
-        "/usr/bin/curl",
-        "-sk --noproxy * -o /dev/null".words + headers.flatMap { ["-H", $0] }
-          + (body.map { ["-d", $0] } ?? []) + [url]
-      ).succeeded()
+      var words = "-sk --noproxy * -o /dev/null".words
+      for header in headers { words += ["-H", header] }
+      if let body { words += ["-d", body] }
+      try await run("/usr/bin/curl", words + [url]).succeeded()
       return try await event(id) { ($0["auditID"]?.string).map(String.init) == id }
     }
     let created = try await send("create", "serviceaccounts", #"{"metadata":{"name":"robot"}}"#)
