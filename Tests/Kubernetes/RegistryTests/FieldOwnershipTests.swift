@@ -333,7 +333,7 @@ struct FieldOwnershipTests {
     #expect(map.owners == ["one(-) \(fields)"])
   }
 
-  @Test("with very many API versions are merged quickly", .timeLimit(.minutes(1)))
+  @Test("with very many API versions are merged quickly", CPULimit(seconds: 60))
   func manyVersions() {
     let managers = (0..<20_000).map { number in
       #"{"manager":"m\#(number)","operation":"Update","apiVersion":"v\#(number)","#
@@ -361,7 +361,7 @@ struct FieldOwnershipTests {
     #expect(FieldOwnership.keepingTimes(same, of: before) == before)
   }
 
-  @Test("are found quickly, however many there are", .timeLimit(.minutes(1)))
+  @Test("are found quickly, however many there are", CPULimit(seconds: 60))
   func bounds() {
     func data(_ value: Int) -> ByteString {
       (0..<10_000).map { #""k\#($0)":"\#(value)""# }.joined(separator: ",")

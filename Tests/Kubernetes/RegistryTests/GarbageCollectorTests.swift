@@ -134,7 +134,7 @@ struct GarbageCollectorTests {
   }
 
   @Test(
-    "an object with tens of thousands of owners is indexed quickly", .timeLimit(.minutes(1)))
+    "an object with tens of thousands of owners is indexed quickly", CPULimit(seconds: 60))
   func manyReferences() {
     var index = DependentIndex()
     func references(_ range: Range<Int>) -> [DependentIndex.Reference] {

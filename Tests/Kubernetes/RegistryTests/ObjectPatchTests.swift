@@ -102,7 +102,7 @@ struct ObjectPatchTests {
     #expect(try patched(.strategic, "{}", "true").hasPrefix("400 json: cannot unmarshal bool"))
   }
 
-  @Test("that exceed the limits are rejected", .timeLimit(.minutes(1)))
+  @Test("that exceed the limits are rejected", CPULimit(seconds: 60))
   func bounds() throws {
     func steps(_ step: ByteString, _ count: Int) -> ByteString {
       "[\(Array(repeating: step, count: count).joined(separator: ","))]"
@@ -217,7 +217,7 @@ struct ObjectPatchTests {
         == refusal)
   }
 
-  @Test("with long lists are merged quickly", .timeLimit(.minutes(1)))
+  @Test("with long lists are merged quickly", CPULimit(seconds: 60))
   func longLists() throws {
     func list(_ range: Range<Int>) -> ByteString {
       range.map { #"{"name":"n\#($0)"}"# }.joined(separator: ",")

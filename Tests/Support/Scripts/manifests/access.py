@@ -77,7 +77,7 @@ class Access(Case):
         must_apply(member, [binding("r", "default", "r", "bob"), manifest("Role", "r", rules=[rule("ConfigMap", ["get"])])], user="ann")
         promotion = binding("all", "default", "cluster-admin", "ann", "ClusterRole")
         assert apply(member, [promotion, manifest("Secret", "s")], user="ann")[0] == 403
-        assert apply(Client(member.port), [config_map("a")])[0] in (401, 403)
+        assert apply(Client(member.port), [config_map("a")])[0] == 403
 
         in_set = "applySet=configmap/shop&prune=true"
         must_apply(member, [config_map("a"), config_map("b")], in_set, user="ann")
