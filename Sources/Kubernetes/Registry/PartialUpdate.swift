@@ -64,6 +64,12 @@ struct PartialUpdate: Sendable {
     guard let stored = PartialObject(current.value, kind.form, skipping: skipped) else {
       return nil
     }
+    // A workload without labels may get those of its template.
+    if skipsContent, stored.value[path: "metadata", "labels"] == nil,
+      request.target.type.strategy.traits.podTemplatePath != nil
+    {
+      return nil
+    }
     // Only a write to the main resource can replace `managedFields`.
     if request.subresource == nil, let sent = request.body?[path: "metadata", "managedFields"],
       !EncodedManagedFields(of: stored).equal(sent)

@@ -43,6 +43,9 @@ struct PartialUpdateTests {
       let identity = Value.object(["name": "a", "uid": "u"])
         .with("namespace", type.isNamespaced ? "default" : nil)
       var object = maker.object(schema).with("metadata", identity).with("status", nil)
+      if Int.random(in: 0..<4, using: &random) > 0 {
+        object = object.withMetadata { $0["labels"] = .object(["a": "b"]) }
+      }
       object = FieldOwnership.recorded(
         ObjectDefaults.defaulted(object, schema), replacing: nil, manager: "a", subresource: "",
         apiVersion: type.storageVersion, time: "2020-01-01T00:00:00Z", schema: schema)
