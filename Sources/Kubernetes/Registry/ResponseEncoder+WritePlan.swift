@@ -8,7 +8,11 @@ extension ResponseEncoder {
   public func responseBody(_ plan: WritePlan, at revision: Revision) throws(APIError) -> Bytes {
     // If the object was stored in the requested version, encoding from the stored bytes is faster.
     if let stored, stored.typeIndex == typeIndex, let bytes = plan.writtenObject(type) {
-      return try responseBody(StoredRecord(key: [], value: bytes, modRevision: revision))
+      var record = StoredRecord(key: [], value: bytes, modRevision: revision)
+      if let body = try? responseBody(record) { return body }
+      // A partial update can have copied damaged bytes. Only that error needs the key.
+      record.key = plan.key(type)
+      return try responseBody(record)
     }
     return try responseBody(plan.response(at: revision))
   }

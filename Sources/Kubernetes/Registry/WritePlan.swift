@@ -90,6 +90,11 @@ public struct WritePlan: Sendable {
     return bytes
   }
 
+  func key(_ type: ResourceType) -> Bytes {
+    let namespace = object[path: "metadata", "namespace"]?.string
+    return type.key(namespace: namespace, name: object.string("metadata", "name"))
+  }
+
   /// The ClusterIPs and NodePorts of the object, if it is a Service.
   var claims: ServiceAllocations { ServiceAllocations(object) }
 
