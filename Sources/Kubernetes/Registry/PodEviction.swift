@@ -18,12 +18,7 @@ struct PodEviction: Sendable {
   private static let unconfirmedMax = 2_000
   private static let message =
     "Cannot evict pod as it would violate the pod's disruption budget."
-  private static let budgetType: ResourceType = {
-    guard let type = ResourceTable.kubernetes.type(named: "poddisruptionbudgets") else {
-      fatalError("the table has no PodDisruptionBudget")
-    }
-    return type
-  }()
+  private static let budgetType = ResourceType.builtIn("poddisruptionbudgets")
 
   static func requiredKeys(of target: WriteTarget) -> [Bytes] {
     [budgetType.prefix(namespace: target.namespace)]

@@ -119,9 +119,7 @@ extension ServiceAllocator {
         add(range.key, range.text, number, stamp, to: &related)
       }
       let known = taken.filter { text in
-        IPAddress(text).map { address in
-          usable.contains { Self.contains($0, address) }
-        } ?? false
+        IPAddress(text).map { address in usable.contains { $0.contains(address) } } ?? false
       }
       related += creations(of: known, for: service, at: stamp)
     }
@@ -184,7 +182,7 @@ extension ServiceAllocator.AddressRange {
   /// Returns the address's offset in the bitmap, or nil if it is outside.
   func offset(of address: IPAddress) -> Int? {
     let first = range.address.bits + 1
-    guard ServiceAllocator.contains(range, address), address.bits >= first,
+    guard range.contains(address), address.bits >= first,
       address.bits - first < Self.recordedMax
     else { return nil }
     return Int(address.bits - first)

@@ -273,15 +273,9 @@ public struct ServiceAllocator: Sendable {
     range.address.isVersion6 ? "IPv6" : "IPv4"
   }
 
-  static func contains(_ range: IPRange, _ address: IPAddress) -> Bool {
-    let rest = UInt128(range.address.bitCount - range.length)
-    return range.address.isVersion6 == address.isVersion6
-      && (rest == 128 || range.address.bits >> rest == address.bits >> rest)
-  }
-
   /// Whether an address is in the range and is neither its network address nor its IPv4 broadcast address.
   private static func isAllocatable(_ address: IPAddress, in range: IPRange) -> Bool {
-    guard contains(range, address) else { return false }
+    guard range.contains(address) else { return false }
     let mask = (UInt128(1) << (range.address.bitCount - range.length)) &- 1
     let offset = address.bits & mask
     return offset != 0 && (address.isVersion6 || offset != mask)

@@ -20,14 +20,8 @@ extension Value {
   }
 
   /// The value as JSON with an indentation of four spaces, as kubectl prints it.
-  public var indentedJSON: Bytes {
-    var writer = JSONWriter()
-    writer.writeIndented(self, depth: 0)
-    return writer.bytes
-  }
-}
+  public var indentedJSON: Bytes { indentedJSON(depth: 0) }
 
-extension Value {
   /// Returns indented JSON for a value that is nested `depth` levels deep.
   public func indentedJSON(depth: Int) -> Bytes {
     var writer = JSONWriter()
@@ -67,7 +61,11 @@ struct JSONWriter {
         write(member.value)
       }
       bytes.append(UInt8(ascii: "}"))
-    default: writeScalar(value)
+    case .null: bytes += "null".utf8
+    case .bool(let boolValue): bytes += (boolValue ? "true" : "false").utf8
+    case .integer(let number): bytes += ByteString(number).utf8
+    case .number(let number): bytes += NumberText.text(number).utf8
+    case .string(let text): write(text)
     }
   }
 
@@ -126,17 +124,6 @@ struct JSONWriter {
 
   mutating func writeSpace(_ depth: Int) {
     bytes.append(contentsOf: repeatElement(UInt8(ascii: " "), count: 4 * depth))
-  }
-
-  private mutating func writeScalar(_ value: Value) {
-    switch value {
-    case .null: bytes += "null".utf8
-    case .bool(let boolValue): bytes += (boolValue ? "true" : "false").utf8
-    case .integer(let number): bytes += ByteString(number).utf8
-    case .number(let number): bytes += NumberText.text(number).utf8
-    case .string(let text): write(text)
-    case .array, .object: write(value)
-    }
   }
 
   mutating func write(_ text: ByteString) {

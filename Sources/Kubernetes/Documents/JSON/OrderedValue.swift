@@ -114,9 +114,6 @@ extension Value.Object {
       index + 1 == order.count
         || members[order[index]].name != members[order[index + 1]].name
     }
-    guard let object = Value.Object(unordered: last.map { members[order[$0]] }) else {
-      fatalError("a name is left twice")
-    }
-    self = object
+    self = Value.Object(ordered: last.map { members[order[$0]] })
   }
 }

@@ -126,7 +126,7 @@ struct JSONPathEvaluation {
     _ slice: JSONPathSlice, of value: Value
   ) throws(SelectionError) -> [Value] {
     guard case .array(let elements) = value else {
-      throw SelectionError("\(name(of: value)) is not array or slice")
+      throw SelectionError("\(value.isNull ? "nil" : GoText.type(of: value)) is not array or slice")
     }
     let count = elements.count
     var start = slice.start
@@ -204,19 +204,6 @@ struct JSONPathEvaluation {
     case "<=": order.isLess || order.isEqual
     case ">": !order.isLess && !order.isEqual
     default: !order.isLess
-    }
-  }
-
-  /// Returns the Go type name of a value, as in kubectl's error messages.
-  private static func name(of value: Value) -> ByteString {
-    switch value {
-    case .null: "nil"
-    case .bool: "bool"
-    case .integer: "int64"
-    case .number: "float64"
-    case .string: "string"
-    case .array: "[]interface {}"
-    case .object: "map[string]interface {}"
     }
   }
 }

@@ -206,26 +206,18 @@ struct JSONPathParser {
     guard take() == "]" else { throw SelectionError("unclosed array expect ]") }
     let text = Array(consumed().dropLast(2))
     let marks: Set<Unicode.Scalar> = ["!", "<", ">", "="]
-    guard let first = text.firstIndex(where: marks.contains), first > 0 else {
-      return .filter(left: try inner(text), operation: "exists", right: [])
-    }
-    let rest = text[first...].drop(while: marks.contains)
-    guard !rest.isEmpty else {
-      return .filter(left: try inner(text), operation: "exists", right: [])
+    let left = text.prefix { !marks.contains($0) }
+    let rest = text[left.endIndex...].drop(while: marks.contains)
+    if left.isEmpty || rest.isEmpty {
+      return .filter(left: try inner(ByteString(text)), operation: "exists", right: [])
     }
     return .filter(
-      left: try inner(Array(text[..<first])),
-      operation: Self.string(text[first..<rest.startIndex]),
-      right: try inner(Array(rest)))
+      left: try inner(ByteString(left)),
+      operation: ByteString(text[left.endIndex..<rest.startIndex]),
+      right: try inner(ByteString(rest)))
   }
 
   /// Parses a nested path, which has no braces.
-  private func inner(_ text: some Sequence<Unicode.Scalar>) throws(SelectionError)
-    -> [JSONPathNode]
-  {
-    try inner(Self.string(text))
-  }
-
   private func inner(_ text: ByteString) throws(SelectionError) -> [JSONPathNode] {
     var parser = JSONPathParser("{" + text + "}", depth: depth + 1)
     guard case .list(let nodes)? = try parser.template().first else { return [] }
@@ -246,13 +238,7 @@ struct JSONPathParser {
 
   private mutating func consumed() -> ByteString {
     defer { start = offset }
-    return Self.string(input[start..<offset])
-  }
-
-  private static func string(_ scalars: some Sequence<Unicode.Scalar>) -> ByteString {
-    var text = ByteString()
-    text.append(contentsOf: scalars)
-    return ByteString(text)
+    return ByteString(input[start..<offset])
   }
 
   private static func isWord(_ scalar: Unicode.Scalar) -> Bool {
@@ -275,7 +261,7 @@ struct JSONPathParser {
     ]
     func number(_ count: Int, _ radix: Int) -> UInt32? {
       guard text.endIndex - offset >= count else { return nil }
-      let digits = string(text[offset..<offset + count])
+      let digits = ByteString(text[offset..<offset + count])
       guard digits.utf8.first != UInt8(ascii: "+"), digits.utf8.first != UInt8(ascii: "-") else {
         return nil
       }
@@ -307,14 +293,10 @@ struct JSONPathParser {
         guard let byte = number(3, 8), byte < 256 else { return nil }
         offset += 3
         bytes.append(UInt8(byte))
+      case mark: bytes += ByteString(escape).utf8
       default:
-        if let byte = letters[escape] {
-          bytes.append(byte)
-        } else if escape == mark {
-          bytes += ByteString(escape).utf8
-        } else {
-          return nil
-        }
+        guard let byte = letters[escape] else { return nil }
+        bytes.append(byte)
       }
     }
     return ByteString(decoding: bytes)

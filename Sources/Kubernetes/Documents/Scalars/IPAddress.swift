@@ -15,11 +15,9 @@ public struct IPAddress: Hashable, Sendable {
   /// Parses an address. Like Kubernetes, it rejects zones, and leading zeros in IPv4.
   public init?(_ text: ByteString) {
     if let bits = Self.version4(text[...]) {
-      self.bits = bits
-      isVersion6 = false
+      self.init(bits: bits, isVersion6: false)
     } else if let bits = Self.version6(text) {
-      self.bits = bits
-      isVersion6 = true
+      self.init(bits: bits, isVersion6: true)
     } else {
       return nil
     }

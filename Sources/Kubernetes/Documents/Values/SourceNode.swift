@@ -31,10 +31,7 @@ public struct SourceNode: Hashable, Sendable {
     case .scalar(let value): return value
     case .array(let nodes): return .array(nodes.map(\.value))
     case .object(let members):
-      guard
-        let object = Value.Object(unordered: members.map { .init($0.name, $0.node.value) })
-      else { fatalError("an object has two members of one name") }
-      return .object(object)
+      return .object(Value.Object(ordered: members.map { .init($0.name, $0.node.value) }))
     }
   }
 

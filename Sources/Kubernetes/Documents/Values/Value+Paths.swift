@@ -5,7 +5,7 @@ extension Value {
   /// avoid an array allocation.
   @_disfavoredOverload
   public func string(_ path: ByteString..., or missing: ByteString = "") -> ByteString {
-    Self.string(find(path), or: missing)
+    Self.string(value(at: path), or: missing)
   }
 
   public func string(_ name: ByteString, or missing: ByteString = "") -> ByteString {
@@ -28,7 +28,7 @@ extension Value {
 
   /// Returns the integer at a path, or `missing` if there is none.
   public func number(_ path: ByteString..., or missing: Int64 = 0) -> Int64 {
-    find(path)?.integerValue ?? missing
+    value(at: path)?.integerValue ?? missing
   }
 
   public func list(_ name: ByteString) -> [Value] { self[name]?.elements ?? [] }
@@ -39,16 +39,8 @@ extension Value {
 
   /// Returns the elements of the array at a path, or an empty array if there is none.
   @_disfavoredOverload
-  public func list(_ path: ByteString...) -> [Value] { find(path)?.elements ?? [] }
+  public func list(_ path: ByteString...) -> [Value] { value(at: path)?.elements ?? [] }
 
-  private func find(_ path: [ByteString]) -> Value? {
-    var value: Value? = self
-    for name in path { value = value?[name] }
-    return value
-  }
-}
-
-extension Value {
   /// Returns whether a value is absent, null or the empty string.
   public static func isMissing(_ value: Value?) -> Bool {
     switch value {

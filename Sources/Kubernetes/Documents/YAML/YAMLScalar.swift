@@ -23,7 +23,6 @@ struct YAMLScalar {
     guard tag.hasPrefix(Self.standard) else { return .string(text) }
     let name = ByteString(tag.dropFirst(Self.standard.count))
     switch name {
-    case "str": return .string(text)
     case "binary":
       guard let bytes = Base64.decoded(text) else {
         throw Unresolvable("the text behind !!binary is not base64")
@@ -32,7 +31,6 @@ struct YAMLScalar {
         throw Unresolvable("the bytes behind !!binary are not UTF-8")
       }
       return .string(text)
-    case "timestamp": return .string(text)
     case "null", "bool", "int", "float":
       let value = try Self.plain(text)
       guard Self.fits(value, name) else {

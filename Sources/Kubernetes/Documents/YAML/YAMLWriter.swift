@@ -4,7 +4,7 @@ extension Value {
   /// The value as block-style YAML with minimal quoting and a final newline.
   public var yaml: ByteString {
     var writer = YAMLWriter()
-    writer.writeDocument(self)
+    writer.write(self, indent: 0)
     return ByteString(decoding: writer.bytes)
   }
 }
@@ -13,15 +13,16 @@ extension Value {
 struct YAMLWriter {
   private(set) var bytes: [UInt8] = []
 
-  mutating func writeDocument(_ value: Value) {
+  /// Writes a document or a list element, whose first line is already indented.
+  mutating func write(_ value: Value, indent: Int) {
     switch value {
     case .object(let object) where !object.isEmpty:
-      writeMembers(object, indent: 0, startsLine: true)
+      writeMembers(object, indent: indent, startsLine: false)
     case .array(let elements) where !elements.isEmpty:
-      writeElements(elements, indent: 0, startsLine: true)
+      writeElements(elements, indent: indent, startsLine: false)
     default:
-      writeInline(value, indent: 0)
-      bytes.append(UInt8(ascii: "\n"))
+      writeInline(value, indent: indent)
+      append("\n")
     }
   }
 
@@ -56,15 +57,7 @@ struct YAMLWriter {
     for (index, element) in elements.enumerated() {
       if index > 0 || startsLine { appendIndent(indent) }
       append("- ")
-      switch element {
-      case .object(let inner) where !inner.isEmpty:
-        writeMembers(inner, indent: indent + 2, startsLine: false)
-      case .array(let inner) where !inner.isEmpty:
-        writeElements(inner, indent: indent + 2, startsLine: false)
-      default:
-        writeInline(element, indent: indent + 2)
-        append("\n")
-      }
+      write(element, indent: indent + 2)
     }
   }
 

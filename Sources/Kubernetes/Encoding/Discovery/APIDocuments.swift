@@ -67,9 +67,7 @@ public struct APIDocuments: Sendable {
     if form.encoding == .json { return plain(document) }
     let value = document.value
     if form.encoding == .protobuf {
-      var object = value.object ?? Value.Object()
-      object["apiVersion"] = "v1"
-      if let encoded = try? ObjectCodec.encode(.object(object), as: .protobuf) {
+      if let encoded = try? ObjectCodec.encode(value.with("apiVersion", "v1"), as: .protobuf) {
         return DocumentResponse(encoded.bytes, contentType: form.contentType)
       }
     }

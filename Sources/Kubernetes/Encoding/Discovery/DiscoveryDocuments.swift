@@ -17,29 +17,20 @@ struct DiscoveryDocuments {
 
   /// The document at `/api`.
   var coreVersions: OrderedValue {
-    .members([
+    let address = OrderedValue.members([
+      ("clientCIDR", "0.0.0.0/0"), ("serverAddress", .scalar(.string(serverAddress))),
+    ])
+    return .members([
       ("kind", "APIVersions"), ("versions", .array(servesCore ? ["v1"] : [])),
-      (
-        "serverAddressByClientCIDRs",
-        .array([
-          .members([
-            ("clientCIDR", "0.0.0.0/0"), ("serverAddress", .scalar(.string(serverAddress))),
-          ])
-        ])
-      ),
+      ("serverAddressByClientCIDRs", .array([address])),
     ])
   }
 
   /// The document at `/apis`.
   var groups: OrderedValue {
-    .members([
-      ("kind", "APIGroupList"), ("apiVersion", "v1"),
-      (
-        "groups",
-        .array(
-          table.servedGroups(with: extensions).map { .members(Self.group($0.name, $0.versions)) })
-      ),
-    ])
+    let groups = table.servedGroups(with: extensions)
+      .map { OrderedValue.members(Self.group($0.name, $0.versions)) }
+    return .members([("kind", "APIGroupList"), ("apiVersion", "v1"), ("groups", .array(groups))])
   }
 
   /// Returns the document at `/apis/GROUP`, or nil if there is no such group.
@@ -105,22 +96,15 @@ struct DiscoveryDocuments {
     let groups =
       !isCore
       ? table.servedGroups(with: extensions) : servesCore ? [(name: "", versions: ["v1"])] : []
+    let items = groups.map { name, versions in
+      OrderedValue.members([
+        ("metadata", .members([("name", name.isEmpty ? nil : .scalar(.string(name)))])),
+        ("versions", .array(versions.map { version(name, $0) })),
+      ])
+    }
     return .members([
       ("kind", "APIGroupDiscoveryList"), ("apiVersion", .scalar(.string(apiVersion))),
-      ("metadata", .members([])),
-      (
-        "items",
-        .array(
-          groups.map { group in
-            .members([
-              (
-                "metadata",
-                .members([("name", group.name.isEmpty ? nil : .scalar(.string(group.name)))])
-              ),
-              ("versions", .array(group.versions.map { self.version(group.name, $0) })),
-            ])
-          })
-      ),
+      ("metadata", .members([])), ("items", .array(items)),
     ])
   }
 
@@ -133,12 +117,9 @@ struct DiscoveryDocuments {
       let parts = (resource.type?.served(in: version) ?? []).dropFirst().sorted {
         $0.name < $1.name
       }.map { part in
-        OrderedValue.members([
-          (
-            "subresource",
-            .scalar(.string(ByteString(part.name.dropFirst(resource.name.count + 1))))
-          ),
-          ("responseKind", Self.kind(part)),
+        let name = ByteString(part.name.dropFirst(resource.name.count + 1))
+        return OrderedValue.members([
+          ("subresource", .scalar(.string(name))), ("responseKind", Self.kind(part)),
           ("verbs", .array(part.verbs.map { .scalar(.string($0)) })),
         ])
       }

@@ -48,96 +48,71 @@ enum OpenAPIMessage {
   private static func entry(_ number: UInt8, _ member: Value.Object.Member, _ message: Message)
     -> Bytes
   {
-    var (named, output): (Bytes, Bytes) = ([], [])
-    append(1, Bytes(member.name.utf8), to: &named)
-    append(2, encoded(member.value, message), to: &named)
-    append(number, named, to: &output)
-    return output
+    field(number, field(1, Bytes(member.name.utf8)) + field(2, encoded(member.value, message)))
   }
 
   private static func encoded(_ value: Value, _ message: Message) -> Bytes {
-    var output: Bytes = []
     switch (message, value) {
-    case (.texts, .array(let texts)):
-      for text in texts { append(1, Bytes((text.string ?? "").utf8), to: &output) }
-      return output
+    case (.texts, .array(let texts)): return texts.flatMap { text(1, $0) }
     // These messages are `oneof` wrappers.
     case (.additional, .bool(let boolValue)): return [2 << 3, boolValue ? 1 : 0]
-    case (.additional, _), (.items, _):
-      append(1, encoded(value, .schema), to: &output)
-      return output
+    case (.additional, _), (.items, _): return field(1, encoded(value, .schema))
     case (.parameter, _): return parameter(value)
     case (.response, _):
-      var response: Bytes = []
-      if let text = value["description"]?.string { append(1, Bytes(text.utf8), to: &response) }
-      if let schema = value["schema"] {
-        var item: Bytes = []
-        append(1, encoded(schema, .schema), to: &item)
-        append(2, item, to: &response)
-      }
-      append(1, response, to: &output)
-      return output
+      var response = value["description"]?.string.map { field(1, Bytes($0.utf8)) } ?? []
+      if let schema = value["schema"] { response += field(2, field(1, encoded(schema, .schema))) }
+      return field(1, response)
     case (.security, _):
-      var key: Bytes = []
-      for (number, name) in [(UInt8(1), "type"), (2, "name"), (3, "in")] {
-        append(number, Bytes((value[name]?.string ?? "").utf8), to: &key)
-      }
-      append(2, key, to: &output)
-      return output
+      return field(2, text(1, value["type"]) + text(2, value["name"]) + text(3, value["in"]))
     default: break
     }
+    var output: Bytes = []
     let extensions = extensionField(message)
     for member in value.object?.members ?? [] {
       if let field = fields(message)[member.name] {
-        append(field, member.value, to: &output)
+        output += encoded(member.value, as: field)
       } else if let extensions, member.name.hasPrefix("x-") {
-        var named: Bytes = []
-        append(1, Bytes(member.name.utf8), to: &named)
-        append(2, any(member.value), to: &named)
-        append(extensions, named, to: &output)
+        output += field(extensions, field(1, Bytes(member.name.utf8)) + any(2, member.value))
       }
     }
     return output
   }
 
-  private static func append(_ field: Field, _ value: Value, to output: inout Bytes) {
-    switch field {
-    case .text(let number): append(number, Bytes((value.string ?? "").utf8), to: &output)
-    case .texts(let number):
-      for text in value.elements ?? [] {
-        append(number, Bytes((text.string ?? "").utf8), to: &output)
-      }
-    case .boolValue(let number):
-      if value == true { output += tag(number, 0) + [1] }
+  private static func encoded(_ value: Value, as form: Field) -> Bytes {
+    let elements = value.elements ?? []
+    switch form {
+    case .text(let number): return text(number, value)
+    case .texts(let number): return elements.flatMap { text(number, $0) }
+    case .boolValue(let number): return value == true ? tag(number, 0) + [1] : []
     case .integer(let number):
-      output += tag(number, 0)
+      var output = tag(number, 0)
       output.appendVarint(UInt64(bitPattern: value.integerValue ?? 0))
+      return output
     case .number(let number):
       let double: Double =
         if case .number(let double) = value { double } else { Double(value.integerValue ?? 0) }
       var writer = ByteWriter()
       writer.appendLittleEndian(double.bitPattern)
-      output += tag(number, 1) + writer.bytes
-    case .any(let number): append(number, any(value), to: &output)
-    case .anys(let number):
-      for element in value.elements ?? [] { append(number, any(element), to: &output) }
-    case .message(let number, let message): append(number, encoded(value, message), to: &output)
+      return tag(number, 1) + writer.bytes
+    case .any(let number): return any(number, value)
+    case .anys(let number): return elements.flatMap { any(number, $0) }
+    case .message(let number, let message): return field(number, encoded(value, message))
     case .messages(let number, let message):
-      for element in value.elements ?? [] {
-        append(number, encoded(element, message), to: &output)
-      }
+      return elements.flatMap { field(number, encoded($0, message)) }
     case .named(let number, let inner, let message):
-      append(
-        number, (value.object?.members ?? []).flatMap { entry(inner, $0, message) }, to: &output)
-    case .type(let number):
-      append(number, encoded(.array(value.elements ?? [value]), .texts), to: &output)
+      return field(number, (value.object?.members ?? []).flatMap { entry(inner, $0, message) })
+    case .type(let number): return field(number, encoded(.array(value.elements ?? [value]), .texts))
     }
   }
 
-  private static func append(_ field: UInt8, _ content: Bytes, to output: inout Bytes) {
-    output += tag(field, 2)
-    output.appendVarint(UInt64(content.count))
-    output += content
+  private static func field(_ number: UInt8, _ content: Bytes) -> Bytes {
+    var head = tag(number, 2)
+    head.appendVarint(UInt64(content.count))
+    return head + content
+  }
+
+  private static func text(_ number: UInt8, _ value: Value?) -> Bytes {
+    field(number, Bytes((value?.string ?? "").utf8))
   }
 
   private static func tag(_ field: UInt8, _ wireType: UInt8) -> Bytes {
@@ -147,34 +122,23 @@ enum OpenAPIMessage {
   }
 
   /// gnostic's `Any` holds YAML, and JSON is valid YAML.
-  private static func any(_ value: Value) -> Bytes {
-    var any: Bytes = []
-    append(2, value.json, to: &any)
-    return any
+  private static func any(_ number: UInt8, _ value: Value) -> Bytes {
+    field(number, field(2, value.json))
   }
 
   private static func parameter(_ value: Value) -> Bytes {
-    func wrapped(_ field: UInt8, _ content: Bytes) -> Bytes {
-      var output: Bytes = []
-      append(field, content, to: &output)
-      return output
-    }
-    var content: Bytes = []
-    let isRequired = value["required"] == true
+    let required = value["required"] ?? false
     if value["in"] == "body" {
-      append(2, Bytes("body".utf8), to: &content)
-      append(3, Bytes("body".utf8), to: &content)
-      if isRequired { content += tag(4, 0) + [1] }
-      append(5, encoded(value["schema"] ?? .emptyObject, .schema), to: &content)
-      return wrapped(1, wrapped(1, content))
+      var content = text(2, "body") + text(3, "body") + encoded(required, as: .boolValue(4))
+      content += field(5, encoded(value["schema"] ?? .emptyObject, .schema))
+      return field(1, field(1, content))
     }
     let isInPath = value["in"] == "path"
-    if isRequired { content += tag(1, 0) + [1] }
-    append(2, Bytes((value["in"]?.string ?? "").utf8), to: &content)
-    append(4, Bytes((value["name"]?.string ?? "").utf8), to: &content)
-    append(isInPath ? 5 : 6, Bytes((value["type"]?.string ?? "").utf8), to: &content)
+    var content = encoded(required, as: .boolValue(1))
+    content += text(2, value["in"]) + text(4, value["name"])
+    content += text(isInPath ? 5 : 6, value["type"])
     content += tag(isInPath ? 19 : 20, 0) + [1]
-    return wrapped(1, wrapped(2, wrapped(isInPath ? 4 : 3, content)))
+    return field(1, field(2, field(isInPath ? 4 : 3, content)))
   }
 
   /// Returns the field number of a message's vendor extensions (`x-…`).

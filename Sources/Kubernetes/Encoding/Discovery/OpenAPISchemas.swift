@@ -7,12 +7,7 @@ struct OpenAPISchemas {
   enum SpecVersion {
     case v2, v3
 
-    var prefix: ByteString {
-      switch self {
-      case .v2: "#/definitions/"
-      case .v3: "#/components/schemas/"
-      }
-    }
+    var prefix: ByteString { self == .v2 ? "#/definitions/" : "#/components/schemas/" }
   }
 
   let specVersion: SpecVersion
@@ -98,10 +93,9 @@ struct OpenAPISchemas {
 
   /// Returns an `x-kubernetes-group-version-kind` entry.
   static func identity(_ kind: GroupVersionKind) -> Value {
-    let parts = kind.apiVersion.split(separator: "/").map(ByteString.init)
+    let (group, version) = ResourceTable.groupAndVersion(kind.apiVersion)
     return .object([
-      "group": .string(parts.count == 2 ? parts[0] : ""), "kind": .string(kind.kind),
-      "version": .string(parts[parts.count - 1]),
+      "group": .string(group), "kind": .string(kind.kind), "version": .string(version),
     ])
   }
 

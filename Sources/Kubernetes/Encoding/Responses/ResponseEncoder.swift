@@ -189,7 +189,7 @@ public struct ResponseEncoder: Sendable {
     _ record: StoredRecord, to json: inout MessageJSON
   ) throws(APIError) {
     if let message = stored.flatMap({ StoredMessage(record.value, $0) }),
-      case .bytes(let range)? = try? message.field(1, in: message.content)
+      let range = try? message.field(1, in: message.content)
     {
       do throws(TranscodingError) {
         return try json.appendMetadata(

@@ -139,26 +139,17 @@ extension FieldSet {
 extension Value {
   /// Updates the last-applied-configuration annotation, if the object has one.
   func withLastApplied(_ configuration: Value) -> Value {
-    guard case .object(var object) = self, case .object(var metadata)? = object["metadata"],
-      case .object(var annotations)? = metadata["annotations"],
+    guard var annotations = self[path: "metadata", "annotations"]?.object,
       annotations[LastApplied.annotation]?.string?.isEmpty == false
     else { return self }
-    var applied = configuration.object ?? Value.Object()
-    if case .object(var metadata)? = applied["metadata"],
-      case .object(var annotations)? = metadata["annotations"]
-    {
-      annotations[LastApplied.annotation] = nil
-      metadata["annotations"] = .object(annotations)
-      applied["metadata"] = .object(metadata)
-    }
-    let text = ByteString(decoding: Value.object(applied).goJSON) + "\n"
+    let applied = configuration.with(
+      path: ["metadata", "annotations", LastApplied.annotation], nil)
+    let text = ByteString(decoding: applied.goJSON) + "\n"
     annotations[LastApplied.annotation] = .string(text)
     let bytes = annotations.members.reduce(0) {
       $0 + $1.name.utf8.count + ($1.value.string?.utf8.count ?? 0)
     }
     if bytes > LastApplied.annotationBytesMax { annotations[LastApplied.annotation] = nil }
-    metadata["annotations"] = .object(annotations)
-    object["metadata"] = .object(metadata)
-    return .object(object)
+    return withMetadata { $0["annotations"] = .object(annotations) }
   }
 }

@@ -278,7 +278,7 @@ public struct CreatorFields: ~Copyable {
 
 extension Value {
   /// Whether the value is null, an empty map or an empty list.
-  fileprivate var isWithoutParts: Bool {
+  var isWithoutParts: Bool {
     switch self {
     case .null: true
     case .array(let elements): elements.isEmpty

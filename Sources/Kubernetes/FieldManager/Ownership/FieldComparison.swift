@@ -90,7 +90,7 @@ public struct FieldComparison {
       inside.added = fields(in: after, schema, &inside.hasUnkeyedElement)
       return (.modified, inside)
     }
-    if parts == .none || isEmptyOrNull(before) && isEmptyOrNull(after) {
+    if parts == .none || before.isWithoutParts && after.isWithoutParts {
       return (.modified, inside)
     }
     var results = Parts()
@@ -114,7 +114,7 @@ public struct FieldComparison {
   private static func fields(
     in value: Value, _ schema: ValueSchema, _ hasUnkeyedElement: inout Bool
   ) -> FieldSet {
-    if isEmptyOrNull(value) { return FieldSet() }
+    if value.isWithoutParts { return FieldSet() }
     switch schema.parts(of: value) {
     case .none: return FieldSet()
     case .members:
@@ -136,15 +136,6 @@ public struct FieldComparison {
             inside: group.values.count > 1
               ? FieldSet() : fields(in: group.values[0], inner, &hasUnkeyedElement))
         })
-    }
-  }
-
-  private static func isEmptyOrNull(_ value: Value) -> Bool {
-    switch value {
-    case .null: true
-    case .array(let elements): elements.isEmpty
-    case .object(let object): object.isEmpty
-    default: false
     }
   }
 

@@ -44,15 +44,14 @@ public struct FieldVersions {
     let bare = [old, new].map { $0.withMetadata { $0["managedFields"] = nil } }
     for apiVersion in managers
     where apiVersion != target.apiVersion && changes[apiVersion] == nil {
-      let versioned: (objects: [Value], schema: SchemaType)?
-      do throws(APIError) { versioned = try converted(bare, in: apiVersion) } catch {
+      do throws(APIError) {
+        guard let (objects, schema) = try converted(bare, in: apiVersion) else { continue }
+        changes[apiVersion] = FieldComparison(
+          objects[0].inResponseForm(schema), objects[1].inResponseForm(schema), ValueSchema(schema)
+        ).excluding(ResetFields.of(schema, subresource))
+      } catch {
         if isNeeded { throw error }
-        versioned = nil
       }
-      guard let (objects, schema) = versioned else { continue }
-      changes[apiVersion] = FieldComparison(
-        objects[0].inResponseForm(schema), objects[1].inResponseForm(schema), ValueSchema(schema)
-      ).excluding(ResetFields.of(schema, subresource))
     }
     return changes
   }

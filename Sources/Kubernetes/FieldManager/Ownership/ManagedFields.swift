@@ -21,12 +21,6 @@ public struct ManagedFields {
       self.subresource = subresource
     }
 
-    /// Compares the names bytewise.
-    public static func == (left: Manager, right: Manager) -> Bool {
-      left.name == right.name && left.applies == right.applies
-        && left.apiVersion == right.apiVersion && left.subresource == right.subresource
-    }
-
     /// Reads the manager of an entry; nil if the entry is malformed.
     init?(_ entry: Value) {
       guard let operation = entry["operation"]?.string, ["Apply", "Update"].contains(operation),

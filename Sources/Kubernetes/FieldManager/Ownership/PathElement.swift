@@ -43,13 +43,12 @@ enum PathElement: Sendable {
 
   /// The element as messages print it, such as `.spec` or `[name="a"]`.
   var title: ByteString {
-    func text(_ value: Value) -> ByteString { value.jsonText }
     switch self {
     case .field(let name): return ".\(name)"
     case .key(let names):
-      let parts = names.members.map { "\($0.name)=\(text($0.value))" }
+      let parts = names.members.map { "\($0.name)=\($0.value.jsonText)" }
       return "[\(parts.joined(separator: ","))]"
-    case .value(let value): return "[=\(text(value))]"
+    case .value(let value): return "[=\(value.jsonText)]"
     case .index(let index): return "[\(index)]"
     }
   }

@@ -57,33 +57,19 @@ public enum ValueSchema: Sendable {
     case .typed(.structure(let type), _, let isAtomic):
       return isAtomic ?? type.isAtomic ? .none : .members
     case .typed(.map, _, let isAtomic): return isAtomic == true ? .none : .members
-    case .typed(.list, let listType, _): return Self.parts(listType)
+    case .typed(.list, .map(let keys)?, _): return .elements(keys: keys)
+    case .typed(.list, .set?, _): return .elements(keys: [])
     case .typed: return .none
     case .openAPI(let schema, _):
       switch schema["type"]?.string {
       case "object": return schema["x-kubernetes-map-type"] == "atomic" ? .none : .members
-      case "array": return Self.parts(Self.listType(schema))
+      case "array" where schema["x-kubernetes-list-type"] == "set": return .elements(keys: [])
+      case "array" where schema["x-kubernetes-list-type"] == "map":
+        return .elements(keys: schema.list("x-kubernetes-list-map-keys").compactMap(\.string))
       case nil where schema["properties"] != nil: return .members
       case nil: return ValueSchema.free.parts(of: value)
       default: return .none
       }
-    }
-  }
-
-  private static func parts(_ listType: ListType?) -> Parts {
-    switch listType {
-    case .map(let keys)?: .elements(keys: keys)
-    case .set?: .elements(keys: [])
-    default: .none
-    }
-  }
-
-  private static func listType(_ schema: Value) -> ListType? {
-    switch schema["x-kubernetes-list-type"]?.string {
-    case "set": .set
-    case "map":
-      .map(keys: (schema["x-kubernetes-list-map-keys"]?.elements ?? []).compactMap(\.string))
-    default: nil
     }
   }
 

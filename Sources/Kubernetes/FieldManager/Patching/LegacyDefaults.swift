@@ -29,10 +29,8 @@ enum LegacyDefaults {
     _ change: (Value, Value) -> Value
   ) -> Value {
     guard let name = path.first else { return change(value, applied) }
-    guard case .object(var object) = value, let inner = object[name], let own = applied[name]
-    else { return value }
-    object[name] = changed(inner, own, path.dropFirst(), change)
-    return .object(object)
+    guard let inner = value[name], let own = applied[name] else { return value }
+    return value.with(name, changed(inner, own, path.dropFirst(), change))
   }
 
   private static let jobDefaults: Value.Object = [

@@ -63,10 +63,8 @@ enum StrategicMergePatch {
   ) throws(APIError) -> Value.Object {
     switch directive {
     case "replace":
-      var rest = patch
-      rest[Self.directive] = nil
       return Value.Object(
-        ordered: rest.members.compactMap { member in
+        ordered: patch.members.filter { $0.name != Self.directive }.compactMap { member in
           withoutDirectives(member.value).map { .init(member.name, $0) }
         })
     case "delete": return Value.Object()

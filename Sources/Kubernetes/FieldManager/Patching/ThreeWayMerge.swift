@@ -1,6 +1,6 @@
-public import APIMachinery
-public import Documents
-public import Primitives
+internal import APIMachinery
+internal import Documents
+internal import Primitives
 
 /// The three-way merge of client-side apply, between the last applied, the modified and the current object.
 ///
@@ -30,14 +30,7 @@ struct ThreeWayMerge {
   ) -> Value.Object {
     var result: [Value.Object.Member] = []
     result.reserveCapacity(max(modified.count, current.count))
-    var left = modified.members[...]
-    var right = current.members[...]
-    // Both member lists are sorted by name.
-    while let name = Self.least(left.first?.name, right.first?.name) {
-      let own = left.first.flatMap { $0.name == name ? $0.value : nil }
-      let stored = right.first.flatMap { $0.name == name ? $0.value : nil }
-      if own != nil { left.removeFirst() }
-      if stored != nil { right.removeFirst() }
+    for (name, own, stored) in MemberPairs(modified, current) {
       if let own {
         if own == .null {
           // A null that was also in the last applied configuration is not a change, so the server's default is kept.
@@ -51,15 +44,7 @@ struct ThreeWayMerge {
         result.append(.init(name, stored))
       }
     }
-    guard let object = Value.Object(unordered: result) else {
-      fatalError("two ordered objects merge to one with a name twice")
-    }
-    return object
-  }
-
-  private static func least(_ left: ByteString?, _ right: ByteString?) -> ByteString? {
-    guard let left, let right else { return left ?? right }
-    return right < left ? right : left
+    return Value.Object(ordered: result)
   }
 
   /// The schema of a member: a structure's field, or a map's value type.
@@ -155,15 +140,10 @@ struct ThreeWayMerge {
 }
 
 /// Merges lists whose elements are identified by key fields or by their values.
-public struct ListMerge {
+struct ListMerge {
   /// The key fields; empty if elements are identified by their values.
   let keys: [ByteString]
   let type: FieldType
-
-  public init(keys: [ByteString], type: FieldType) {
-    self.keys = keys
-    self.type = type
-  }
 
   /// An element's key, and the number of earlier elements with the same key.
   private struct Key: Hashable {
@@ -183,7 +163,7 @@ public struct ListMerge {
 
   /// Returns the elements of `modified` in order. Each element that another writer added is inserted before the first
   /// common element that it preceded in `current`.
-  public func merged<Failure>(
+  func merged<Failure>(
     original: [Value], modified: [Value], current: [Value],
     _ merge: (Value?, Value, Value) throws(Failure) -> Value
   ) throws(Failure) -> [Value] {

@@ -222,8 +222,7 @@ public struct FieldReader {
     guard WorkBudget.spend(steps: 20) else { throw Failure(message: "too many values") }
     switch (type, written) {
     case (.any, _): return written.value
-    case (.structure(let type), .object): return try readStructure(written, type)
-    case (.structure, _): return mismatch(written, type)
+    case (.structure(let type), _): return try readStructure(written, type)
     case (.map(let element), _): return try readMap(written, element)
     case (.list(let element), .array(let elements)):
       var result: [Value] = []
@@ -244,12 +243,7 @@ public struct FieldReader {
   private mutating func readScalar(
     _ written: OrderedValue, _ type: FieldType
   ) throws(Failure) -> Value {
-    let value: Value
-    if case .scalar(let scalar) = written {
-      value = scalar
-    } else {
-      value = .emptyObject
-    }
+    let value: Value = if case .scalar(let scalar) = written { scalar } else { .emptyObject }
     switch (type, value) {
     case (.string, .string), (.boolean, .bool), (.int64, .integer), (.intOrString, .string):
       return value

@@ -76,10 +76,7 @@ public struct ObjectBody: Hashable, Sendable {
       case .ignore: break
       }
     }
-    guard case .object(var members) = object else { return }
-    members["apiVersion"] = .string(kind.apiVersion)
-    members["kind"] = .string(kind.kind)
-    object = .object(members)
+    object = object.with("apiVersion", .string(kind.apiVersion)).with("kind", .string(kind.kind))
   }
 
   /// Decodes JSON on the fast path; nil if the body needs the slow path, which reports errors and warnings.

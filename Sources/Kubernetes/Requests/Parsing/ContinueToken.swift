@@ -44,13 +44,10 @@ public struct ContinueToken: Hashable, Sendable {
     self.start =
       start.hasPrefix("/") ? ByteString(start.dropFirst()) : start
     // The key must not escape the list's prefix.
-    let parts = self.start.utf8.split(
-      separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-    guard
-      parts.allSatisfy({
-        !$0.isEmpty && !$0.elementsEqual(".".utf8) && !$0.elementsEqual("..".utf8)
-      })
-    else { throw Self.invalid(": \(start)") }
+    let parts = self.start.split(separator: "/", omittingEmptySubsequences: false)
+    guard parts.allSatisfy({ !$0.isEmpty && $0 != "." && $0 != ".." }) else {
+      throw Self.invalid(": \(start)")
+    }
   }
 
   private static func invalid(_ reason: ByteString) -> APIError {
@@ -86,15 +83,7 @@ public struct ContinueToken: Hashable, Sendable {
     let path = (revision == nil ? "" : "/") + start
     let start = ByteString(decoding: Value.string(path).goJSON)
     let json = #"{"v":"\#(Self.version)","rv":\#(revision?.rawValue ?? -1),"start":\#(start)}"#
-    let encoded = Base64.encoded(Bytes(json.utf8)).utf8.compactMap { byte -> UInt8? in
-      switch byte {
-      case UInt8(ascii: "+"): UInt8(ascii: "-")
-      case UInt8(ascii: "/"): UInt8(ascii: "_")
-      case UInt8(ascii: "="): nil
-      default: byte
-      }
-    }
-    return ByteString(decoding: encoded)
+    return ByteString(decoding: Base64.urlEncoded(Bytes(json.utf8)))
   }
 
   /// Returns the first key of the next page, given the list's key prefix.

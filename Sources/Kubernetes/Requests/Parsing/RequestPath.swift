@@ -62,8 +62,7 @@ public enum RequestPath: Hashable, Sendable {
         }
         return .document(.resources(group: group, version: version))
       }
-      let isWatch = first == "watch"
-      if !isWatch {
+      if first != "watch" {
         return .objects(
           try ObjectPath(group: group, version: version, first: first, &parts, table))
       }

@@ -123,13 +123,9 @@ public struct ConversionReply: Sendable {
       )
       if sent != received { throw invalid("must have the same \(title): \(sent) != \(received)") }
     }
-    let metadata: Value
-    do throws(MetadataProblem) { metadata = try self.metadata(of: converted, original, call) } catch
-    {
-      throw Problem(
-        .object,
-        "returned invalid metadata\(isOnly ? "" : " in object at index \(index)"): "
-          + error.message)
+    let metadata = try self.metadata(of: converted, original, call) {
+      let place = isOnly ? "" : " in object at index \(index)"
+      return Problem(.object, "returned invalid metadata\(place): \($0)")
     }
     guard let schema = call.schema else { return converted.with("metadata", metadata) }
     // Prunes unknown fields, as for any other object, and the redundant nulls that webhooks written in Go send.
@@ -140,33 +136,28 @@ public struct ConversionReply: Sendable {
     } catch { throw invalid(error.message) }
   }
 
-  private struct MetadataProblem: Error {
-    let message: ByteString
-  }
-
   /// Returns the original metadata with the converted object's labels and annotations.
   private static func metadata(
-    of converted: Value, _ original: Value, _ call: ConversionCall
-  ) throws(MetadataProblem) -> Value {
+    of converted: Value, _ original: Value, _ call: ConversionCall, invalid: (ByteString) -> Problem
+  ) throws(Problem) -> Value {
     guard let written = converted["metadata"] else {
-      throw MetadataProblem(message: "missing metadata in converted object")
+      throw invalid("missing metadata in converted object")
     }
     guard let received = written.object else {
-      throw MetadataProblem(
-        message: "invalid metadata of type \(GoText.type(of: written)) in converted object")
+      throw invalid("invalid metadata of type \(GoText.type(of: written)) in converted object")
     }
     var changed: Set<ByteString> = []
     var metadata = original["metadata"]?.object ?? Value.Object()
     for field in ["labels", "annotations"] {
       var value = received[field] == .null ? nil : received[field]
       if let value, value.object == nil {
-        throw MetadataProblem(
-          message: "invalid metadata.\(field) of type \(GoText.type(of: value)) in converted object"
+        throw invalid(
+          "invalid metadata.\(field) of type \(GoText.type(of: value)) in converted object"
         )
       }
       for member in value?.object?.members ?? [] where member.value.string == nil {
-        throw MetadataProblem(
-          message: "metadata.\(field)[\(member.name)] must be a string, but is "
+        throw invalid(
+          "metadata.\(field)[\(member.name)] must be a string, but is "
             + "\(GoText.type(of: member.value)) in converted object")
       }
       if value == .emptyObject { value = nil }
@@ -178,8 +169,7 @@ public struct ConversionReply: Sendable {
         in: .object(["metadata": .object(metadata)]), replacing: nil, call.type, schema
       ).filter { changed.contains($0.field) }.map(\.description)
       if let first = errors.first {
-        throw MetadataProblem(
-          message: errors.count == 1 ? first : "[\(errors.joined(separator: ", "))]")
+        throw invalid(errors.count == 1 ? first : "[\(errors.joined(separator: ", "))]")
       }
     }
     return .object(metadata)

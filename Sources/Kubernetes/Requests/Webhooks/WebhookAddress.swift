@@ -112,9 +112,7 @@ public struct WebhookFailure: Error, Hashable, Sendable {
   /// The HTTP status code that kube-apiserver attributes to the failure.
   public let code: Int
 
-  public init(_ message: ByteString) { self.init(message, code: 400) }
-
-  public init(_ message: ByteString, code: Int) {
+  public init(_ message: ByteString, code: Int = 400) {
     self.message = message
     self.code = code
   }

@@ -54,10 +54,7 @@ struct MessageDecoder {
       members.insert(.init("apiVersion", .string(kind.apiVersion)), at: 0)
       members.append(.init("kind", .string(kind.kind)))
     }
-    guard let object = Value.Object(unordered: members) else {
-      fatalError("the type \(type.name) has two fields of one name")
-    }
-    return object
+    return Value.Object(ordered: members)
   }
 
   /// Returns a field's value. A nested message is decoded only here, after all of its occurrences have been found.

@@ -24,13 +24,6 @@ public enum ProtobufEnvelope {
 
   public static func appendEnd(to output: inout Bytes) { output.append(contentsOf: end) }
 
-  /// Returns the size of the envelope around a message of `count` bytes.
-  static func count(around count: Int, _ kind: GroupVersionKind) -> Int {
-    var output: Bytes = []
-    append(kind, count: count, to: &output)
-    return output.count + 4
-  }
-
   /// Appends a length-delimited field, even if it is empty.
   @inlinable
   public static func appendField(

@@ -112,6 +112,22 @@ extension Bytes {
     return true
   }
 
+  /// Calls `body` with the number and the payload of each length-delimited field of a message.
+  @inline(__always)
+  func forEachPayload(
+    in range: Range<Int>, _ body: (UInt64, Range<Int>) throws(DecodingError) -> Void
+  ) throws(DecodingError) {
+    var reader = ByteReader(self, in: range)
+    while !reader.isAtEnd {
+      let (number, wireType) = try reader.readTag()
+      if wireType == 2 {
+        try body(number, try reader.readLengthDelimited())
+      } else {
+        try reader.skipField(wireType: wireType)
+      }
+    }
+  }
+
   /// Appends a base-128 varint.
   @inlinable
   public mutating func appendVarint(_ number: UInt64) {

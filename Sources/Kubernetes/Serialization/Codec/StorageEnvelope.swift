@@ -22,19 +22,14 @@ public struct StorageEnvelope {
     encoding = ""
     contentType = ""
     do throws(DecodingError) {
-      var reader = ByteReader(bytes, in: Self.prefix.count..<bytes.count)
-      while !reader.isAtEnd {
-        let (number, wireType) = try reader.readTag()
-        guard wireType == 2, number <= 4 else {
-          try reader.skipField(wireType: wireType)
-          continue
-        }
-        let range = try reader.readLengthDelimited()
+      let fields = Self.prefix.count..<bytes.count
+      try bytes.forEachPayload(in: fields) { number, range throws(DecodingError) in
         switch number {
         case 1: kind = try Self.kind(bytes, range)
         case 2: content = range
         case 3: encoding = ByteString(decoding: bytes[range])
-        default: contentType = ByteString(decoding: bytes[range])
+        case 4: contentType = ByteString(decoding: bytes[range])
+        default: break
         }
       }
     } catch {
@@ -46,15 +41,9 @@ public struct StorageEnvelope {
     _ bytes: Bytes, _ range: Range<Int>
   ) throws(DecodingError) -> GroupVersionKind {
     var kind = GroupVersionKind(apiVersion: "", kind: "")
-    var reader = ByteReader(bytes, in: range)
-    while !reader.isAtEnd {
-      let (number, wireType) = try reader.readTag()
-      guard wireType == 2, number <= 2 else {
-        try reader.skipField(wireType: wireType)
-        continue
-      }
-      let text = ByteString(decoding: bytes[try reader.readLengthDelimited()])
-      if number == 1 { kind.apiVersion = text } else { kind.kind = text }
+    try bytes.forEachPayload(in: range) { number, text in
+      if number == 1 { kind.apiVersion = ByteString(decoding: bytes[text]) }
+      if number == 2 { kind.kind = ByteString(decoding: bytes[text]) }
     }
     return kind
   }

@@ -124,9 +124,9 @@ public struct ObjectMetadata: Hashable, Sendable {
 
   /// Decodes a message whose field 1 is an `ObjectMeta`, as in all built-in kinds.
   private mutating func read(_ bytes: Bytes, in range: Range<Int>) throws(DecodingError) {
-    try Self.fields(of: bytes, in: range) { number, content throws(DecodingError) in
+    try bytes.forEachPayload(in: range) { number, content throws(DecodingError) in
       guard number == 1 else { return }
-      try Self.fields(of: bytes, in: content) { number, content throws(DecodingError) in
+      try bytes.forEachPayload(in: content) { number, content throws(DecodingError) in
         switch number {
         case 5: uid = ByteString(decoding: bytes[content])
         case 9: isDeleted = !content.isEmpty
@@ -161,21 +161,5 @@ public struct ObjectMetadata: Hashable, Sendable {
       }
     }
     return owner
-  }
-
-  /// Calls `body` for each length-delimited field of a message.
-  private static func fields(
-    of bytes: Bytes, in range: Range<Int>,
-    _ body: (UInt64, Range<Int>) throws(DecodingError) -> Void
-  ) throws(DecodingError) {
-    var reader = ByteReader(bytes, in: range)
-    while !reader.isAtEnd {
-      let (number, wireType) = try reader.readTag()
-      if wireType == 2 {
-        try body(number, try reader.readLengthDelimited())
-      } else {
-        try reader.skipField(wireType: wireType)
-      }
-    }
   }
 }

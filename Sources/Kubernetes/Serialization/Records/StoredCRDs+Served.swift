@@ -1,4 +1,3 @@
-internal import APIMachinery
 public import Documents
 public import Kinds
 public import Primitives

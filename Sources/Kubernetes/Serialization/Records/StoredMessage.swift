@@ -82,17 +82,16 @@ public struct StoredMessage {
     self.content = content
   }
 
-  /// Returns the last occurrence of a field in a range of the message, if any.
-  public func field(_ number: UInt32, in range: Range<Int>) throws(DecodingError) -> MessageField? {
-    var found: MessageField?
+  /// Returns the payload of a field's last occurrence in a range of the message; nil if it is absent or a varint.
+  public func field(_ number: UInt32, in range: Range<Int>) throws(DecodingError) -> Range<Int>? {
+    var found: Range<Int>?
     var reader = ByteReader(bytes, in: range)
     while !reader.isAtEnd {
       let (tag, wireType) = try reader.readTag()
       if tag == UInt64(number), wireType == 2 {
-        found = .bytes(try reader.readLengthDelimited())
-      } else if tag == UInt64(number), wireType == 0 {
-        found = .number(try reader.readVarint())
+        found = try reader.readLengthDelimited()
       } else {
+        if tag == UInt64(number), wireType == 0 { found = nil }
         try reader.skipField(wireType: wireType)
       }
     }
@@ -114,32 +113,15 @@ public struct StoredMessage {
 
   /// Returns `metadata.labels`, or nil if the message has no metadata.
   public func labels() throws(DecodingError) -> Value? {
-    guard case .bytes(let metadata)? = try field(1, in: content) else { return nil }
+    guard let metadata = try field(1, in: content) else { return nil }
     var labels = Value.Object()
-    var reader = ByteReader(bytes, in: metadata)
-    while !reader.isAtEnd {
-      let (tag, wireType) = try reader.readTag()
-      guard tag == 11, wireType == 2 else {
-        try reader.skipField(wireType: wireType)
-        continue
-      }
-      let entry = try reader.readLengthDelimited()
-      var texts = ["", ""]
-      for index in 0...1 {
-        if case .bytes(let range)? = try field(UInt32(index + 1), in: entry) {
-          texts[index] = ByteString(decoding: bytes[range])
-        }
-      }
-      labels[texts[0]] = .string(texts[1])
+    try bytes.forEachPayload(in: metadata) { number, entry throws(DecodingError) in
+      guard number == 11 else { return }
+      let (key, value) = try (field(1, in: entry) ?? 0..<0, field(2, in: entry) ?? 0..<0)
+      labels[ByteString(decoding: bytes[key])] = .string(ByteString(decoding: bytes[value]))
     }
     return .object(labels)
   }
-}
-
-/// The payload of a length-delimited or varint field.
-public enum MessageField: Hashable {
-  case bytes(Range<Int>)
-  case number(UInt64)
 }
 
 /// A precomputed path to a string, integer or boolean field in the stored messages of a kind.
