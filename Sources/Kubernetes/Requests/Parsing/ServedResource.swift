@@ -49,6 +49,7 @@ public final class ServedResource: Sendable {
   }
 
   init(_ type: ResourceType, _ version: ByteString, subresource: ByteString) {
+    let special = Self.parts["\(type.plural)/\(subresource)"]
     group = type.group
     self.version = version
     name = "\(type.plural)/\(subresource)"
@@ -56,9 +57,13 @@ public final class ServedResource: Sendable {
     shortNames = []
     categories = []
     isNamespaced = type.isNamespaced
-    verbs = Self.subresourceVerbs[name] ?? Self.changeVerbs
+    verbs = special?.verbs ?? Self.changeVerbs
     verbSet = VerbSet(verbs)
-    kind = ObjectBody.bodyKind(of: type, version: version, subresource: subresource)
+    kind =
+      special?.kind
+      ?? (subresource == "scale"
+        ? GroupVersionKind(apiVersion: "autoscaling/v1", kind: "Scale")
+        : GroupVersionKind(apiVersion: type.apiVersion(version), kind: type.kind))
     self.type = type
     admittedType = type
     stored = nil
@@ -100,14 +105,26 @@ public final class ServedResource: Sendable {
   private static let changeVerbs = ["get", "patch", "update"]
   private static let proxyVerbs = ["create", "delete", "get", "patch", "update"]
 
-  /// The subresources whose verbs differ from those of `status`.
-  private static let subresourceVerbs: [ByteString: [ByteString]] = [
-    "namespaces/finalize": ["update"], "pods/log": ["get"],
-    "pods/binding": ["create"], "pods/eviction": ["create"], "serviceaccounts/token": ["create"],
-    "pods/attach": ["create", "get"], "pods/exec": ["create", "get"],
-    "pods/portforward": ["create", "get"],
-    "nodes/proxy": proxyVerbs, "pods/proxy": proxyVerbs, "services/proxy": proxyVerbs,
+  /// The subresources whose verbs or kind differ from those of `status`.
+  private static let parts: [ByteString: (kind: GroupVersionKind?, verbs: [ByteString])] = [
+    "namespaces/finalize": (nil, ["update"]),
+    "nodes/proxy": (core("NodeProxyOptions"), proxyVerbs),
+    "pods/attach": (core("PodAttachOptions"), ["create", "get"]),
+    "pods/binding": (core("Binding"), ["create"]),
+    "pods/eviction": (.init(apiVersion: "policy/v1", kind: "Eviction"), ["create"]),
+    "pods/exec": (core("PodExecOptions"), ["create", "get"]),
+    "pods/log": (nil, ["get"]),
+    "pods/portforward": (core("PodPortForwardOptions"), ["create", "get"]),
+    "pods/proxy": (core("PodProxyOptions"), proxyVerbs),
+    "serviceaccounts/token": (
+      .init(apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest"), ["create"]
+    ),
+    "services/proxy": (core("ServiceProxyOptions"), proxyVerbs),
   ]
+
+  private static func core(_ kind: ByteString) -> GroupVersionKind {
+    GroupVersionKind(apiVersion: "v1", kind: kind)
+  }
 
   /// The served versions of each built-in type, indexed like `ResourceTable.types`. CRDs cannot change them, so they
   /// are built once and shared by all requests.
