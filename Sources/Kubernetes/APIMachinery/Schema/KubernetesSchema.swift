@@ -72,10 +72,15 @@ public final class KubernetesSchema: Sendable {
     while !isSettled {
       isSettled = true
       for (index, type) in shared.types.enumerated() where !marks[index] {
-        marks[index] = type.fields.contains {
-          isFollowed($0) && $0.type.innermostStructure?.builtInIndex.map { marks[$0] } == true
+        // With `contains`, this loop crashes the optimiser of Swift 6.3.1.
+        for field in type.fields where isFollowed(field) {
+          guard let inner = field.type.innermostStructure?.builtInIndex, marks[inner] else {
+            continue
+          }
+          marks[index] = true
+          isSettled = false
+          break
         }
-        if marks[index] { isSettled = false }
       }
     }
     return marks
