@@ -205,8 +205,15 @@ final class APIContext: Sendable {
     call.execute { call.finish(status) }
   }
 
-  /// Runs work on `count` records on a reader thread. Returns false if the queue is full.
-  func runRead(ofRecords count: Int, _ body: @escaping @Sendable () -> Void) -> Bool {
-    count > Self.longRangeKeys ? member.runLongRead(body) : member.runBulkRead(body)
+  /// Runs work on `count` records on a reader thread, in a user's turn. Returns false if the queue is full.
+  func runRead(
+    ofRecords count: Int, of flow: FairQueue.Flow, _ body: @escaping @Sendable () -> Void
+  ) -> Bool {
+    member.readers.run(in: count > Self.longRangeKeys ? .long : .bulk, of: flow, body)
+  }
+
+  /// Frees records on a reader thread. It waits for no user's turn, because they would hold memory meanwhile.
+  func release(records count: Int, _ body: @escaping @Sendable () -> Void) -> Bool {
+    runRead(ofRecords: count, of: .shared, body)
   }
 }

@@ -14,7 +14,7 @@ internal import Synchronization
 /// It must not block, and must not call `stop`.
 public final class Member: Sendable {
   /// The keys, leases and history. Reads access the store directly: linearizable ones after `linearizableRead`, and
-  /// slow ones through `runRead`, `runBulkRead` or `runLongRead`.
+  /// slow ones through `readers`.
   public let store: Store
   public let watches: WatchHub
   /// The users and roles, and whether auth is enabled.
@@ -238,16 +238,6 @@ public final class Member: Sendable {
   /// Runs a read on a reader thread, where it may block. Returns false, without running it, if the queue is full.
   public func runRead(_ body: @escaping @Sendable () -> Void) -> Bool {
     readers.run(in: .short, body)
-  }
-
-  /// Like `runRead`, for thousands of keys or one chunk of a stream. Such reads alternate with short ones.
-  public func runBulkRead(_ body: @escaping @Sendable () -> Void) -> Bool {
-    readers.run(in: .bulk, body)
-  }
-
-  /// Like `runRead`, for reads that may take seconds. They never occupy all reader threads.
-  public func runLongRead(_ body: @escaping @Sendable () -> Void) -> Bool {
-    readers.run(in: .long, body)
   }
 
   // MARK: Leases

@@ -39,7 +39,7 @@ struct ReaderThreadUseTests {
         begun.signal()
         _ = end.wait(timeout: .now() + 600)
       }
-      #expect(number < 3 ? member.runLongRead(read) : member.runRead(read))
+      #expect(member.readers.run(in: number < 3 ? .long : .short, read))
     }
     for _ in 0..<(all ? ReaderPool.memberThreads : 3) {
       #expect(begun.wait(timeout: .now() + 60) == .success)
@@ -75,6 +75,44 @@ struct ReaderThreadUseTests {
     await server.stop()
   }
 
+  @Test("encode a user's large responses and events within that user's share")
+  func encoding() async throws {
+    let server = try await AuthServer()
+    let put = Etcdserverpb_PutRequest.with {
+      ($0.key, $0.value) = (Data("k".utf8), Data(repeating: 1, count: 70_000))
+    }
+    #expect(await server.call("KV/Put", try put.serializedBytes()) == .ok)
+    try await server.addUsers(AuthorizationTests.users)
+    let token = try await server.logIn("reader")
+    let watch = try await server.open("Watch/Watch", ["token": token])
+    let creation = Etcdserverpb_WatchRequest.with {
+      $0.createRequest = .with { ($0.key, $0.rangeEnd) = (Data("k".utf8), Data("l".utf8)) }
+    }
+    try await watch.send(AuthorizationTests.encoded(creation))
+    _ = try await watch.receive()
+    let (readers, end) = (server.member.readers, DispatchSemaphore(value: 0))
+    for _ in 1..<ReaderPool.memberThreads {
+      _ = readers.run(of: .init(user: "reader")) { end.wait() }
+    }
+    try await waitUntil("the held threads") { readers.waitingCount == 0 }
+
+    let status = Mutex<Int?>(nil)
+    var request = HTTP1Request("POST", "/v3/kv/range")
+    request.headers.append("authorization", ByteString(token))
+    request.body = Bytes(#"{"key":"aw=="}"#.utf8)
+    request.send(to: server.address, trusting: nil, seconds: 60, limit: 1_000_000) { result in
+      status.withLock { $0 = (try? result.get())?.status ?? 0 }
+    }
+    await Self.fill(server.member, keys: APIContext.shortRangeKeys + 1)
+    try await waitUntil("both responses to wait") { readers.waitingCount == 2 }
+    for _ in 1..<ReaderPool.memberThreads { end.signal() }
+    let batch = try Etcdserverpb_WatchResponse(
+      serializedBytes: try #require(try await watch.receive()))
+    #expect(batch.events.count == APIContext.shortRangeKeys + 1)
+    try await waitUntil("the JSON response") { status.withLock { $0 } == 200 }
+    await server.stop()
+  }
+
   @Test("leave a thread free while a stream counts very many keys at a past revision")
   func streamOfThePast() async throws {
     let server = try await AuthServer()
@@ -94,7 +132,7 @@ struct ReaderThreadUseTests {
     // A later request on the connection gets its response later, and one thread handles the chunks of streams in order.
     await Self.put(server, "b")
     let short = DispatchSemaphore(value: 0)
-    #expect(server.member.runBulkRead { short.signal() })
+    #expect(server.member.readers.run(in: .bulk) { short.signal() })
     #expect(short.wait(timeout: .now() + 60) == .success)
     #expect(server.member.store.statistics.ranges == ranges)
     for _ in 0..<3 { end.signal() }

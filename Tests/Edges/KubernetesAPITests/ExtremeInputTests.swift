@@ -123,6 +123,13 @@ struct ExtremeInputTests {
       "GET", "/livez?a=" + String(repeating: "%cc%81", count: 1_000), isAnonymous: true,
       headers: "User-Agent: a\(runs[0])\r\n")
     #expect(probe.status == 200)
+    // Sorting this run takes 16 s of CPU time.
+    let unordered = ["\u{301}", "\u{316}"].map { String(repeating: $0, count: 15_000) }.joined()
+    let start = clock()
+    let refused = try await server.sendRequest(
+      "GET", "/api", isAnonymous: true, headers: "Accept: a\(unordered)\r\n")
+    #expect(refused.status == 403)
+    #expect(clock() - start < 3 * CLOCKS_PER_SEC)
 
     _ = try await server.sendRequest("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     let owners = runs.map { #"{"apiVersion":"a\#($0)","kind":"Box","name":"b","uid":"u"}"# }

@@ -14,7 +14,7 @@ struct LongReadTests {
     let readers = server.member.readers
     let held = HeldThreads()
     for _ in 0..<4 { #expect(readers.submit(isLong: true) { held.hold() }) }
-    #expect(server.member.runLongRead { held.hold() })
+    #expect(server.member.readers.run(in: .long) { held.hold() })
     try await held.wait(for: 3)
     let others = HeldThreads()
     #expect(server.member.runRead { others.hold() })
@@ -59,7 +59,7 @@ struct LongReadTests {
     try await NodeTests.prepare(server)
     try await server.putMany(SizeThreshold.longReadObjects + 1, below: "/registry/pods/shop/")
     let held = HeldThreads()
-    for _ in 0..<3 { #expect(server.member.runLongRead { held.hold() }) }
+    for _ in 0..<3 { #expect(server.member.readers.run(in: .long) { held.hold() }) }
     try await held.wait(for: 3)
     let responses = Notices()
     try await withThrowingTaskGroup(of: Void.self) { group in
@@ -91,7 +91,7 @@ struct LongReadTests {
     let revision = server.member.store.currentRevision.rawValue
     try await server.put("/elsewhere", "")
     let held = HeldThreads()
-    for _ in 0..<3 { #expect(server.member.runLongRead { held.hold() }) }
+    for _ in 0..<3 { #expect(server.member.readers.run(in: .long) { held.hold() }) }
     try await held.wait(for: 3)
 
     let requests = [

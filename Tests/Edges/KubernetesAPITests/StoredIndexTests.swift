@@ -130,7 +130,7 @@ struct StoredIndexTests {
     while !watches.publish(through: store.completeRevision) {}
 
     let end = DispatchSemaphore(value: 0)
-    for _ in 0..<3 { #expect(member.runLongRead { end.wait() }) }
+    for _ in 0..<3 { #expect(member.readers.run(in: .long) { end.wait() }) }
     let errors = Mutex<[APIError?]>([])
     index.sync(through: .zero, on: Self.threads(server)) { error in
       errors.withLock { $0.append(error) }

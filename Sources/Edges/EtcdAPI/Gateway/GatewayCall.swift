@@ -13,6 +13,7 @@ final class GatewayCall: @unchecked Sendable {
   private let call: InProcessCall
   private let responder: HTTPResponder
   private let context: APIContext
+  private let flow: FairQueue.Flow
   private var requests: JSONValueSplitter
   /// Whether all requests in the body were sent. The body is then released, because the responses may continue for
   /// hours.
@@ -41,6 +42,7 @@ final class GatewayCall: @unchecked Sendable {
     self.call = call
     self.responder = responder
     self.context = context
+    flow = call.call.map { context.access.flow(of: $0) } ?? .shared
     requests = JSONValueSplitter(body)
   }
 
@@ -160,11 +162,8 @@ final class GatewayCall: @unchecked Sendable {
         if self.end == nil, self.hasRoom { self.call.becameWritable() }
       }
     }
-    let member = context.member
-    let isTaken =
-      message.count > Self.longResponseBytes
-      ? member.runLongRead(encode) : member.runBulkRead(encode)
-    if isTaken { return }
+    let lane: ReaderPool.Lane = message.count > Self.longResponseBytes ? .long : .bulk
+    if context.member.readers.run(in: lane, of: flow, encode) { return }
     call.eventLoop?.scheduleTask(in: Self.retryDelay) {
       self.isEncoding = false
       self.encodeResponses()

@@ -67,7 +67,7 @@ struct KVService: Sendable {
       && (inPieces || result.length(header) <= TransportLimits.wholeResponseBytes)
     let isOffloaded =
       !isShort
-      && context.runRead(ofRecords: records) {
+      && context.runRead(ofRecords: records, of: context.access.flow(of: call)) {
         finish(call, result, header, inPieces: inPieces) { call.execute($0) }
       }
     // A completed operation must not fail because the reader queue is full, so encode on the event loop.
@@ -83,7 +83,7 @@ struct KVService: Sendable {
     // A response above the size limit takes this path too, and is rejected without being encoded.
     if length > (inPieces ? TransportLimits.wholeResponseBytes : ProtocolLimits.responseBytes) {
       let response = StreamedResponse(
-        result, header: header, length: length, offload: context.runRead)
+        result, header: header, length: length, offload: context.release)
       hop { call.finish(response) }
     } else if length > TransportLimits.wholeResponseBytes,
       !call.hasRoom(forBufferedResponse: length)

@@ -27,6 +27,8 @@ private final class WatchConnection: @unchecked Sendable {
   private let call: ServerCall
   private let context: APIContext
   private let loop: WatchLoop
+  /// Looked up once, because a watch outlives its token.
+  private let flow: FairQueue.Flow
   private var stream: WatchStream?
   private var isReadingHistory = false
   /// Whether the last response was a non-final fragment. Clients join consecutive fragments, so no other response may
@@ -51,6 +53,7 @@ private final class WatchConnection: @unchecked Sendable {
     self.call = call
     self.loop = loop
     self.context = context
+    flow = context.access.flow(of: call)
     generation = context.access.generation
   }
 
@@ -287,7 +290,7 @@ private final class WatchConnection: @unchecked Sendable {
           self.pump()
         }
       }
-      if context.runRead(ofRecords: count, encode) { return }
+      if context.runRead(ofRecords: count, of: flow, encode) { return }
       isEncoding = false
     }
     send(response(events, of: id, revision, isFragment: isFragment), events.count, since: begin)
@@ -315,7 +318,7 @@ private final class WatchConnection: @unchecked Sendable {
     if length > TransportLimits.wholeResponseBytes {
       let head = response(id, revision) { $0.appendBoolField(7, isFragment) }
       return .streamed(
-        StreamedEvents(shown, head: head, length: length, offload: context.runRead))
+        StreamedEvents(shown, head: head, length: length, offload: context.release))
     }
     func write() -> Bytes {
       self.response(id, revision) { writer in
@@ -361,8 +364,7 @@ private final class WatchConnection: @unchecked Sendable {
         if isDone { self.pump() } else { self.readHistory(stream, mayTakeLong: true) }
       }
     }
-    let isTaken = context.member.readers.run(
-      in: mayTakeLong ? .long : .bulk, of: context.access.flow(of: call), read)
+    let isTaken = context.member.readers.run(in: mayTakeLong ? .long : .bulk, of: flow, read)
     if isTaken { return }
     // The reader queue is full. Retry later instead of making the client reconnect.
     call.eventLoop?.scheduleTask(in: Self.retryDelay) { [weak self] in

@@ -52,7 +52,8 @@ public final class InProcessCall: @unchecked Sendable {
   /// The memory reserved for a fully buffered response.
   let responseAllowance = Mutex<RequestAllowance?>(nil)
   private let requests: RequestBudget?
-  private var call: ServerCall?
+  /// The call as its method sees it.
+  package private(set) var call: ServerCall?
   private let route: Route
   private let client: ClientVersionCounter?
   private var timer: Scheduled<Void>?
