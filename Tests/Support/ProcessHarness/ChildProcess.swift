@@ -1,14 +1,18 @@
 public import Foundation
 import Synchronization
 import TestSupport
+import Testing
 
 /// A running program. Its output goes to files, so that printing never blocks it.
+///
+/// A crash fails the current test, even if nothing asks for the exit code.
 public final class ChildProcess: Sendable {
   /// The process ID, also after the process has exited.
   public let pid: pid_t
   private let outputPath: String
   private let errorPath: String
   private let ending = Mutex<Int32?>(nil)
+  private let mayCrash = Atomic(false)
 
   /// Starts a program.
   /// - Parameter folder: where its input and output files go.
@@ -85,18 +89,31 @@ public final class ChildProcess: Sendable {
   /// The exit code, or 128 plus the number of the terminating signal; nil while the process runs.
   public var exitCode: Int32? {
     ending.withLock { code in
-      if code == nil { code = Self.reap(pid, WNOHANG) }
+      if code == nil { code = reap(WNOHANG) }
       return code
     }
   }
 
-  private static func reap(_ pid: pid_t, _ options: Int32) -> Int32? {
+  /// Keeps a crash of this process from failing the test.
+  public func allowCrash() { mayCrash.store(true, ordering: .relaxed) }
+
+  private func reap(_ options: Int32) -> Int32? {
     var status: Int32 = 0
     guard waitpid(pid, &status, options) == pid else { return nil }
     RunningChildren.remove(pid)
     let signal = status & 0x7f
-    return signal == 0 ? (status >> 8) & 0xff : 128 + signal
+    if signal == 0 { return (status >> 8) & 0xff }
+    // A crashed process lives on for seconds while its backtrace is printed, so it may have been killed first.
+    let log = Self.bytes(errorPath)
+    let report = log.range(of: Data("*** Signal ".utf8))
+    if !mayCrash.load(ordering: .relaxed), report != nil || Self.crashSignals.contains(signal) {
+      let excerpt = log.prefix((report?.lowerBound ?? log.count) + 2_500).suffix(3_500)
+      Issue.record("process \(pid) crashed: \(String(decoding: excerpt, as: UTF8.self))")
+    }
+    return 128 + signal
   }
+
+  private static let crashSignals = [SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV]
 
   /// Sends a signal, unless the process has exited.
   public func signal(_ number: Int32) {
@@ -135,7 +152,7 @@ public final class ChildProcess: Sendable {
     ending.withLock { code in
       guard code == nil else { return }
       Glibc.kill(pid, SIGKILL)
-      code = Self.reap(pid, 0)
+      code = reap(0)
     }
   }
 

@@ -11,11 +11,13 @@ As a program it only restores the members, prints their flags as a line of JSON,
 
 import argparse
 import base64
+import contextlib
 import http.client
 import http.server
 import json
 import os
 import re
+import signal
 import socket
 import ssl
 import subprocess
@@ -167,7 +169,8 @@ class Member:
     def kill(self) -> None:
         if self.process:
             self.process.kill()
-            self.process.wait()
+            code = self.process.wait()
+            assert code >= 0 or -code in (signal.SIGKILL, signal.SIGTERM), f"{self.log.read_text()[-3000:]}{self.name} crashed"
 
     def control(self, *words: str | Path) -> str:
         """Runs keelsonctl as root."""
@@ -231,10 +234,11 @@ class Cluster:
         return self
 
     def __exit__(self, *_: object) -> None:
-        for member in self.members:
-            member.kill()
-        self.webhook.shutdown()
-        self.webhook.server_close()
+        with contextlib.ExitStack() as stack:
+            stack.callback(self.webhook.server_close)
+            stack.callback(self.webhook.shutdown)
+            for member in self.members:
+                stack.callback(member.kill)
 
     def keelsonctl(self, *words: str | Path) -> str:
         keys = [f"--encryption-provider-config={self.encryption_file}"] if "kube" in words else []

@@ -36,7 +36,9 @@ struct CrashLoopTests {
         == 0
     }
     for bug in ["TRAPPING", "OVERFLOWING"] {
-      #expect(try await server.launch(wrapper: planting(bug)).wait(seconds: 120) != 0)
+      let process = try server.launch(wrapper: planting(bug))
+      process.allowCrash()
+      #expect(try await process.wait(seconds: 120) != 0)
     }
 
     try await server.start(wrapper: planting("TRAPPING"), seconds: 120)
@@ -52,6 +54,7 @@ struct CrashLoopTests {
     #expect(try await kubectl("create serviceaccount default --dry-run=server").code == 0)
 
     // A signal from outside is not recorded. The expected lines are also the fixture of format 1.
+    server.process?.allowCrash()
     server.process?.signal(SIGABRT)
     try await server.process?.wait(seconds: 120)
     let file = server.dataDirectory + "/kube/crashes"

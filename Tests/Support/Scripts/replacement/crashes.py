@@ -29,6 +29,7 @@ class Crashes(Case):
         member.wrapper = ["env", "SWIFT_BACKTRACE=enable=no", f"TEST_TRAPPING_KEY={key}"]
         for _ in range(2):
             member.launch()
+            member.process.may_crash = True
             until(has_died, "the crash")
             self.assertIn("a planted bug", member.process.log.read_text())
         member.start()

@@ -9,6 +9,7 @@ import itertools
 import json
 import os
 import re
+import signal
 import ssl
 import subprocess
 import tempfile
@@ -20,6 +21,7 @@ from typing import Any, TypeVar
 
 PROGRAMS = Path(os.environ["PROGRAMS"])
 PEERS = Path(os.environ["PEERS"])
+CRASH_SIGNALS = {signal.SIGILL, signal.SIGTRAP, signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGSEGV}
 PORTS = itertools.cycle(range(int(os.environ["FIRST_PORT"]), int(os.environ["FIRST_PORT"]) + 64))
 TIMEOUT_SECONDS = 90
 MAPS = "/api/v1/namespaces/default/configmaps"
@@ -151,7 +153,7 @@ class Client:
 
 class Process:
     def __init__(self, log: Path, words: Sequence[Word], environment: Mapping[str, str] | None = None) -> None:
-        self.log = log
+        self.log, self.may_crash = log, False
         with log.open("w") as output:
             self.child = subprocess.Popen(words, stdout=output, stderr=output, env={**os.environ, **(environment or {})})
 
@@ -164,8 +166,12 @@ class Process:
         return self.child.wait(TIMEOUT_SECONDS)
 
     def kill(self) -> None:
+        """Also fails if the process has crashed, or was printing its backtrace."""
         self.child.kill()
-        self.child.wait()
+        number = -self.child.wait()
+        if number > 0 and not self.may_crash:
+            before, report, after = self.log.read_text(errors="replace").partition("*** Signal ")
+            assert not report and number not in CRASH_SIGNALS, f"{self.log.name} crashed: {before[-1000:]}{report}{after[:2500]}"
 
 
 class Case(unittest.TestCase):
