@@ -8,11 +8,18 @@ import Testing
 
 @Suite("completion in shells")
 struct CompletionTests {
-  /// Runs a shell; `scripts/install-host-packages --tests` installs all three.
+  /// `scripts/install-host-packages --tests` installs all three shells.
+  private static func path(of shell: String) -> String? {
+    ["/bin", "/usr/bin", "/usr/local/bin"].map { $0 + "/" + shell }
+      .first(where: FileManager.default.isExecutableFile)
+  }
+
+  private static func needs(_ shell: String) -> ConditionTrait {
+    .enabled(if: path(of: shell) != nil, "\(shell) is not installed")
+  }
+
   private func shell(_ name: String, _ arguments: [String]) throws -> (code: Int32, text: String) {
-    let folders = ["/bin", "/usr/bin", "/usr/local/bin"].map { $0 + "/" + name }
-    let path = try #require(
-      folders.first(where: FileManager.default.isExecutableFile), "\(name) is not installed")
+    let path = try #require(Self.path(of: name))
     let process = Process()
     process.executableURL = URL(filePath: path)
     process.arguments = arguments
@@ -39,7 +46,8 @@ struct CompletionTests {
   }
 
   @Test(
-    "the scripts are read by their shells without an error", arguments: ["bash", "zsh", "fish"])
+    "the scripts are read by their shells without an error", needs("zsh"), needs("fish"),
+    arguments: ["bash", "zsh", "fish"])
   func syntax(name: String) throws {
     try withScript(try #require(CompletionShell(rawValue: name))) { path in
       let response = try shell(name, ["-n", path])
@@ -55,7 +63,7 @@ struct CompletionTests {
 
   /// fish parses the line again for each of the script's rules, which takes seconds for one completion.
   @Test(
-    "fish completes commands, subcommands and flags", .release,
+    "fish completes commands, subcommands and flags", .release, needs("fish"),
     arguments: TestSettings.size(Array(lines.suffix(1)), long: lines))
   func fish(line: String, expected: String) throws {
     try withScript(.fish) { path in
@@ -89,7 +97,7 @@ struct CompletionTests {
     print -r -- "$(<$1/offered)"
     """#
 
-  @Test("zsh completes commands, subcommands and flags", arguments: lines)
+  @Test("zsh completes commands, subcommands and flags", needs("zsh"), arguments: lines)
   func zsh(line: String, expected: String) throws {
     try withScript(.zsh) { path in
       let folder = path + ".d"

@@ -4,7 +4,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-@Suite("Several stores on one target", .release)
+@Suite("Several stores on one target")
 struct SharedTargetTests {
   private let folder: TemporaryDirectory
   private let flags: [String]
@@ -67,7 +67,7 @@ struct SharedTargetTests {
   }
 
   @Test(
-    "an old disk image gets a timeline of its own, even if it has overtaken the archive",
+    "an old disk image gets a timeline of its own, even if it has overtaken the archive", .release,
     arguments: [0, 5])
   func oldImage(writes: Int) async throws {
     let store = try ArchivingCluster()
@@ -97,7 +97,9 @@ struct SharedTargetTests {
     #expect(try await prune(["--timeline", all[1].timeline], writing: "") == "forked")
   }
 
-  @Test("an idle store uploads nothing, and a full one is still archived")
+  @Test(
+    "an idle store uploads nothing, and a full one is still archived", .release,
+    .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func idleAndFull() async throws {
     let store = try await ArchivingCluster.started(
       kubernetes: true, target: flags[1], flags: ["--quota-backend-bytes=1000000"])

@@ -60,7 +60,7 @@ struct TargetAccessTests {
 
   @Test(
     "a clock that is off is named, and stops only deletions",
-    .enabled(if: SteppedClock.library != nil))
+    .enabled(if: SteppedClock.library != nil, "faketime is not installed"))
   func clock() async throws {
     let storage = try await ObjectStorage()
     _ = try await ArchivingCluster.started(target: storage.target(), keyFile: storage.keyFile)

@@ -78,7 +78,7 @@ struct ClientScenarioTests {
 private final class ScenarioRecord: Sendable {
   private struct State {
     var calls = 0
-    var failures: [String] = []
+    var failures: [KeelsonError] = []
     var longest = Duration.zero
     var written: Set<Revision> = []
     var turns = 0
@@ -111,7 +111,7 @@ private final class ScenarioRecord: Sendable {
       state.longest = max(state.longest, time)
       switch outcome {
       case .success(let revision): if let revision { state.written.insert(revision) }
-      case .failure(let error): state.failures.append("\(error.code) \(error.message)")
+      case .failure(let error): state.failures.append(error)
       }
     }
   }
@@ -206,6 +206,9 @@ private final class ScenarioRecord: Sendable {
         + " \(state.turns) turns under the lock")
     #expect(state.written.count > 100)
     #expect(state.failures.count * 100 <= state.calls, "\(state.failures)")
+    #expect(
+      state.failures.allSatisfy { $0.code == .unavailable || $0.code == .deadlineExceeded },
+      "\(state.failures)")
     #expect(state.longest <= Self.timeout + Self.slack)
     // A task that is due may run late on a busy machine.
     #expect(state.overlaps.allSatisfy { $0 < .milliseconds(500) }, "\(state.overlaps)")

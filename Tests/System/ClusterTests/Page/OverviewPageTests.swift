@@ -195,7 +195,10 @@ struct OverviewPageTests {
       }
     }
   }
+}
 
+@Suite("the overview page's route")
+struct OverviewRouteTests {
   @Test("is served only to browsers: other clients get the same response as before")
   func programs() async throws {
     try await withServer(.keelson) { server in

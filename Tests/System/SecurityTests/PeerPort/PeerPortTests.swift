@@ -189,7 +189,9 @@ struct PeerPortTests {
     try Golden("peer-port.txt").expect(lines.joined(separator: "\n") + "\n")
   }
 
-  @Test("executes no request that a member makes in its own name instead of for a user")
+  @Test(
+    "executes no request that a member makes in its own name instead of for a user",
+    .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func forwardedCommand() async throws {
     let port = try await PeerPort()
     for line in ["user add root:secret", "user grant-role root root", "auth enable"] {
