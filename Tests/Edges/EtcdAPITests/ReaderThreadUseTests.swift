@@ -22,7 +22,7 @@ struct ReaderThreadUseTests {
         .put(PutOperation(key: Bytes("k/\($0)".utf8), value: []))
       }
       await withCheckedContinuation { continuation in
-        member.propose(.store(.transaction(transaction))) { result, _ in
+        member.propose(.store(.transaction(transaction)), by: .member) { result, _ in
           if case .failure(let error) = result { Issue.record("\(error)") }
           continuation.resume()
         }
