@@ -79,7 +79,7 @@ struct ReaderThreadUseTests {
   func encoding() async throws {
     let server = try await AuthServer()
     let put = Etcdserverpb_PutRequest.with {
-      ($0.key, $0.value) = (Data("k".utf8), Data(repeating: 1, count: 70_000))
+      ($0.key, $0.value) = (Data("kk".utf8), Data(repeating: 1, count: 70_000))
     }
     #expect(await server.call("KV/Put", try put.serializedBytes()) == .ok)
     try await server.addUsers(AuthorizationTests.users)
@@ -99,7 +99,7 @@ struct ReaderThreadUseTests {
     let status = Mutex<Int?>(nil)
     var request = HTTP1Request("POST", "/v3/kv/range")
     request.headers.append("authorization", ByteString(token))
-    request.body = Bytes(#"{"key":"aw=="}"#.utf8)
+    request.body = Bytes(#"{"key":"a2s="}"#.utf8)
     request.send(to: server.address, trusting: nil, seconds: 60, limit: 1_000_000) { result in
       status.withLock { $0 = (try? result.get())?.status ?? 0 }
     }
