@@ -37,8 +37,8 @@ struct NodesWorkload {
         Node and a ConfigMap. The Node authorizer and NodeRestriction apply. Requests are JSON, and responses are protobuf, \
         except those for Leases and custom resources. The servers run one after the other, with the flags of the part "The Kubernetes API". Eight \
         requests are in flight. The figures are the server's CPU time for one, after a first request that builds any index. \
-        The lists by label are consistent reads, which kube-apiserver cannot serve from its cache on an etcd before 3.5.13. \
-        That raises its CPU in that row, and its memory at the end.
+        The lists by label are consistent reads, for which kube-apiserver scans all pods: in its cache, or in etcd if that is \
+        older than 3.5.13.
         """,
       columns: ["", "keelson", "kube-apiserver and etcd", "ratio"])
     for (id, title) in Self.rows {
