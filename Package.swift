@@ -131,6 +131,7 @@ let package = Package(
     systemLibrary("C/CRocksDB", "rocksdb", package: "librocksdb-dev"),
     codeInC("C/CRocksFlush", ["CRocksDB"]),
     systemLibrary("C/COpenSSL", "libcrypto", package: "libssl-dev"),
+    codeInC("C/COpenSSLSetup", ["COpenSSL"]),
     systemLibrary("C/CSodium", "libsodium", package: "libsodium-dev"),
     systemLibrary("C/CCrypt", package: "libcrypt-dev"),
     systemLibrary("C/CResolver", package: "libc6-dev"),
@@ -174,7 +175,7 @@ let package = Package(
     // Services: formats and rules that do not depend on a member.
     module("Services/SnapshotFile", ["Primitives", "COpenSSL"]),
     module("Services/Ciphers", ["Primitives", "COpenSSL", "CSodium"]),
-    module("Services/Certificates", ["Primitives", "Descriptors", "COpenSSL"]),
+    module("Services/Certificates", ["Primitives", "Descriptors", "COpenSSL", "COpenSSLSetup"]),
     module(
       "Services/Identity",
       [

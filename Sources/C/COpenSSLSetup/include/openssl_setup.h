@@ -1,0 +1,1 @@
+// SwiftPM requires a header. Linking this target is enough: see setup.c.
