@@ -92,6 +92,17 @@ def eviction(server: Server) -> JSON:
     return outcomes
 
 
+def unset_time_in_map(server: Server) -> JSON:
+    path, outcomes = "/apis/policy/v1/namespaces/default/poddisruptionbudgets", []
+    for name, unset in (("null", None), ("zero", "0001-01-01T00:00:00Z")):
+        budget = {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": name}}
+        created(server, path, budget)
+        for manager, status in (("a", {"disruptedPods": {"a": unset}}), ("b", {"currentHealthy": 1})):
+            response = server.call("PATCH", f"{path}/{name}/status?fieldManager={manager}&force=true", budget | {"status": status}, APPLY)
+            outcomes.append((response.status, server.call("GET", f"{path}/{name}").body["status"]))
+    return outcomes
+
+
 def default_ingress_class(server: Server) -> JSON:
     group = "/apis/networking.k8s.io/v1"
     # The second is newer, or else first by name.
@@ -132,7 +143,7 @@ def authorizer_in_policy(server: Server) -> JSON:
 def main() -> int:
     servers = [Server(int(port), "secret") for port in sys.argv[1:3]]
     failures = 0
-    for scenario in (yaml_bodies, parameters, kind_in_patch, eviction, default_ingress_class, authorizer_in_policy):
+    for scenario in (yaml_bodies, parameters, kind_in_patch, eviction, unset_time_in_map, default_ingress_class, authorizer_in_policy):
         reference, member = (scenario(server) for server in servers)
         if reference != member:
             failures += 1

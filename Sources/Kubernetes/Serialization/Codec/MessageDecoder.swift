@@ -193,7 +193,8 @@ struct MessageDecoder {
       default: try skip(&reader, number, wireType)
       }
     }
-    return (slot.value ?? type.zero).map { .init(key, $0) }
+    // A map keeps the key of an unset time.
+    return (slot.value ?? (type == .time ? .null : type.zero)).map { .init(key, $0) }
   }
 
   /// Decodes one value. Returns nil for an unset value, and for one that JSON cannot represent, which is also reported.

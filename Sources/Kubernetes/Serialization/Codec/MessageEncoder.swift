@@ -254,6 +254,8 @@ struct MessageEncoder: ~Copyable {
     case .intOrString: try writeIntOrString(value)
     case .quantity:
       writer.prependField(1, try quantity(value))
+    // An unset time is an empty message.
+    case .time where value == .null: break
     case .time, .microTime:
       guard case .string(let text) = value, let stamp = Timestamp(clamping: text) else {
         throw mismatch(value, "a time such as 2006-01-02T15:04:05Z")
