@@ -124,6 +124,7 @@ class Run:
         self.reference, self.member = Server(options.reference, options.token), Server(options.member, options.token)
         self.schemas = Schemas(set(versions["fields"]))
         self.counts: collections.Counter[str] = collections.Counter()
+        self.previous: JSON = None  # The stored object before the latest request.
         for server in (self.reference, self.member):
             for namespace in ("default", "restricted"):
                 server.call("POST", "/api/v1/namespaces", {"metadata": {"name": namespace}})
@@ -187,6 +188,7 @@ class Run:
             if "admissionregistration" in request.path and may_intercept(request.body):
                 continue
             history.append(request)
+            self.previous = objects[0]
             responses = []
             for server, stored in zip((self.reference, self.member), objects):
                 body = aliases.translated(request.body, to_member=True) if server is self.member else request.body
@@ -261,7 +263,8 @@ def main() -> int:
         if difference is None:
             continue
         description = f"{kind}: {difference.signature}: {json.dumps(difference.reference)}: {json.dumps(difference.member)}"
-        if any(re.search(listed["pattern"], description) for listed in versions["differences"]):
+        stored = json.dumps(run.previous)
+        if any(re.search(listed["pattern"], description) and listed.get("stored", "") in stored for listed in versions["differences"]):
             run.counts["listed differences"] += 1
         else:
             groups[difference.signature].append((number, kind, difference, history[-1]))

@@ -79,6 +79,8 @@ private final class ScenarioRecord: Sendable {
   private struct State {
     var calls = 0
     var failures: [KeelsonError] = []
+    /// The failures that the client promises to retry.
+    var unretried: [KeelsonError] = []
     var longest = Duration.zero
     var written: Set<Revision> = []
     var turns = 0
@@ -96,7 +98,7 @@ private final class ScenarioRecord: Sendable {
 
   private let state = Mutex(State())
 
-  private func call(_ body: () async throws(KeelsonError) -> Revision?) async {
+  private func call(isWrite: Bool, _ body: () async throws(KeelsonError) -> Revision?) async {
     let begin = ContinuousClock.now
     let outcome: Result<Revision?, KeelsonError>
     do throws(KeelsonError) {
@@ -111,7 +113,10 @@ private final class ScenarioRecord: Sendable {
       state.longest = max(state.longest, time)
       switch outcome {
       case .success(let revision): if let revision { state.written.insert(revision) }
-      case .failure(let error): state.failures.append(error)
+      case .failure(let error):
+        state.failures.append(error)
+        let hasTimedOut = error.code == .deadlineExceeded || time >= Self.timeout
+        if !hasTimedOut, !(isWrite && error.outcome == .unknown) { state.unretried.append(error) }
       }
     }
   }
@@ -127,7 +132,7 @@ private final class ScenarioRecord: Sendable {
 
   func read(_ client: StoreClient) async {
     while !Task.isCancelled {
-      await call { () async throws(KeelsonError) in
+      await call(isWrite: false) { () async throws(KeelsonError) in
         _ = try await client.get("k0")
         return nil
       }
@@ -137,7 +142,7 @@ private final class ScenarioRecord: Sendable {
 
   func write(_ client: StoreClient, _ number: Int) async {
     while !Task.isCancelled {
-      await call { () async throws(KeelsonError) in
+      await call(isWrite: true) { () async throws(KeelsonError) in
         try await client.put("k\(number)", "v").header.revision
       }
       try? await Task.sleep(for: .milliseconds(10))
@@ -209,6 +214,7 @@ private final class ScenarioRecord: Sendable {
     #expect(
       state.failures.allSatisfy { $0.code == .unavailable || $0.code == .deadlineExceeded },
       "\(state.failures)")
+    #expect(state.unretried.isEmpty)
     #expect(state.longest <= Self.timeout + Self.slack)
     // A task that is due may run late on a busy machine.
     #expect(state.overlaps.allSatisfy { $0 < .milliseconds(500) }, "\(state.overlaps)")

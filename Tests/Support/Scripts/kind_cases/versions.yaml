@@ -26,6 +26,7 @@ fields:
   resource.v1.Device.consumesCounters: 1.34 needs the counter sets in the same slice, which 1.36 forbids (validateResourceSliceSpec)
 
 # `pattern` is searched in "KIND: SIGNATURE: kube-apiserver's side: the member's side". `evidence` is in 1.36's source.
+# `stored`, if given, must occur in the object's JSON from before the request.
 differences:
   - pattern: pods with pod-level resources cannot be resized
     evidence: InPlacePodLevelResourcesVerticalScaling is on (ValidatePodResize).
@@ -58,6 +59,7 @@ differences:
   - pattern: '^ServiceCIDR: stored (status|managedFields\.\(\w+ \)\.status)'
     evidence: The gate ServiceCIDRStatusFieldWiping, which 1.34 lacks, makes the main resource ignore the status.
   - pattern: '^Job: .*cause spec\.template Invalid: .*: "(200 |.*spec\.template\.spec: Invalid value)'
+    stored: '"suspend": true'
     evidence: a suspended Job may change more, and the error names spec.template.spec (validatePodTemplateUpdate, MutablePodResourcesForSuspendedJobs)
   - pattern: '^Job: .*missing cause status\.startTime Required: .*startTime cannot be removed'
     evidence: a changed startTime is Invalid, and a resumed Job may change it (ValidateJobStatusUpdate)
@@ -78,6 +80,7 @@ differences:
   - pattern: '^ResourceSlice: stored (spec\.devices: null|managedFields\S* \S*spec\.devices|managedFields\.\(Update \): "<absent>": \{"f:spec": \{"f:devices": \{\}\}\}$)'
     evidence: ResourceSliceSpec.Devices has omitempty (k8s.io/api/resource/v1/types.go).
   - pattern: '^Job: missing cause spec\.template Invalid'
+    stored: '"suspend": true'
     evidence: A suspended Job may change its resources (validatePodTemplateUpdate, MutablePodResourcesForSuspendedJobs).
   - pattern: '^ServiceCIDR: (stored managedFields\.\(Apply \): \{"f:status"|.*missing cause status\.\S* FieldManagerConflict)'
     evidence: ServiceCIDRStatusFieldWiping makes the status a reset field.
