@@ -1,7 +1,7 @@
-import Glibc
 import HTTPTransport
 import MVCC
 import Primitives
+import TestSupport
 import Testing
 
 @testable import EtcdAPI
@@ -72,16 +72,4 @@ struct LargeTransactionTests {
     let seconds = cpuSeconds { count = names(120_000).events.flatMap(\.uses).count }
     #expect(count == 0 && seconds < 10)
   }
-}
-
-/// The CPU time that `body` takes on this thread. Unlike elapsed time, it does not grow with the machine's load.
-private func cpuSeconds(_ body: () throws -> Void) rethrows -> Double {
-  func now() -> Double {
-    var time = timespec()
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-    return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
-  }
-  let start = now()
-  try body()
-  return now() - start
 }

@@ -116,17 +116,38 @@ struct FairQueueTests {
     await server.stop()
   }
 
-  @Test("a list is dropped when its client has left")
-  func abandoned() async throws {
+  @Test(
+    "a list is dropped when its client has left, also during its scan", arguments: [false, true])
+  func abandoned(hasBegun: Bool) async throws {
     let server = try await Self.start()
+    for number in 0..<3 * ChunkLimits.batchesPerSlice {
+      try await server.create("c\(number)", data: String(repeating: "x", count: ChunkLimits.bytes))
+    }
     let registry = MetricRegistry()
     server.api.context.metrics.register(in: registry)
-    let held = try await Self.holdThreads(of: "admin", on: server)
-    let connection = try server.begin("GET", Self.maps)
+    let (held, gate) = (HeldThreads(), HeldThreads())
+    func submit(_ threads: HeldThreads, in lane: ReaderPool.Lane) {
+      #expect(server.member.readers.submit(in: lane, of: .init(user: "admin")) { threads.hold() })
+    }
+    submit(gate, in: .bulk)
+    for lane in [ReaderPool.Lane.stream, .short] { submit(held, in: lane) }
+    try await gate.wait(for: 1)
+    try await held.wait(for: 2)
+
+    // Nothing is sent before the page is full, so no failed write reveals that the client has left.
+    let connection = try server.begin("GET", Self.maps + "?labelSelector=!l&limit=10")
     try await waitUntil("the waiting list") { server.member.readers.waitingCount == 1 }
+    if hasBegun {
+      // A user's steps run in order, so exactly one of the list's passes.
+      submit(gate, in: .bulk)
+      gate.release(1)
+      try await gate.wait(for: 2)
+      try await waitUntil("the list's second step") { server.member.readers.waitingCount == 1 }
+    }
     try connection.close()
     try await waitUntil("the cancellation") { server.lastResponder?.isCancelled == true }
-    held.release(3)
+    held.release(2)
+    gate.release(1)
     try await waitUntil("the dropped list") { registry.exposition().contains(#"code="504"} 1"#) }
     await server.stop()
   }

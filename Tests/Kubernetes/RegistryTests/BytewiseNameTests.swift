@@ -1,4 +1,5 @@
 import Primitives
+import TestSupport
 import Testing
 
 @testable import APIMachinery
@@ -27,6 +28,31 @@ struct BytewiseNameTests {
     try cluster.delete(namespace)
     try cluster.settle()
     #expect(try cluster.get(namespace) == nil)
+  }
+
+  @Test(
+    "the controllers do not normalize an owner reference",
+    arguments: ["apiVersion", "kind", "name", "uid"])
+  func ownerReference(field: String) throws {
+    var cluster = try ControlledCluster()
+    let namespace = try cluster.create("{apiVersion: v1, kind: Namespace, metadata: {name: team}}")
+    // Sorting this run takes quadratic time.
+    let marks = (["\u{301}", "\u{316}"] as [String]).map { String(repeating: $0, count: 50_000) }
+      .joined()
+    let owner = json(#"{"apiVersion": "v1", "kind": "Secret", "name": "b", "uid": "u"}"#)
+      .with(ByteString(field), .string("a\(marks)"))
+    let seconds = try cpuSeconds {
+      try cluster.create(
+        """
+        {"apiVersion": "v1", "kind": "ConfigMap",
+         "metadata": {"name": "c", "namespace": "team", "ownerReferences": [\(owner.jsonText)]}}
+        """)
+      try cluster.settle()
+      try cluster.delete(namespace)
+      try cluster.settle()
+    }
+    #expect(try cluster.get(namespace) == nil)
+    #expect(seconds < 3)
   }
 
   @Test("a name cannot hide a slash or a percent sign in front of a combining mark")

@@ -78,6 +78,32 @@ struct JobObjectTests {
       try await ListedTimeline.all(flags).first?.backups.dropLast().map(\.id) == listed.map(\.id))
   }
 
+  @Test("a CRD that someone has made namespaced is reported, and stops no backup")
+  func namespacedCRD() async throws {
+    let folder = try TemporaryDirectory()
+    let cluster = try ArchivingCluster(kubernetes: true)
+    let crd = "crd/backupschedules.keelson.dev"
+    try await cluster.start(flags: ["--job-objects"])
+    try await cluster.waitFor("scope: Cluster", in: "get \(crd) -o yaml")
+
+    // Without the flag, no controller restores the CRD first.
+    cluster.killAll()
+    try await cluster.start()
+    try await cluster.waitFor("readyz check passed", in: "get --raw /readyz?verbose")
+    let original = try await cluster.kubectl("get \(crd) -o yaml")
+    try await cluster.kubectl("delete \(crd)")
+    try await cluster.kubectl(
+      "create -f -", input: original.replacing("scope: Cluster", with: "scope: Namespaced"))
+
+    cluster.killAll()
+    try await cluster.start(flags: ["--backup-target=file://\(folder.path)"])
+    try await cluster.archive()
+    try await cluster.waitForLog("backupschedules.keelson.dev is namespaced")
+    try await cluster.kubectl("delete \(crd) --wait=false")
+    try await cluster.waitFor(
+      #""kind":"BackupSchedule""#, in: "get --raw /apis/keelson.dev/v1/backupschedules/default")
+  }
+
   @Test("a CompactionPolicy replaces the retention of the flags, also without a target")
   func compaction() async throws {
     let cluster = try ArchivingCluster(kubernetes: true, flags: ["--job-objects"])

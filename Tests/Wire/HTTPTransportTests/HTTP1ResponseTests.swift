@@ -312,15 +312,3 @@ struct HTTP1ResponseTests {
     #expect(time < .seconds(4))
   }
 }
-
-/// The CPU time that `body` takes on this thread. Unlike elapsed time, it does not grow with the machine's load.
-private func cpuSeconds(_ body: () throws -> Void) rethrows -> Double {
-  func now() -> Double {
-    var time = timespec()
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-    return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
-  }
-  let start = now()
-  try body()
-  return now() - start
-}
