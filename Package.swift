@@ -494,7 +494,7 @@ let package = Package(
         "EtcdAPI", "EtcdProtocol", "HTTPTransport", "MVCC", "Primitives", "Member", "Identity",
         "Access", "Telemetry", "Simulation", "ReplicaCore",
         protobuf,
-      ]),
+      ] + nio),
     tests(
       "Edges/KubernetesAPI",
       [

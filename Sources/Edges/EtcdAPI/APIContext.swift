@@ -106,10 +106,8 @@ final class APIContext: Sendable {
     _ completion: @escaping @Sendable (CommandResult) -> Void
   ) {
     let store = member.store
-    let abandonment = CallAbandonment(of: call)
     let (isLong, isBulk) = (keys > Self.longRangeKeys, keys > Self.bulkRangeKeys)
     onReaderThread(for: call, isLong: isLong, isBulk: isBulk) {
-      if abandonment.isAbandoned { return }
       let reads: LateReads?
       do {
         _ = try command.checkReads(in: store, mayTakeLong: true)
@@ -125,7 +123,6 @@ final class APIContext: Sendable {
         guard let reads else { return self.propose(command, by: author, for: call, completion) }
         self.propose(reads.command, by: author, for: call) { result in
           self.onReaderThread(for: call, isLong: isLong, isBulk: isBulk, isOwed: true) {
-            if abandonment.isAbandoned { return }
             do throws(StoreError) {
               let whole = try reads.complete(result, from: store)
               call.execute { completion(whole) }
@@ -185,7 +182,7 @@ final class APIContext: Sendable {
   /// The number of keys above which a range takes about 50 ms or more, and so uses the reader queue for slow reads.
   static let longRangeKeys = 100_000
 
-  /// Runs `body` on a reader thread. Fails the call if the queue is full or the server is stopping.
+  /// Runs `body` on a reader thread, unless the call is cancelled by then. Fails it if the queue is full or the server is stopping.
   ///
   /// - Parameter isOwed: whether it builds the response to an applied write, and so ignores the queue's limit.
   func onReaderThread(
@@ -193,6 +190,8 @@ final class APIContext: Sendable {
     _ body: @escaping @Sendable () -> Void
   ) {
     let read: @Sendable () -> Void = {
+      // Clients that time out and retry would otherwise monopolize the readers.
+      if call.isCancelled { return }
       // Shutdown waits for all queued reads, which could take minutes, so skip them.
       if self.streams.isStopping { return call.execute { call.finish(.stopped) } }
       body()
@@ -205,15 +204,21 @@ final class APIContext: Sendable {
     call.execute { call.finish(status) }
   }
 
-  /// Runs work on `count` records on a reader thread, in a user's turn. Returns false if the queue is full.
-  func runRead(
-    ofRecords count: Int, of flow: FairQueue.Flow, _ body: @escaping @Sendable () -> Void
+  /// Encodes `count` records on a reader thread in a user's turn, unless the call is cancelled by then. Returns false
+  /// if the queue is full.
+  func encode(
+    records count: Int, for call: ServerCall, of flow: FairQueue.Flow,
+    _ body: @escaping @Sendable () -> Void
   ) -> Bool {
-    member.readers.run(in: count > Self.longRangeKeys ? .long : .bulk, of: flow, body)
+    member.readers.run(in: Self.lane(records: count), of: flow) { if !call.isCancelled { body() } }
   }
 
   /// Frees records on a reader thread. It waits for no user's turn, because they would hold memory meanwhile.
   func release(records count: Int, _ body: @escaping @Sendable () -> Void) -> Bool {
-    runRead(ofRecords: count, of: .shared, body)
+    member.readers.run(in: Self.lane(records: count), body)
+  }
+
+  private static func lane(records: Int) -> ReaderPool.Lane {
+    records > longRangeKeys ? .long : .bulk
   }
 }

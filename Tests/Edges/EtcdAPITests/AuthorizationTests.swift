@@ -260,6 +260,7 @@ struct AuthorizationTests {
 /// A member with its services on a loopback port, whose token clock the test controls.
 final class AuthServer: Sendable {
   let clock = SimulatedClock()
+  let transport = TransportMetrics()
   let paths: [String]
   private let folder: String
   let member: Member
@@ -282,6 +283,7 @@ final class AuthServer: Sendable {
     var settings = ServerConfiguration()
     settings.calls = services.calls
     settings.http = services.httpHandler
+    settings.metrics = transport
     address = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: 0), configuration: settings)
     connection = try await ClientConnection.connect(to: address)

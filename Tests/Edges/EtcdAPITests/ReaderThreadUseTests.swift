@@ -3,6 +3,8 @@ import Foundation
 import HTTPTransport
 import MVCC
 import Member
+import NIOCore
+import NIOPosix
 import Primitives
 import ReplicaCore
 import SwiftProtobuf
@@ -110,6 +112,53 @@ struct ReaderThreadUseTests {
       serializedBytes: try #require(try await watch.receive()))
     #expect(batch.events.count == APIContext.shortRangeKeys + 1)
     try await waitUntil("the JSON response") { status.withLock { $0 } == 200 }
+    await server.stop()
+  }
+
+  @Test("convert no response to JSON for a client that has left")
+  func abandonedResponses() async throws {
+    let server = try await AuthServer()
+    for number in 0..<APIContext.shortRangeKeys / 2 {
+      let put = Etcdserverpb_PutRequest.with {
+        ($0.key, $0.value) = (
+          Data("k\(number)".utf8), Data(count: 1_000_000 / APIContext.shortRangeKeys)
+        )
+      }
+      #expect(await server.call("KV/Put", try put.serializedBytes()) == .ok)
+    }
+    guard case .tcp(let host, let port) = server.address else { fatalError("no TCP address") }
+    let body = #"{"key":"aw==","range_end":"bA=="}"#
+    let request = "POST /v3/kv/range HTTP/1.1\r\nContent-Length: \(body.count)\r\n\r\n\(body)"
+    let readers = server.member.readers
+
+    /// Returns the CPU time that the queued responses of forty clients take.
+    func cost(clientsLeave: Bool) async throws -> Int {
+      let end = DispatchSemaphore(value: 0)
+      for _ in 0..<ReaderPool.memberThreads { #expect(server.member.runRead { end.wait() }) }
+      try await waitUntil("the held threads") { readers.waitingCount == 0 }
+      var clients: [any Channel] = []
+      for _ in 0..<40 {
+        let client = try await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup)
+          .connect(host: host, port: port).get()
+        try await client.writeAndFlush(ByteBuffer(string: request))
+        clients.append(client)
+      }
+      try await waitUntil("the queued responses") { readers.waitingCount == clients.count }
+      if clientsLeave {
+        for client in clients { try await client.close() }
+        try await waitUntil("the disconnections") {
+          server.transport.openConnections.load(ordering: .relaxed) == 1
+        }
+      }
+      let start = clock()
+      for _ in 0..<ReaderPool.memberThreads { end.signal() }
+      try await waitUntil("an empty queue") { readers.waitingCount == 0 }
+      return clock() - start
+    }
+    let (abandoned, served) = (
+      try await cost(clientsLeave: true), try await cost(clientsLeave: false)
+    )
+    #expect(abandoned < served / 3)
     await server.stop()
   }
 

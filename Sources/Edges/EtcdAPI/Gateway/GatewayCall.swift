@@ -171,6 +171,7 @@ final class GatewayCall: @unchecked Sendable {
   }
 
   private func encoded(_ message: Bytes) -> Result<Bytes, CallStatus> {
+    if responder.isCancelled { return .failure(CallStatus(.cancelled, "context canceled")) }
     // Skip converting a large response during shutdown, which waits for the reader threads.
     if message.count > Self.shortResponseBytes, context.streams.isStopping {
       return .failure(.stopped)

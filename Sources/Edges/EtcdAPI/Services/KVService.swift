@@ -67,7 +67,7 @@ struct KVService: Sendable {
       && (inPieces || result.length(header) <= TransportLimits.wholeResponseBytes)
     let isOffloaded =
       !isShort
-      && context.runRead(ofRecords: records, of: context.access.flow(of: call)) {
+      && context.encode(records: records, for: call, of: context.access.flow(of: call)) {
         finish(call, result, header, inPieces: inPieces) { call.execute($0) }
       }
     // A completed operation must not fail because the reader queue is full, so encode on the event loop.
@@ -199,12 +199,9 @@ struct KVService: Sendable {
         context.noteDuration(of: call, ReadTimings(operation, confirmed: confirmed))
       }
     } else {
-      let abandonment = CallAbandonment(of: call)
       context.onReaderThread(
         for: call, isLong: cost > APIContext.longRangeKeys, isBulk: cost > APIContext.bulkRangeKeys
       ) {
-        // Skip cancelled calls, or clients that time out and retry would monopolize the readers.
-        if abandonment.isAbandoned { return }
         var steps = ReadTimings(operation, confirmed: confirmed)
         steps.begun = .now()
         respond(operation, call, inPieces: inPieces) { body in

@@ -122,9 +122,7 @@ struct MaintenanceService: Sendable {
   private func hash(
     at revision: Revision, for call: ServerCall, _ respond: @escaping @Sendable (StoreHash) -> Void
   ) {
-    let abandonment = CallAbandonment(of: call)
     context.onReaderThread(for: call, isLong: true) {
-      if abandonment.isAbandoned { return }
       do throws(StoreError) {
         let hash = try context.member.store.hashKV(at: revision)
         call.execute { respond(hash) }

@@ -1,7 +1,6 @@
 internal import HTTPTransport
 internal import MVCC
 internal import Primitives
-internal import Synchronization
 
 /// An operation that bypasses the Raft log: a range, or a read-only transaction.
 enum ReadOperation: Sendable {
@@ -29,17 +28,4 @@ enum ReadOperation: Sendable {
       return cost
     }
   }
-}
-
-/// Lets a reader thread check whether a queued call has been cancelled.
-final class CallAbandonment: Sendable {
-  private let flag = Atomic<Bool>(false)
-
-  /// Starts tracking a call's cancellation. Call it on the call's event loop.
-  init(of call: ServerCall) {
-    call.onCancel = { _ in self.flag.store(true, ordering: .relaxed) }
-  }
-
-  /// Thread-safe.
-  var isAbandoned: Bool { flag.load(ordering: .relaxed) }
 }

@@ -290,7 +290,7 @@ private final class WatchConnection: @unchecked Sendable {
           self.pump()
         }
       }
-      if context.runRead(ofRecords: count, of: flow, encode) { return }
+      if context.encode(records: count, for: call, of: flow, encode) { return }
       isEncoding = false
     }
     send(response(events, of: id, revision, isFragment: isFragment), events.count, since: begin)

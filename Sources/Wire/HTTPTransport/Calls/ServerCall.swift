@@ -1,5 +1,6 @@
 public import NIOCore
 public import Primitives
+internal import Synchronization
 
 /// The server side of one gRPC call.
 ///
@@ -17,6 +18,8 @@ public final class ServerCall: @unchecked Sendable {
   public var path: String { route.path }
   public var peer: PeerIdentity { context.peer }
   public var isFinished: Bool { state.isFinished }
+  /// Whether the client, its deadline or the connection has ended the call. Thread-safe.
+  package var isCancelled: Bool { isLost.load(ordering: .relaxed) }
   /// Whether the client has finished sending.
   public var isHalfClosed: Bool { state.isHalfClosed }
 
@@ -66,6 +69,7 @@ public final class ServerCall: @unchecked Sendable {
   /// The trailers, from `finish` until they are submitted. Nil for a plain OK.
   var trailers: Headers?
   var state = State()
+  private let isLost = Atomic<Bool>(false)
   /// The handler's callbacks. Allocated lazily, because unary calls need none.
   private var handlers: Handlers?
   /// The request message of a unary call, until the half-close.
@@ -367,6 +371,7 @@ public final class ServerCall: @unchecked Sendable {
   func cancel(_ status: CallStatus) {
     guard !isFinished else { return }
     state.isFinished = true
+    isLost.store(true, ordering: .relaxed)
     let action = onCancel
     releaseHandlers(after: status)
     action?(status)
