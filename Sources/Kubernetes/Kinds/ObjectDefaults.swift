@@ -117,6 +117,8 @@ public struct ObjectDefaults {
       let old = object.members[index].value
       // kube-apiserver decodes null in a map as the element type's zero value.
       var value = old.isNull ? element.kind.zero : changed(old, element)
+      // Go serializes its zero time as null.
+      if element.kind == .time, value ?? old == .string("0001-01-01T00:00:00Z") { value = .null }
       if element.kind == .quantity, roundsResources {
         // Quantities in a ResourceList are rounded to thousandths.
         let quantity = Quantity.roundedUpToMilli(value ?? old)

@@ -163,6 +163,15 @@ struct ImportTests {
     #expect(metadata["uid"] != "mine")
   }
 
+  @Test("a dump with an unset time in a map can be imported")
+  func unsetTimeInMap() async throws {
+    let store = FakeStore()
+    _ = try await importing(
+      "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: a}, status: {disruptedPods: {b: null}}}",
+      into: store)
+    #expect(try store.object("/registry/poddisruptionbudgets/default/a") != nil)
+  }
+
   @Test("a Secret's stringData is merged into its data")
   func secrets() async throws {
     let store = FakeStore()

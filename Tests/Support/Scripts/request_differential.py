@@ -100,6 +100,11 @@ def unset_time_in_map(server: Server) -> JSON:
         for manager, status in (("a", {"disruptedPods": {"a": unset}}), ("b", {"currentHealthy": 1})):
             response = server.call("PATCH", f"{path}/{name}/status?fieldManager={manager}&force=true", budget | {"status": status}, APPLY)
             outcomes.append((response.status, server.call("GET", f"{path}/{name}").body["status"]))
+        before = server.call("GET", f"{path}/{name}").body
+        for spelling in (None, "0001-01-01T00:00:00Z", "0001-01-01T01:00:00+01:00"):
+            same = before | {"status": before["status"] | {"disruptedPods": {"a": spelling}}}
+            response = server.call("PUT", f"{path}/{name}/status", same)
+            outcomes.append((response.status, response.body == before))
     return outcomes
 
 

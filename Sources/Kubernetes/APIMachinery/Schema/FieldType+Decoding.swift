@@ -32,7 +32,8 @@ extension FlatFieldType.Kind {
     case .quantity: .string("0")
     case .structure, .map: .emptyObject
     case .list: .array([])
-    case .time, .microTime, .any, .either: nil
+    case .time: .null
+    case .microTime, .any, .either: nil
     }
   }
 }

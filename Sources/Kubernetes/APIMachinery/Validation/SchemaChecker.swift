@@ -113,8 +113,8 @@ public struct SchemaChecker {
   }
 
   private mutating func checkEntry(_ member: SourceNode.Member, _ type: FieldType) {
-    // kube-apiserver decodes null in a map of strings as the empty string.
-    if member.node.isNull, type == .string || type == .bytes { return }
+    // kube-apiserver decodes null in a map of strings as the empty string, and prints an unset time as null.
+    if member.node.isNull, type == .string || type == .bytes || type == .time { return }
     if type == .string, member.node.string == nil {
       report(
         member.node.position,

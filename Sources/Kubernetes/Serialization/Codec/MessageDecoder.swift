@@ -193,8 +193,7 @@ struct MessageDecoder {
       default: try skip(&reader, number, wireType)
       }
     }
-    // A map keeps the key of an unset time.
-    return (slot.value ?? (type == .time ? .null : type.zero)).map { .init(key, $0) }
+    return (slot.value ?? type.zero).map { .init(key, $0) }
   }
 
   /// Decodes one value. Returns nil for an unset value, and for one that JSON cannot represent, which is also reported.
