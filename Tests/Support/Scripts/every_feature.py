@@ -170,7 +170,10 @@ class Member:
         if self.process:
             self.process.kill()
             code = self.process.wait()
-            assert code >= 0 or -code in (signal.SIGKILL, signal.SIGTERM), f"{self.log.read_text()[-3000:]}{self.name} crashed"
+            # A member that has crashed lives on while it prints its backtrace.
+            has_report = b"*** Signal " in self.log.read_bytes()[self.log_offset:]
+            is_expected = code >= 0 or -code in (signal.SIGKILL, signal.SIGTERM)
+            assert is_expected and not has_report, f"{self.log.read_text()[-3000:]}{self.name} crashed"
 
     def control(self, *words: str | Path) -> str:
         """Runs keelsonctl as root."""
