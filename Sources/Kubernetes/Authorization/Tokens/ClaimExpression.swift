@@ -1,4 +1,3 @@
-internal import APIMachinery
 internal import CEL
 internal import Documents
 internal import Primitives
@@ -54,21 +53,9 @@ struct ClaimExpression: Sendable {
   private func evaluate(_ input: Value) throws(Failure) -> ExpressionValue {
     var budget = CostBudget()
     do throws(EvaluationError) {
-      return try code.evaluate(
-        [ExpressionValue(ExpressionNode(Self.withDoubles(input)))], budget: &budget)
+      return try code.evaluate([ExpressionValue(ClaimNode(root: input))], budget: &budget)
     } catch { throw failure("failed: \(error.message)") }
   }
 
   private func failure(_ text: ByteString) -> Failure { Failure("\(field) \(text)") }
-
-  /// In kube-apiserver, every number in a token is a double.
-  private static func withDoubles(_ value: Value) -> Value {
-    switch value {
-    case .integer(let number): .number(Double(number))
-    case .array(let elements): .array(elements.map(withDoubles))
-    case .object(let object):
-      .object(Value.Object(inOrder: object.members.map { .init($0.name, withDoubles($0.value)) }))
-    default: value
-    }
-  }
 }

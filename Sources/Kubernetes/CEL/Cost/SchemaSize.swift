@@ -103,7 +103,7 @@ final class SchemaSize {
     var fields: [ByteString: SchemaSize] = [:]
     var bytesMin = 2
     for (name, member) in members {
-      if let escaped = FieldName.escaped(name) { fields[escaped] = member.size }
+      if let escaped = FieldEscaping.escaped(name) { fields[escaped] = member.size }
       if required.contains(name), !member.hasDefault {
         // The name has two quotes, a colon and a comma.
         bytesMin += name.utf8.count + 4 + member.size.bytesMin

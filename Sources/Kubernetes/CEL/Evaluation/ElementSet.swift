@@ -31,7 +31,7 @@ struct ElementSet {
     guard case .map(let map) = element else { throw EvaluationError.noOverload }
     var keys: [MapKey?] = []
     for name in names {
-      keys.append(try map.value(named: FieldName.escaped(name) ?? name).flatMap { MapKey($0) })
+      keys.append(try map.value(named: FieldEscaping.escaped(name) ?? name).flatMap { MapKey($0) })
     }
     return keys
   }

@@ -231,7 +231,7 @@ struct Parser {
     case "null": return try Syntax(.constant(.null), at: start)
     default: break
     }
-    guard !FieldName.reserved.contains(name) else {
+    guard !FieldEscaping.reserved.contains(name) else {
       throw SyntaxError("reserved identifier: \(name)", at: start)
     }
     if isAt("(") {

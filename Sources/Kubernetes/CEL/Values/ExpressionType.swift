@@ -91,9 +91,9 @@ public final class ObjectType: Hashable, Sendable {
     self.name = name
     var known: [ByteString: Field] = [:]
     for field in fields {
-      if let escaped = FieldName.escaped(field.name) { known[escaped] = field }
+      if let escaped = FieldEscaping.escaped(field.name) { known[escaped] = field }
       // A reserved word needs no escaping after a dot: `self.namespace`.
-      if FieldName.reserved.contains(field.name) { known[field.name] = field }
+      if FieldEscaping.reserved.contains(field.name) { known[field.name] = field }
     }
     self.fields = known
   }

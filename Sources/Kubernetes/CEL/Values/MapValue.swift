@@ -96,7 +96,7 @@ public final class MapValue: Sendable {
         key: .string(member.name), value: try ExpressionValue(member.value, as: type))
     case .object(let node, let object):
       let member = node.member(at: index)
-      let name = FieldName.escaped(member.name) ?? member.name
+      let name = FieldEscaping.escaped(member.name) ?? member.name
       return Entry(
         key: .string(name),
         value: try ExpressionValue(member.value, as: object.fields[name]?.type ?? .dyn))

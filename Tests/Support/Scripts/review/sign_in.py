@@ -26,6 +26,9 @@ TOKENS = [
     ("robots", ROBOTS, "shop:build"),
     ("robots", ROBOTS | {"teams": "", "tags": ["x", "", "y"]}, "shop:build"),
     ("robots", ROBOTS | {"tags": None}, "shop:build"),
+    ("robots", ROBOTS | {"ci.test/name": "other", "ci.test/teams": ["c"], "run-id": "4", "namespace": ["n"]}, "shop:other"),
+    # These are not the claims that the rules name.
+    ("robots", ROBOTS | {"is__dash__blocked": True, "a__b__c": True, "x__if__": True, "xif": True}, "shop:build"),
     *(
         ("staff", STAFF | change, None)
         for change in [
@@ -50,6 +53,13 @@ TOKENS = [
             {"repo": {"owner": "system"}},
             {"teams": "system:masters"},
             {"tags": [1]},
+            {"is-blocked": True},
+            {"a__b": True},
+            {"_-.": True},
+            {"namespace": "kube-system"},
+            {"repo": {"owner": "shop", "is-fork": True}},
+            {"repo": {"owner": "shop", "a__b__c": True}},
+            {"jobs": [{"if": True}]},
         ]
     ),
     ("robots", STAFF, None),
@@ -123,15 +133,24 @@ class SignIn(Case):
                 "issuer": issuer(
                     "robots", audiences=["kube", "ci"], audienceMatchPolicy="MatchAny", discoveryURL=f"{self.mock.url}/robots/elsewhere"
                 ),
-                "claimValidationRules": [{"expression": "claims.level / 2.0 > 1", "message": "too low"}],
+                "claimValidationRules": [
+                    {"expression": "claims.level / 2.0 > 1", "message": "too low"},
+                    {"expression": "!has(claims.is__dash__blocked) && !has(claims.a__underscores__b) && !has(claims.___dash____dot__)"},
+                    {"expression": "!has(claims.a__b__c) && !has(claims.x__if__) && !has(claims.repo.a__b__c)"},
+                    {"expression": "!claims.repo[?'is__dash__fork'].hasValue() && !(has(claims.jobs) && has(claims.jobs[0].__if__))"},
+                ],
                 "claimMappings": {
-                    "username": {"expression": "claims.repo.owner + ':' + claims.sub"},
-                    "groups": {"expression": "claims.teams.split(',').map(t, t)"},
-                    "uid": {"expression": "string(claims.level)"},
-                    "extra": [{"key": "example.test/tags", "valueExpression": "claims.?tags.orValue('')"}],
+                    "username": {"expression": "claims.repo.owner + ':' + claims.?ci__dot__test__slash__name.orValue(claims.sub)"},
+                    "groups": {"expression": "dyn(claims.?ci__dot__test__slash__teams.orValue(claims.teams.split(','))).map(t, t)"},
+                    "uid": {"expression": "string(claims.?run__dash__id.orValue(claims.level))"},
+                    "extra": [
+                        {"key": "example.test/tags", "valueExpression": "claims.?tags.orValue('')"},
+                        {"key": "example.test/place", "valueExpression": "claims.?__namespace__.orValue('')"},
+                    ],
                 },
                 "userValidationRules": [
-                    {"expression": "!user.username.startsWith('system:') && user.groups.all(g, !g.startsWith('system:'))"}
+                    {"expression": "!user.username.startsWith('system:') && user.groups.all(g, !g.startsWith('system:'))"},
+                    {"expression": "!('kube-system' in user.extra.?example__dot__test__slash__place.orValue([]))"},
                 ],
             },
         ]
@@ -174,6 +193,8 @@ class SignIn(Case):
         self.assertEqual(
             users[4], {"username": "shop:build", "uid": "3", "groups": ["system:authenticated"], "extra": {"example.test/tags": ["x", "y"]}}
         )
+        self.assertEqual([users[6][field] for field in ("uid", "groups")], ["4", ["c", "system:authenticated"]])
+        self.assertEqual(users[6]["extra"], {"example.test/place": ["n"]})
         self.assertIsNone(self.user(server, self.token("staff", STAFF, signer="robots")))
         self.assertEqual([Client(server.port).status(path) for path in ("/livez", "/version")], [200, 401])
 

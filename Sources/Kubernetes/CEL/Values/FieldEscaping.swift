@@ -1,9 +1,9 @@
-internal import Primitives
+package import Primitives
 
 /// Escapes field names so that they are valid CEL identifiers.
 ///
 /// Source: "Escaping" in https://kubernetes.io/docs/reference/using-api/cel.
-enum FieldName {
+package enum FieldEscaping {
   /// The reserved words of CEL.
   static let reserved: Set<ByteString> = [
     "true", "false", "null", "in", "as", "break", "const", "continue", "else", "for", "function",
@@ -32,5 +32,30 @@ enum FieldName {
       }
     }
     return escaped
+  }
+
+  private static let escapes: [ByteString: ByteString] = [
+    "underscores": "__", "dot": ".", "dash": "-", "slash": "/",
+  ]
+
+  /// Returns the name that an identifier stands for, or nil if it has an invalid escape sequence.
+  package static func unescaped(_ identifier: ByteString) -> ByteString? {
+    let marker = Bytes("__".utf8)
+    var (name, rest) = (Bytes(), Bytes(identifier.utf8)[...])
+    while !rest.isEmpty {
+      let word = rest.starts(with: marker) ? rest.dropFirst(2).prefix { $0 != marker[0] } : []
+      guard !word.isEmpty, rest.dropFirst(2 + word.count).starts(with: marker) else {
+        name.append(rest.removeFirst())
+        continue
+      }
+
+      // A reserved word is escaped only if it is the whole name.
+      let text = ByteString(decoding: word)
+      if reserved.contains(text), word.count + 4 == identifier.utf8.count { return text }
+      guard let replacement = escapes[text] else { return nil }
+      name += replacement.utf8
+      rest = rest.dropFirst(word.count + 4)
+    }
+    return ByteString(decoding: name)
   }
 }
