@@ -16,6 +16,7 @@ private final class TestIssuer: HTTPHandler {
   private struct State {
     var keys: [TokenKey] = []
     var requestCount = 0
+    var keySet: String?
   }
 
   private let server = HTTPServer(eventLoops: 1)
@@ -59,14 +60,17 @@ private final class TestIssuer: HTTPHandler {
     return key
   }
 
+  /// Publishes a text instead of the keys.
+  func replaceKeySet(with text: String) { state.withLock { $0.keySet = text } }
+
   func handle(_ request: HTTPRequest, responder: HTTPResponder) {
-    let keys = state.withLock { state in
+    let (keys, keySet) = state.withLock { state in
       state.requestCount += 1
-      return state.keys
+      return (state.keys, state.keySet)
     }
     let body =
       request.path == "/keys"
-      ? #"{"keys":[\#(keys.compactMap(\.webKey).joined(separator: ","))]}"#
+      ? keySet ?? #"{"keys":[\#(keys.compactMap(\.webKey).joined(separator: ","))]}"#
       : #"{"issuer":"\#(name)","jwks_uri":"\#(name)/keys"}"#
     responder.respond(status: 200, headers: [], body: Bytes(body.utf8))
   }
@@ -120,6 +124,38 @@ struct OpenIDIssuerTests {
     let times = Int((ContinuousClock.now - begin) / .seconds(10)) + 1
     #expect((2...2 * times).contains(issuer.requestCount))
     await server.stop()
+    await issuer.stop()
+  }
+
+  @Test(
+    "end with a key set that lacks their key, but not with a malformed response",
+    arguments: [
+      (#"{"keys":[]}"#, false), ("{}", false), (#"{"keys":[{"kty":"oct","k":"AA"}]}"#, false),
+      (#"{"keys":1}"#, true), ("[]", true), ("<html>", true),
+    ])
+  func withdrawal(keySet: String, staysValid: Bool) async throws {
+    let issuer = try await TestIssuer()
+    try await issuer.start()
+    let token = try issuer.addKey().sign(Self.claims(issuer.name))
+    let configuration = Self.configuration(issuer.name, try issuer.trust())
+    func isValid(for verifier: OpenIDIssuer) -> Bool {
+      let rules = TokenRules()
+      let result = verifier.review(token, for: rules.audiences, rules, isFinalAttempt: true)
+      if case .user? = result { return true }
+      return false
+    }
+    func fetchKeys(of verifier: OpenIDIssuer) async {
+      await withCheckedContinuation { continuation in verifier.fetch { continuation.resume() } }
+    }
+    let first = OpenIDIssuer(configuration, replacing: nil) { _ in }
+    await fetchKeys(of: first)
+
+    // A successor inherits the keys, and may fetch again at once.
+    let second = OpenIDIssuer(configuration, replacing: first) { _ in }
+    #expect(isValid(for: second))
+    issuer.replaceKeySet(with: keySet)
+    await fetchKeys(of: second)
+    #expect(isValid(for: second) == staysValid)
     await issuer.stop()
   }
 

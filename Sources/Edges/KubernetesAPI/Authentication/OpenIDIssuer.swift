@@ -172,7 +172,11 @@ final class OpenIDIssuer: Sendable {
         return self.end(nil, "its configuration has no https jwks_uri")
       }
       self.get(keysURL) { document in
-        let keys = (document["keys"]?.elements ?? []).prefix(Self.keysMax).compactMap { key in
+        let listed = document["keys"] ?? .null
+        guard document.object != nil, listed.isNull || listed.elements != nil else {
+          return self.end(nil, "\(keysURL): the response is not a key set")
+        }
+        let keys = (listed.elements ?? []).prefix(Self.keysMax).compactMap { key in
           var members: [ByteString: ByteString] = [:]
           for member in key.object?.members ?? [] { members[member.name] = member.value.string }
           return TokenKey(webKey: members, for: self.methods)
@@ -205,24 +209,25 @@ final class OpenIDIssuer: Sendable {
     }
   }
 
-  /// Completes a fetch. If it yielded no keys, the old ones stay in use.
+  /// Completes a fetch.
+  /// - Parameter keys: nil after a failure, so that the old keys stay in use. An empty set replaces
+  ///   them, because the issuer has withdrawn them.
   private func end(_ keys: [TokenKey]?, _ problem: ByteString?) {
     let now = clock.now()
     let waiting = state.withLock { state in
       state.isFetching = false
-      if let keys, !keys.isEmpty { (state.keys, state.arrival) = (keys, now) }
+      if let keys { (state.keys, state.arrival) = (keys, now) }
       state.failure = problem.map { "oidc: the issuer's keys are unavailable: \($0)" }
       defer { state.waiting = [] }
       return state.waiting
     }
+    // Tokens that were signed with a removed key are no longer valid.
+    if keys != nil { verified.forgetAll() }
     if let problem {
       log(
         MemberNotice(
           .warning, "the keys of an OpenID Connect issuer can't be fetched",
           [.init("issuer", configuration.rules.issuer), .init("error", problem)]))
-    } else {
-      // Tokens that were signed with a removed key are no longer valid.
-      verified.forgetAll()
     }
     for completion in waiting { completion() }
   }
