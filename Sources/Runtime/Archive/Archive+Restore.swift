@@ -1,4 +1,4 @@
-internal import Environment
+public import Environment
 internal import LinuxEnvironment
 internal import MVCC
 public import Member
@@ -68,11 +68,11 @@ private struct NewestVersionBuffer {
 extension Archive {
   /// Passes a plan's state to `sink` as a snapshot file in etcd's format, without history. It makes two passes.
   /// - Parameter progress: called with the stored bytes that have been read in both passes.
-  /// - Returns: the snapshot's revision.
+  /// - Returns: the snapshot's revision, and the time by which it was written.
   public func export(
     _ plan: RestorePlan, progress: @escaping (Int64) throws -> Void = { _ in },
     to sink: (Bytes) throws -> Void
-  ) throws -> Revision {
+  ) throws -> (revision: Revision, time: WallTime) {
     let (first, second) = (ArchiveReader(plan, in: self), ArchiveReader(plan, in: self))
     (first.progress, second.progress) = (progress, { try progress(plan.storedBytes + $0) })
     typealias Entry = (revision: SubRevision, size: SnapshotRecordSize)
@@ -100,6 +100,13 @@ extension Archive {
         throw BackupFailure(description: "the archive changed during the export")
       })
     try writer.write(to: sink)
-    return first.revision
+    return (first.revision, first.time)
+  }
+
+  /// Returns the revision at which a plan stops, and the time by which it was written.
+  public func moment(of plan: RestorePlan) throws -> (revision: Revision, time: WallTime) {
+    let reader = ArchiveReader(plan, in: self)
+    if !plan.segments.isEmpty { while try reader.next() != nil {} }
+    return (reader.revision, reader.time)
   }
 }

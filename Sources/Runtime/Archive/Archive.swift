@@ -10,6 +10,8 @@ public struct Archive: Sendable {
   package var cache: DownloadCache?
   /// The number of concurrent requests for small objects.
   package var parallelism = 8
+  /// A planted bug: a point that is in no range gives the last state of the oldest timeline.
+  package var hasFallbackBug = false
 
   public init(_ target: any BackupTarget, keys: ArchiveKeys) {
     self.target = target
@@ -23,39 +25,48 @@ public struct Archive: Sendable {
     try cache?.read(name, range, from: target) ?? target.read(name, range)
   }
 
-  /// Plans a restore in the one timeline that has the point.
+  /// Plans a restore to a point in one of the restorable ranges.
   ///
-  /// If several do, it throws and lists them: the newest may be that of a test copy, or of a member that lost its disk.
+  /// Without `timeline`, it uses the only one that has not ended before the point. If there are several, it throws and
+  /// lists them: the one that has the point may be that of a test copy, or of a member that lost its disk.
+  /// - Parameter backup: the ID of the full backup to start from, which also selects its timeline.
   public func plan(
     to point: RestorePoint, in timeline: TimelineID? = nil, from backup: String? = nil
   ) throws -> RestorePlan {
     let near = try catalogs(only: timeline, backup.map(CatalogScope.backup) ?? .near(point))
-    if let plan = try? Self.plan(to: point, among: near, from: backup) { return plan }
-    let all = try catalogs(only: timeline)
-    do { return try Self.plan(to: point, among: all, from: backup) } catch {
-      // This reader may succeed where the leader failed, and it verifies every object anyway.
-      let marked = try all.map { try listing(of: $0.timeline, .all, previous: $0) }
-      guard let plan = try? Self.plan(to: point, among: marked, from: backup) else { throw error }
+    if let plan = try? Self.select(among: near, for: point, backup).plan(to: point, from: backup) {
       return plan
+    }
+    let all = try catalogs(only: timeline)
+    if PlantedBug.isPossible, hasFallbackBug, all.count > 1 { return try all[0].plan(to: .latest) }
+
+    let catalog = try Self.select(among: all, for: point, backup)
+    do throws(BackupFailure) { return try catalog.plan(to: point, from: backup) } catch {
+      // This reader may succeed where the leader failed, and it verifies every object anyway.
+      let marked = try listing(of: catalog.timeline, .all, previous: catalog)
+      if let plan = try? marked.plan(to: point, from: backup) {
+        if backup != nil { return plan }
+        throw BackupFailure(
+          description: "\(error). To try the objects that the leader could not read,"
+            + " give --backup \(plan.base.id) to 'backup restore' or 'backup export'")
+      }
+      guard error.kind == .notFound else { throw error }
+      throw BackupFailure(description: "\(error). The target has:" + Self.describe(all))
     }
   }
 
-  private static func plan(
-    to point: RestorePoint, among all: [TimelineCatalog], from backup: String?
-  ) throws -> RestorePlan {
-    let outcomes = all.map { catalog in
-      (catalog, Result { () throws(BackupFailure) in try catalog.plan(to: point, from: backup) })
+  /// Returns the one timeline that a point can refer to, or the newest if all have ended before it.
+  private static func select(
+    among all: [TimelineCatalog], for point: RestorePoint, _ backup: String?
+  ) throws -> TimelineCatalog {
+    let candidates = all.filter { catalog in
+      backup.map { catalog.backupObjects[$0 + ".json"] != nil } ?? !catalog.ends(before: point)
     }
-    let candidates = outcomes.filter {
-      if case .failure(let failure) = $0.1 { failure.kind != .notFound } else { true }
+    guard candidates.count <= 1 else {
+      throw BackupFailure(
+        description: "there are several timelines; choose one with --timeline:" + describe(all))
     }
-    if candidates.count == 1 { return try candidates[0].1.get() }
-    var reason = "several timelines match; choose one with --timeline"
-    if candidates.isEmpty, case .failure(let failure) = outcomes[outcomes.count - 1].1 {
-      reason = "\(failure). The target has"
-    }
-    throw BackupFailure(
-      description: "\(reason):" + Self.describe(candidates.isEmpty ? all : candidates.map(\.0)))
+    return candidates.first ?? all[all.count - 1]
   }
 
   /// Returns a line for each restorable range, each after a newline.

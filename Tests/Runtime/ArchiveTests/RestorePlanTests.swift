@@ -86,9 +86,48 @@ struct RestorePlanTests {
     let range = "revisions 5 to 7, 2026-01-05T00:00:05.000Z to 2026-01-05T00:00:07.000Z"
     for point in [
       RestorePoint.revision(Revision(4)), .revision(Revision(8)), .time(SampleArchive.time(4)),
+      .time(SampleArchive.time(8)),
     ] {
       #expect(sample.failure(point).hasSuffix(range))
     }
+
+    // This is what a command makes of 00:00:07Z.
+    let lastSecond = WallTime(nanoseconds: SampleArchive.time(8).nanoseconds - 1)
+    #expect(try sample.restore(.time(lastSecond)).records.count == 7)
+  }
+
+  @Test("chooses a timeline only if all others have ended before the point")
+  func timelines() throws {
+    let sample = try SampleArchive()
+    try sample.backup(at: 2)
+    try sample.segment(3...4)
+    let newer = try sample.archive.writeFullBackup(
+      of: TimelineID(rawValue: 8), at: Revision(9), time: SampleArchive.time(9), origin: .init(),
+      state: SnapshotState()
+    ) { try $0(SampleArchive.record(9)) }
+
+    for point in [RestorePoint.revision(Revision(9)), .time(SampleArchive.time(9))] {
+      #expect(try sample.archive.plan(to: point).base == newer)
+    }
+    #expect(sample.failure(.time(SampleArchive.time(6))).contains("is before the first backup"))
+    for point in [RestorePoint.latest, .revision(Revision(3)), .time(SampleArchive.time(3))] {
+      #expect(sample.failure(point).contains("choose one with --timeline"))
+      #expect(
+        try sample.archive.plan(to: point, in: SampleArchive.timeline).end.revision >= Revision(3))
+    }
+    #expect(try sample.archive.plan(to: .latest, from: newer.id).base == newer)
+
+    sample.target.delete(newer.dataName)
+    #expect(sample.failure().contains("choose one with --timeline"))
+  }
+
+  @Test("tries an object that the leader could not read only if asked to")
+  func markedObject() throws {
+    let sample = try SampleArchive()
+    let backup = try sample.backup(at: 2)
+    try sample.archive.add([.bad(backup.dataFileName)], to: SampleArchive.timeline)
+    #expect(sample.failure().contains("give --backup \(backup.id)"))
+    #expect(try sample.archive.plan(to: .latest, from: backup.id).base == backup)
   }
 
   @Test("does not silently fall back to an old state when the newest manifest is damaged")

@@ -1,5 +1,6 @@
 internal import Archive
 internal import ArgumentParser
+internal import Environment
 internal import Primitives
 internal import SnapshotFile
 
@@ -32,18 +33,19 @@ struct BackupExport: AsyncParsableCommand {
     _ = TerminationSignals()
     let file = try BackupFile(name, in: slash.map { String(path[..<$0]) + "/." } ?? ".")
     let meter = ProgressMeter(logsProgress: true)
-    let revision: Revision
+    let state: (revision: Revision, time: WallTime)
     do {
       defer { meter.clear() }
       let progress = { (bytes: Int64) in
         try TerminationSignals.check()
         meter.show(bytes, of: 2 &* plan.storedBytes)
       }
-      revision = try archive.caching.export(plan, progress: progress, to: file.write)
+      state = try archive.caching.export(plan, progress: progress, to: file.write)
     }
     try file.finish()
     try SnapshotReader(FileAccess(path: file.partPath)).forEachRecord { _ in true }
     try file.publish(as: name)
-    Output.write("Snapshot of revision \(revision) saved at \(path)\n")
+    Output.write("Snapshot of revision \(state.revision) saved at \(path)\n")
+    Output.write("It has the state of \(state.time.text) in timeline \(plan.base.timeline)\n")
   }
 }

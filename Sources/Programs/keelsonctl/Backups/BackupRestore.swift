@@ -54,7 +54,7 @@ struct BackupRestore: AsyncParsableCommand {
       throw Failure(.error, "\(failure); \(hint)")
     }
     Output.write(
-      "restored revision \(reader.revision) of \(reader.time.text) to \(member.directory), member \(result.member) of cluster \(result.cluster)\n"
+      "restored revision \(reader.revision) of \(reader.time.text) in timeline \(plan.base.timeline) to \(member.directory), member \(result.member) of cluster \(result.cluster)\n"
     )
     if options.jumpsAtStart, reader.time.seconds > WallClock.seconds + Archive.clockSkewMax {
       Output.writeError(

@@ -93,6 +93,9 @@ struct KubeRecover: AsyncParsableCommand {
     if snapshot != nil, archive.target != nil {
       throw Failure.badArguments("--snapshot and --target exclude each other")
     }
+    if archive.timeline != nil, archive.target == nil {
+      throw Failure.badArguments("--timeline needs --target")
+    }
     if snapshot != nil, at != nil {
       throw Failure.badArguments("a snapshot has no times: use --revision")
     }
@@ -100,7 +103,7 @@ struct KubeRecover: AsyncParsableCommand {
     let store = try encryption.store(client)
     do {
       var search = try await newSearch(in: store)
-      let source = try await fill(&search, store)
+      let (source, moment) = try await fill(&search, store)
       if let lost = search.missing.first(where: { $0.name != nil })
         ?? (search.objects.isEmpty && search.undecided.isEmpty ? search.missing.first : nil)
       {
@@ -114,9 +117,10 @@ struct KubeRecover: AsyncParsableCommand {
         keysSince.map { $0 < record.modRevision } == true
           && !EncryptionKeys.keyName(of: record.value).hasPrefix("kms:")
       }
-      let revisions = search.revisions.sorted().map(\.description)
+      let revisions = search.revisions.union([moment?.revision].compactMap(\.self)).sorted()
       let span = revisions.count > 1 ? " at revisions \(revisions[0]) to " : " at revision "
-      Output.write("From \(source)\(revisions.last.map { span + $0 } ?? ""):\n")
+      let time = moment.map { ", written by \($0.time.text)" } ?? ""
+      Output.write("From \(source)\(revisions.last.map { "\(span)\($0)" } ?? "")\(time):\n")
       show(plan)
       let count = plan.items.count(where: \.isWritten)
       let ownership = plan.revivedOwnership
@@ -160,8 +164,11 @@ struct KubeRecover: AsyncParsableCommand {
     return RecoverySearch(selections, in: try await reader.table(), filter: matches)
   }
 
-  /// Searches the source that the flags select, and returns its name.
-  private func fill(_ search: inout RecoverySearch, _ store: KeelsonStore) async throws -> String {
+  /// The name of what was searched and, for a backup target, the newest state that objects came from.
+  private typealias Source = (name: String, moment: (revision: Revision, time: WallTime)?)
+
+  /// Searches the source that the flags select.
+  private func fill(_ search: inout RecoverySearch, _ store: KeelsonStore) async throws -> Source {
     let client = store.client
     let (time, revision) = (try at.map { try PastTime($0) }, revision.map { Revision($0) })
     if archive.target != nil {
@@ -182,7 +189,7 @@ struct KubeRecover: AsyncParsableCommand {
       } else {
         try await search.addDeletedObjects(in: history)
       }
-      return "the store's history"
+      return ("the store's history", nil)
     }
     do {
       let reader = try SnapshotReader(FileAccess(path: snapshot))
@@ -199,38 +206,24 @@ struct KubeRecover: AsyncParsableCommand {
     } catch let error as SnapshotError {
       throw Failure(.error, "\(snapshot): \(error)")
     }
-    return snapshot
+    return (snapshot, nil)
   }
 
   private func fill(
     _ search: inout RecoverySearch, fromArchiveAt point: RestorePoint, _ store: KeelsonStore
-  ) async throws -> String {
+  ) async throws -> Source {
     let opened = try archive.open().caching
     let scope: CatalogScope =
       point == .latest ? .newest(ArchiveLimits.searchedBackups) : .near(point)
     func states(_ plan: RestorePlan) -> some PastStates {
       DecryptedStates(BackupStates(plan, in: opened), store.keys)
     }
-    let own = try await ArchiveOptions.timeline(of: store.client).map {
-      try opened.catalog(of: $0, scope)
-    }
-    let catalogs =
-      try own.flatMap { $0.isEmpty || archive.timeline != nil ? nil : [$0] }
-      ?? opened.catalogs(only: archive.timelineID(), scope)
-    guard catalogs.count == 1, let catalog = catalogs.first else {
-      throw Failure(
-        .error,
-        "there are several timelines; choose one with --timeline:" + Archive.describe(catalogs))
-    }
-    if archive.timeline == nil,
-      try opened.target.directories().count(where: { TimelineID($0) != nil }) > 1
-    {
-      Output.writeError(
-        "note: the target has other timelines, such as those from before a restore; --timeline selects one\n"
-      )
-    }
+    let catalog = try await catalog(in: opened, scope, of: store.client)
+    var moment: (revision: Revision, time: WallTime)?
     if point != .latest {
-      try await search.addObjects(at: nil, in: states(opened.plan(to: point, in: catalog.timeline)))
+      let plan = try opened.plan(to: point, in: catalog.timeline)
+      try await search.addObjects(at: nil, in: states(plan))
+      moment = try opened.moment(of: plan)
     } else {
       if search.missing.contains(where: { $0.name == nil }), catalog.backups.count > 1,
         let newest = catalog.backups.last
@@ -252,6 +245,11 @@ struct KubeRecover: AsyncParsableCommand {
             "nothing was written, because a later version may be lost: \(gap). --revision \(revision) takes the last known one"
           )
         }
+        if moment == nil, search.objects.count > count {
+          let revision = search.revisions.max() ?? plan.end.revision
+          let stop = try opened.moment(of: plan.stopping(at: .revision(revision)))
+          moment = (min(revision, stop.revision), stop.time)
+        }
         if !search.missing.contains(where: { $0.name != nil }) { break }
       }
       if let gap { Output.writeError("warning: \(gap)\n") }
@@ -260,7 +258,37 @@ struct KubeRecover: AsyncParsableCommand {
           "note: the search went back to \(oldest.time.text); --at selects any other time\n")
       }
     }
-    return "timeline \(catalog.timeline) of \(opened.target)"
+    return ("timeline \(catalog.timeline) of \(opened.target)", moment)
+  }
+
+  /// Returns the catalog of `--timeline`, or else of the store's own timeline.
+  private func catalog(in opened: Archive, _ scope: CatalogScope, of client: StoreClient)
+    async throws -> TimelineCatalog
+  {
+    if let timeline = try archive.timelineID() {
+      return try opened.catalogs(only: timeline, scope)[0]
+    }
+    guard let own = try await ArchiveOptions.timeline(of: client) else {
+      let all = try opened.catalogs(only: nil, scope)
+      if all.count == 1 { return all[0] }
+      throw Failure(
+        .error, "there are several timelines; choose one with --timeline:" + Archive.describe(all))
+    }
+
+    let catalog = try opened.catalog(of: own, scope)
+    if catalog.isEmpty {
+      let others = Archive.describe(try opened.catalogs(only: nil))
+      throw Failure(
+        .error,
+        "the target has no backups of this store's timeline \(own); choose another with --timeline:\(others)"
+      )
+    }
+    if try opened.target.directories().count(where: { TimelineID($0) != nil }) > 1 {
+      Output.writeError(
+        "note: the target has other timelines, such as those from before a restore; --timeline selects one\n"
+      )
+    }
+    return catalog
   }
 
   private func notFound(_ selection: RecoverySearch.Selection, in source: String) -> Failure {

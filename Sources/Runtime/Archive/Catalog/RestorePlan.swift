@@ -10,6 +10,15 @@ public enum RestorePoint: Hashable, Sendable {
   case time(WallTime)
 }
 
+extension WallTime {
+  /// The earliest moment that a requested time can mean. The last nanosecond of a second stands for all of it,
+  /// because that is how commands read a time without a fraction.
+  fileprivate var earliestMeaning: WallTime {
+    let start = seconds * 1_000_000_000
+    return nanoseconds - start == 999_999_999 ? WallTime(nanoseconds: start) : self
+  }
+}
+
 /// A full backup, and the segments to apply to it, in order.
 public struct RestorePlan: Sendable {
   public let base: BackupManifest
@@ -92,8 +101,15 @@ extension TimelineCatalog {
         throw BackupFailure(description: "\(time.text) is before the first backup", kind: .notFound)
       }
       let whole = chain(from: base)
-      if !catalog.ranges.contains(where: { isReached($0.base) && time <= $0.endTime }) {
-        try checkComplete(whole, to: time.text)
+      func hasTime(_ range: RestorableRange) -> Bool {
+        isReached(range.base) && time.earliestMeaning <= range.endTime
+      }
+      if !catalog.ranges.contains(where: hasTime) { try checkComplete(whole, to: time.text) }
+      // Nothing shows whether the store was idle after its last upload, or whether changes are lost.
+      guard ranges.contains(where: hasTime) else {
+        throw BackupFailure(
+          description: "\(time.text) is after the last archived change. For the state of"
+            + " \(whole.endTime.text), ask for revision \(whole.end.revision)", kind: .notFound)
       }
       let plan = whole.stopping(at: point)
       let limit = time.earlier(by: Self.clockTolerance)
@@ -105,6 +121,19 @@ extension TimelineCatalog {
             + " and also near \(later.end.revision); use --to-revision")
       }
       return plan
+    }
+  }
+
+  /// Whether all objects, even unusable ones, are older than a point.
+  func ends(before point: RestorePoint) -> Bool {
+    switch point {
+    case .latest: return false
+    case .revision(let revision):
+      return furthest?.revision ?? .zero < revision && damaged.allSatisfy { $0.revision < revision }
+    case .time(let time):
+      let times = backups.map(\.time) + (segments + badSegments).map(\.time)
+      return times.allSatisfy { $0 < time.earliestMeaning }
+        && damaged.allSatisfy { BackupManifest.parse(id: $0.id)?.seconds ?? 0 < time.seconds }
     }
   }
 
