@@ -9,7 +9,9 @@ public final class ArchiveReader {
   public private(set) var revision: Revision
   /// The time by which that revision was written.
   public private(set) var time: WallTime
-  /// Called every few thousand records with the stored bytes that have been read. It may throw to cancel.
+  /// The size of the records that `next` has returned.
+  package private(set) var recordBytes: Int64 = 0
+  /// Called every few thousand records or megabytes, with the stored bytes that have been read. It may throw to cancel.
   public var progress: (Int64) throws -> Void = { _ in }
 
   private let archive: Archive
@@ -28,6 +30,10 @@ public final class ArchiveReader {
   private var nextTime: WallTime?
   private var (entryCount, recordCount, finishedBytes): (Int, Int64, Int64) = (0, 0, 0)
   private var isAtEnd = false
+  /// The value of `recordBytes` at the last call of `progress` from `next`.
+  private var reportedBytes: Int64 = 0
+
+  private static let progressBytes: Int64 = 4 << 20
 
   public init(_ plan: RestorePlan, in archive: Archive) {
     (self.plan, self.archive) = (plan, archive)
@@ -51,11 +57,15 @@ public final class ArchiveReader {
         continue
       }
       entryCount += 1
-      if entryCount % 4_096 == 0 { try progress(finishedBytes + object.readBytes) }
+      if entryCount % 4_096 == 0 || recordBytes - reportedBytes >= Self.progressBytes {
+        reportedBytes = recordBytes
+        try progress(finishedBytes + object.readBytes)
+      }
       guard let record = try segment == nil ? takeFromBackup(entry) : takeFromSegment(entry) else {
         continue
       }
       last = record
+      recordBytes += Int64(record.stored.count)
       return record
     }
     return nil

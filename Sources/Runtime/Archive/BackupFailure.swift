@@ -11,6 +11,8 @@ public struct BackupFailure: Error, Hashable, Sendable, CustomStringConvertible 
     case unreadable
     /// The key file does not fit an object, which may be intact.
     case wrongKey
+    /// The reader has stopped, because a disk is nearly full.
+    case noSpace
     case other
   }
 
@@ -18,7 +20,7 @@ public struct BackupFailure: Error, Hashable, Sendable, CustomStringConvertible 
   public let kind: Kind
 
   /// Whether one object is lost, while the target works.
-  package var isLoss: Bool { kind != .other && kind != .wrongKey }
+  package var isLoss: Bool { [.notFound, .damaged, .unreadable].contains(kind) }
 
   public init(description: String, kind: Kind = .other) {
     self.description = description

@@ -55,5 +55,5 @@ struct ArchiveEnvironment: Sendable {
 enum PlantedArchiveBug: CaseIterable, Sendable {
   case ignoredGap, ignoredEmptyTarget, unreadSegments, drillWithoutReplay
   case blockingManifest, blockingSpoolFile, noSpoolBeforeListing
-  case ignoredCopy, skippedDrillPasses
+  case ignoredCopy, skippedDrillPasses, unwatchedDrill
 }

@@ -15,9 +15,6 @@ internal import Synchronization
 struct RestoreDrill {
   let session: ArchiveJob.Session
 
-  /// How much segments may grow when they are restored.
-  private static let expansion: Int64 = 10
-
   static func removeScratch(in directory: String) {
     try? LinuxFileSystem().removeTree(directory + "/drill")
   }
@@ -29,7 +26,12 @@ struct RestoreDrill {
       throw BackupFailure(description: losses.first?.description ?? "there is no full backup")
     }
     // The comparison comes first, because the store may compact the revision.
-    let result = try restore(plan.stopping(at: .revision(plan.end.revision)))
+    let result: ArchiveOutcome.Result
+    do {
+      result = try restore(plan.stopping(at: .revision(plan.end.revision)))
+    } catch let failure as BackupFailure where failure.kind == .noSpace {
+      result = .skipped(failure.description)
+    }
     let previous = try replay(to: plan.base, in: catalog)
     guard case .drilled(var report) = result else { return result }
     if previous == nil,
@@ -88,17 +90,24 @@ struct RestoreDrill {
     return try result.get()
   }
 
+  /// Throws unless the disk has room for so many bytes, and for the store to grow.
+  private func checkRoom(for bytes: Int64) throws {
+    let member = session.job.member
+    let (needed, free) = (
+      bytes + member.store.logicalBytes + FileTarget.reserveBytes, member.freeBytes
+    )
+    guard free < needed else { return }
+    throw BackupFailure(
+      description:
+        "it needs at least \(needed) free bytes in the data directory, and there are \(free)",
+      kind: .noSpace)
+  }
+
   private func restore(_ plan: RestorePlan) throws -> ArchiveOutcome.Result {
     let (job, store) = (session.job, session.job.member.store)
     let revision = plan.end.revision
-    // The engine needs up to twice the data while it merges its files, and the store must keep room to grow.
-    let needed =
-      2 * (plan.base.contentBytes + Self.expansion * (plan.storedBytes - plan.base.storedBytes))
-      + store.logicalBytes
-    let free = job.member.freeBytes
-    guard free - FileTarget.reserveBytes >= needed else {
-      return .skipped("it needs \(needed) free bytes in the data directory, and there are \(free)")
-    }
+    // The engine needs up to twice the data while it merges its files.
+    try checkRoom(for: 2 * plan.base.contentBytes)
     var count = RangeOperation(KeyRange([0], end: [0]))
     (count.countOnly, count.revision) = (true, revision)
     let (keyCount, expected): (Int64, StoreHash)
@@ -110,6 +119,11 @@ struct RestoreDrill {
 
     defer { Self.removeScratch(in: job.settings.directory) }
     let found = try read(plan) { reader in
+      // Nothing tells how large the segments become. The engine may still have to flush or merge all that it has got.
+      reader.progress = { [unowned reader] _ in
+        try session.checkCancelled()
+        if !job.environment.has(.unwatchedDrill) { try checkRoom(for: reader.recordBytes) }
+      }
       let path = job.settings.directory + "/drill"
       var options = RestoreOptions()
       (options.bumpRevision, options.marksCompacted) = (0, false)
