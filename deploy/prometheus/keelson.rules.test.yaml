@@ -118,6 +118,7 @@ tests:
       - {series: 'keelson_problem{job="keelson", instance="controllers_stalled", problem="controllers_stalled"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="objects_skipped", problem="objects_skipped"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="key_mismatch", problem="key_mismatch"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="backup_key_mismatch", problem="backup_key_mismatch"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="keys_not_applied", problem="keys_not_applied"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="authentication_not_applied", problem="authentication_not_applied"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="kms_down", problem="kms_down"}', values: '1x30'}
@@ -153,6 +154,7 @@ tests:
           - {labels: '{alertname="KeelsonControllersStalled", instance="controllers_stalled"}', value: 1}
           - {labels: '{alertname="KeelsonObjectsSkipped", instance="objects_skipped"}', value: 1}
           - {labels: '{alertname="KeelsonEncryptionKeyMismatch", instance="key_mismatch"}', value: 1}
+          - {labels: '{alertname="KeelsonBackupKeyMismatch", instance="backup_key_mismatch"}', value: 1}
           - {labels: '{alertname="KeelsonEncryptionKeysNotApplied", instance="keys_not_applied"}', value: 1}
           - {labels: '{alertname="KeelsonAuthenticationNotApplied", instance="authentication_not_applied"}', value: 1}
           - {labels: '{alertname="KeelsonKMSPluginDown", instance="kms_down"}', value: 1}

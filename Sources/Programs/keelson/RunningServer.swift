@@ -128,6 +128,10 @@ struct RunningServer: Sendable {
       certificates.follow(logger, health)
       services.followMetrics()
       try backups.start(kubernetes)
+      if let job = backups.archive {
+        let supervisor = ArchiveSupervisor(member: member, job: job, health: health, logger: logger)
+        Task { try await supervisor.run() }
+      }
     } catch {
       member.stop()
       throw error

@@ -59,6 +59,12 @@ extension Archive {
     try listing(of: timeline, scope, previous: previous).excludingBad()
   }
 
+  /// Returns a catalog that shows at least the end of a timeline, and its key.
+  package func recentCatalog(of timeline: TimelineID) throws -> TimelineCatalog {
+    let recent = try catalog(of: timeline, .near(.latest))
+    return recent.keyID == nil ? try catalog(of: timeline, previous: recent) : recent
+  }
+
   /// Like `catalog`, but objects that are marked as bad count as usable.
   func listing(of timeline: TimelineID, _ scope: CatalogScope, previous: TimelineCatalog?) throws
     -> TimelineCatalog

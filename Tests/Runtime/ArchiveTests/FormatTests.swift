@@ -49,6 +49,19 @@ struct FormatTests {
     #expect(sample.failure() == "")
   }
 
+  @Test("name the members' keys in format 1")
+  func keyHolders() throws {
+    let (sample, timeline) = (try SampleArchive(encrypted: false), SampleArchive.timeline)
+    sample.target.objects["0000000000000007/keys/2b-0123456789abcdef"] = []
+    let holders = try sample.archive.keyHolders(in: timeline)
+    #expect(holders.canContinue(MemberID(0x2b), after: "0123456789abcdef") == true)
+    #expect(holders.canContinue(MemberID(0x2b), after: "fedcba9876543210") == false)
+
+    let noKeys = try SampleArchive.keys(nil)
+    try sample.archive.publish(noKeys, of: MemberID(0x2b), in: timeline, replacing: holders)
+    #expect(sample.target.objects == ["0000000000000007/keys/2b-none": []])
+  }
+
   @Test("are valid only under their own name", arguments: [false, true])
   func swapped(encrypted: Bool) throws {
     let sample = try SampleArchive(encrypted: encrypted)

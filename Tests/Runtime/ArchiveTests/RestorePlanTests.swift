@@ -121,6 +121,19 @@ struct RestorePlanTests {
     #expect(sample.failure().contains("choose one with --timeline"))
   }
 
+  @Test("reports its progress every few megabytes, however few and compressible the records are")
+  func progress() throws {
+    let sample = try SampleArchive(encrypted: false)
+    let value = String(repeating: "x", count: 1 << 20)
+    let backup = try sample.backup(
+      at: 12, records: (1...12).map { SampleArchive.record($0, history: value) })
+    let reader = ArchiveReader(RestorePlan(base: backup), in: sample.archive)
+    var megabytes: [Int64] = []
+    reader.progress = { [unowned reader] _ in megabytes.append(reader.recordBytes >> 20) }
+    while try reader.next() != nil {}
+    #expect(megabytes == [4, 8, 12])
+  }
+
   @Test("tries an object that the leader could not read only if asked to")
   func markedObject() throws {
     let sample = try SampleArchive()

@@ -9,7 +9,7 @@ package final class MemberHealth: Sendable {
   /// The parts of the server that report problems.
   package enum Source: Sendable {
     case lifecycle, metrics, reads, etcdPort, certificates, authentication
-    case kubernetes, encryption, renewal, controllers, manifests, crashes
+    case kubernetes, encryption, renewal, controllers, manifests, crashes, backups
   }
 
   private let log: @Sendable (MemberNotice) -> Void

@@ -19,6 +19,7 @@ package struct Problem: Hashable, Sendable {
     case certificateNotRenewed = "certificate_not_renewed"
     case keysNotApplied = "keys_not_applied"
     case authenticationNotApplied = "authentication_not_applied"
+    case backupKeyMismatch = "backup_key_mismatch"
     case archiveLags = "archive_lags"
     case drillFailed = "drill_failed"
     case snapshotOverdue = "snapshot_overdue"

@@ -1,8 +1,6 @@
-internal import Controllers
 internal import EtcdAPI
 internal import KubernetesAPI
 internal import Logging
-internal import MVCC
 internal import Member
 internal import Primitives
 internal import ReplicaCore
@@ -33,7 +31,10 @@ struct ControllerSupervisor {
       } else if isUnable,
         let successor = handover.successor(leader: member.status.leader, peers: peers)
       {
-        if await transferLeadership(to: successor) { handover.noteTransfer(to: successor) }
+        let reason = "cannot run the Kubernetes controllers"
+        if await member.handOver(to: successor, because: reason, logger) {
+          handover.noteTransfer(to: successor)
+        }
       }
       try await Task.sleep(for: .seconds(1))
     }
@@ -46,19 +47,6 @@ struct ControllerSupervisor {
   }
 
   private var peers: [LeaderHandover.Peer] {
-    let connected = member.peers.filter(\.isConnected).map(\.member)
-    return member.members.filter { !$0.isLearner && connected.contains($0.id) }.map {
-      let key = ServerRecord.key(of: $0.id)
-      return .init(id: $0.id, isRegistered: member.store.get(key, in: key.indices).record != nil)
-    }
-  }
-
-  private func transferLeadership(to successor: MemberID) async -> Bool {
-    logger.warning(
-      "transferring the leadership, because this member cannot run the Kubernetes controllers",
-      metadata: ["to": "\(successor)"])
-    return await withCheckedContinuation { continuation in
-      member.moveLeader(to: successor) { continuation.resume(returning: (try? $0.get()) != nil) }
-    }
+    member.connectedVoters.map { .init(id: $0, isRegistered: member.isRegistered($0)) }
   }
 }

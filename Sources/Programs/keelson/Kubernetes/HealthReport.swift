@@ -46,7 +46,7 @@ final class HealthReport: Sendable {
   private func list(_ job: ArchiveJob) {
     let start = ContinuousClock.now
     // The error may name the target or a key, which users of the API must not learn.
-    let timelines = (try? job.archive().catalogs())?.map(describe)
+    let timelines = (try? job.keylessArchive.catalogs())?.map(describe)
     let result = Value.object(
       timelines.map { ["timelines": .array($0)] } ?? ["error": "the backup target cannot be listed"]
     )

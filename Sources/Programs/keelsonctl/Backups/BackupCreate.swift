@@ -32,13 +32,18 @@ struct BackupCreate: AsyncParsableCommand {
         "the store has no timeline, which all members of this release give it; use 'snapshot save'")
     }
     // Fail before the download if the target is unusable.
-    let others = try opened.catalog(of: timeline, .near(.latest)).backups
+    let catalog = try opened.recentCatalog(of: timeline)
     opened.warnOfClock()
-    if opened.keys.writingKeyID.isEmpty, others.last?.keyID.isEmpty == false,
+    if opened.keys.writingKeyID.isEmpty, catalog.backups.last?.keyID.isEmpty == false,
       !archive.allowUnencrypted
     {
       throw Failure.badArguments(
         "the other backups are encrypted: give --key-file, or --allow-unencrypted")
+    }
+    // A restore starts from the newest backup, and needs the members' key for the changes after it.
+    if let needed = catalog.keyID, !opened.keys.ids.isEmpty, !opened.keys.canContinue(after: needed)
+    {
+      throw opened.keys.mismatch(with: needed, of: "timeline \(timeline)")
     }
     let file = try BackupFile("keelson-backup", in: Session.environment["TMPDIR"] ?? "/tmp")
     for try await chunk in session.client.snapshot() { try file.write(chunk.bytes) }

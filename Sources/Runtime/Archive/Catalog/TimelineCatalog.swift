@@ -22,6 +22,10 @@ public struct TimelineCatalog: Sendable {
 
   public var isEmpty: Bool { backups.isEmpty && segments.isEmpty && damaged.isEmpty }
 
+  /// The timeline's key: the fingerprint of the one that its leaders have last taken a full backup with. It is empty
+  /// without encryption, and nil before the first scheduled backup.
+  package var keyID: String? { backups.last { !$0.origin.schedule.isEmpty }?.keyID }
+
   /// Returns the catalog without the objects that are marked as bad.
   func excludingBad() -> TimelineCatalog {
     var catalog = self

@@ -1,7 +1,7 @@
 internal import Ciphers
 internal import Environment
 internal import LinuxEnvironment
-internal import Primitives
+package import Primitives
 
 /// The keys of a key file. The first one encrypts, and all decrypt.
 public struct ArchiveKeys: Sendable {
@@ -12,6 +12,9 @@ public struct ArchiveKeys: Sendable {
   let path: String
   /// Whether unencrypted objects are read although there are keys. Anyone who can write to the target could forge them.
   public var allowsUnencrypted = false
+
+  /// Creates keys for no encryption, or for commands that read no data.
+  package init() { path = "" }
 
   /// Reads a file with one key on each line: 32 bytes in base64. Empty lines and `#` comments are ignored.
   /// - Parameter path: nil for no encryption.
@@ -46,6 +49,27 @@ public struct ArchiveKeys: Sendable {
   /// The fingerprint of the key that encrypts, or an empty string without encryption.
   public var writingKeyID: String { all.first?.id.hexadecimal ?? "" }
 
+  /// The fingerprints of all keys.
+  package var ids: [String] { all.map(\.id.hexadecimal) }
+
+  /// Whether these keys may add to a timeline that has a key. Any may follow none, which turns encryption on.
+  package func canContinue(after keyID: String) -> Bool { keyID.isEmpty || ids.contains(keyID) }
+
+  /// Returns the fingerprint in an object's header: empty without encryption, and nil without a header.
+  package static func id(ofObject stored: Bytes) -> String? {
+    guard stored.count >= FrameCodec.fixedHeaderBytes else { return nil }
+    return FrameCodec.keyID(inHeader: stored)?.hexadecimal ?? ""
+  }
+
+  /// Returns the error for something that is encrypted with another key than these.
+  package func mismatch(with keyID: String, of subject: String) -> BackupFailure {
+    BackupFailure(
+      description: "\(subject) is encrypted with the key \(keyID), and "
+        + (all.isEmpty
+          ? "no key file is given" : "\(path) has the wrong key: \(ids.joined(separator: ", "))"),
+      kind: .wrongKey)
+  }
+
   /// Returns the key that an object's header names, or nil for an object that is not encrypted.
   func secret(withID id: Bytes?, for object: String) throws(BackupFailure) -> Bytes? {
     guard let id else {
@@ -56,10 +80,6 @@ public struct ArchiveKeys: Sendable {
           + " encryption was turned on, add --allow-unencrypted", kind: .wrongKey)
     }
     if let key = all.first(where: { $0.id == id }) { return key.secret }
-    let known = all.map(\.id.hexadecimal).joined(separator: ", ")
-    throw BackupFailure(
-      description: "\(object) is encrypted with the key \(id.hexadecimal), and "
-        + (all.isEmpty ? "no key file is given" : "\(path) has the wrong key: \(known)"),
-      kind: .wrongKey)
+    throw mismatch(with: id.hexadecimal, of: object)
   }
 }

@@ -51,8 +51,13 @@ struct FrameCodec {
         decoding: written.prefix(200).map { (0x20..<0x7f).contains($0) ? $0 : 0x3f }, as: UTF8.self)
       throw BackupFailure.damaged(name, "it was written as \(other)")
     }
-    let secret = try keys.secret(withID: fixed[5] == 1 ? Bytes(fixed[6..<14]) : nil, for: name)
+    let secret = try keys.secret(withID: Self.keyID(inHeader: fixed), for: name)
     self.init(header: fixed + written, secret: secret)
+  }
+
+  /// Returns the key's ID, or nil if the object is not encrypted.
+  static func keyID(inHeader header: Bytes) -> Bytes? {
+    header[5] == 1 ? Bytes(header[6..<14]) : nil
   }
 
   private init(header: Bytes, secret: Bytes?) {

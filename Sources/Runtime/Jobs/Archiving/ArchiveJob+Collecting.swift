@@ -33,7 +33,10 @@ extension ArchiveJob {
   func collect(_ own: inout Collecting, isLast: Bool = false) {
     let (term, now) = (leadingTerm, now)
     let (epoch, resumption, isFlushing) = state.withLock { state in
-      if state.term != term { state.reset(term: term, at: now) }
+      if state.term != term {
+        state.reset(term: term, at: now)
+        if environment.has(.forgottenAge) { state.status.restorableTime = now }
+      }
       return (state.epoch, state.resumption.take(), state.isFlushing)
     }
     if epoch != own.epoch {

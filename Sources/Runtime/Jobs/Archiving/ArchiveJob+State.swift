@@ -45,7 +45,7 @@ extension ArchiveJob {
     mutating func reset(term: Term?, at time: WallTime) {
       var next = State(epoch: epoch + 1, term: term, outcomeCount: outcomeCount)
       (next.status.isActive, next.status.counters) = (term != nil, status.counters)
-      (next.status.restorableTime, next.status.checkTime) = (time, time)
+      (next.status.restorableTime, next.status.checkTime) = (status.restorableTime, time)
       next.status.lastLossSeconds = status.lastLossSeconds
       self = next
     }

@@ -6,12 +6,13 @@ internal import Synchronization
 
 extension ArchiveJob {
   /// The pause while work is left, or until the first check of a session has succeeded.
-  private static let backlogInterval = Duration.seconds(5)
+  static let backlogInterval = Duration.seconds(5)
 
   /// The state of the upkeep thread.
   struct Upkeep {
     fileprivate var next: (epoch: Int, time: MonotonicTime)?
     fileprivate var hasWarnedOfVersions = false
+    fileprivate var standby = Standby()
   }
 
   @Sendable func runUpkeep() {
@@ -24,6 +25,7 @@ extension ArchiveJob {
 
   /// Checks the target and merges its segments, if that is due.
   func keepUp(_ own: inout Upkeep) {
+    standBy(&own.standby)
     guard let session else { return }
     if let next = own.next, next.epoch == session.epoch, environment.now() < next.time { return }
     let pause = try? inspect(session) { inspector, catalog, _ -> Duration in
@@ -37,7 +39,7 @@ extension ArchiveJob {
     }
     own.next = (session.epoch, environment.now() + (pause ?? Self.backlogInterval))
     signals.tasks.signal()
-    if !own.hasWarnedOfVersions, let warning = try? archive().versioningWarning {
+    if !own.hasWarnedOfVersions, let warning = keylessArchive.versioningWarning {
       own.hasWarnedOfVersions = true
       report(.warning, warning)
     }
@@ -104,6 +106,7 @@ extension ArchiveJob {
         }
         let plan = PrunePlan(
           catalog, policies: policies, fallback: ArchiveSchedule.defaultName, isGradual: true)
+        try checkKeys(before: plan, of: catalog, in: archive)
         try archive.delete(plan)
         session.update { $0.status.backups.removeAll(where: plan.backups.contains) }
         try archive.deleteAbandoned(in: catalog, now: now)

@@ -46,6 +46,12 @@ extension ArchiveJob {
           ["segment": item.name])
         own.connected = nil
       }
+      if try item.bytes.map(hasWrongKey) == true {
+        repeat { spool.removeFirst() } while (try? spool.first()?.bytes.map(hasWrongKey)) == true
+        report(.warning, "spooled segments have a wrong key, and their changes are collected again")
+        own.connected = nil
+        return true
+      }
       // A segment of another timeline was cut just before a fork.
       if let bytes = item.bytes, item.timeline == timeline {
         try target.put(item.name, bytes)
@@ -77,14 +83,18 @@ extension ArchiveJob {
     }
   }
 
+  /// Returns the store's timeline in the target, or nil if no leader confirms it.
+  func currentTimeline() throws -> TimelineID? {
+    // After `--force-new-cluster`, the barrier waits for the new timeline.
+    guard member.catchUp(unless: { isStopping }), let own = member.timeline else { return nil }
+    let branch = try member.store.range(RangeOperation(KeyRange(ArchiveBranch.key))).records.first
+    return ArchiveBranch.timeline(of: own, value: branch?.value)
+  }
+
   /// Compares the target with the store, and tells a leader's collector where to continue.
   /// - Returns: the timeline in the target, or nil if this must be repeated.
   private func connect(epoch: Int, term: Term?) throws -> TimelineID? {
-    // After `--force-new-cluster`, the barrier waits for the new timeline.
-    guard member.catchUp(unless: { isStopping }), let own = member.timeline else { return nil }
-    let branch = try member.store.range(RangeOperation(KeyRange(ArchiveBranch.key))).records.first?
-      .value
-    let timeline = ArchiveBranch.timeline(of: own, value: branch)
+    guard let timeline = try currentTimeline() else { return nil }
     let session = term.map { Session(job: self, epoch: epoch, term: $0, timeline: timeline) }
     spool.load(timeline)
     // Keep spooling if the target is down.
@@ -92,9 +102,8 @@ extension ArchiveJob {
       session?.resume(after: end)
     }
 
-    let archive = try archive()
-    var catalog = try archive.catalog(of: timeline, .near(.latest))
-    if catalog.backups.isEmpty { catalog = try archive.catalog(of: timeline) }
+    let catalog = try self.archive().recentCatalog(of: timeline)
+    let archive = try self.archive(continuing: catalog)
     guard member.catchUp(unless: { isStopping }) else { return nil }
     if let divergence = Divergence(catalog, from: member.store) {
       spool.removeAll()

@@ -16,6 +16,7 @@ public final class ArchiveJob: Sendable {
   let target: any BackupTarget
   let spool: SegmentSpool
   let state = Mutex(State())
+  let keyState = Mutex(KeyState())
   /// Held during each check, merge and prune, so that none sees another half done.
   let inspector = Mutex<TargetInspector?>(nil)
   let signals = (
@@ -57,6 +58,8 @@ public final class ArchiveJob: Sendable {
     _ = try ArchiveKeys(path: settings.keyFile)
     target = try settings.openTarget { shutdown.cancelsRequests.load(ordering: .relaxed) }
     spool = SegmentSpool(path: settings.directory + "/spool", bytesMax: settings.spoolBytes)
+    let restorableTime = loadRestorableTime() ?? now
+    state.withLock { $0.status.restorableTime = restorableTime }
   }
 
   public var status: ArchiveStatus { state.withLock { $0.status } }
@@ -118,12 +121,17 @@ public final class ArchiveJob: Sendable {
     isServerReady.load(ordering: .acquiring) ? member.leadingTerm : nil
   }
 
-  /// Returns the archive with the current contents of the key file.
-  package func archive() throws -> Archive {
-    var archive = Archive(target, keys: try ArchiveKeys(path: settings.keyFile))
+  /// The archive for listings, which need no key.
+  package var keylessArchive: Archive { archive(with: ArchiveKeys()) }
+
+  func archive(with keys: ArchiveKeys) -> Archive {
+    var archive = Archive(target, keys: keys)
     if environment.isSingleThreaded { archive.parallelism = 1 }
     return archive
   }
+
+  /// The job's own directory.
+  var disk: FileTarget { FileTarget(path: settings.directory, mustExist: false) }
 
   func report(
     _ level: MemberNotice.Level, _ message: String,

@@ -13,6 +13,8 @@ protocol ArchiveSource: Sendable {
     revision: Revision, state: SnapshotState, nextRecord: () throws -> SnapshotRecord?
   )
 
+  var id: MemberID { get }
+  var otherMembers: [MemberID] { get }
   var store: Store { get }
   var timeline: TimelineID? { get }
   var isReady: Bool { get }
@@ -30,6 +32,7 @@ protocol ArchiveSource: Sendable {
 }
 
 extension Member: ArchiveSource {
+  var otherMembers: [MemberID] { members.map(\.id).filter { $0 != id } }
   var leadingTerm: Term? { isReady && !isQuarantined && isServingLeader ? term : nil }
   var freeBytes: Int64 { FileTarget.freeBytes(at: configuration.dataDirectory) ?? 0 }
 
@@ -56,4 +59,6 @@ enum PlantedArchiveBug: CaseIterable, Sendable {
   case ignoredGap, ignoredEmptyTarget, unreadSegments, drillWithoutReplay
   case blockingManifest, blockingSpoolFile, noSpoolBeforeListing
   case ignoredCopy, skippedDrillPasses, unwatchedDrill
+  case uncheckedKey, uncheckedSpoolKey, ignoredSegmentKey, hastyRotation
+  case forgottenAge, timelineFallback
 }

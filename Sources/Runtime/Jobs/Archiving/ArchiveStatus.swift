@@ -12,7 +12,7 @@ public struct ArchiveStatus: Sendable {
   public internal(set) var isListed = false
   /// The verified full backups, oldest first.
   public internal(set) var backups: [BackupManifest] = []
-  /// The newest state that can be restored. Until the target is listed, the time is when this member became the leader.
+  /// The newest state that can be restored. Until the target is listed, the time is the last that this member knew.
   public internal(set) var restorableRevision = Revision.zero
   public internal(set) var restorableTime = WallTime(nanoseconds: 0)
   /// Why changes are not being uploaded, if they are not.

@@ -54,11 +54,18 @@ struct RestoreDrill {
       !session.job.environment.has(.drillWithoutReplay)
     else { return nil }
 
+    // A rotation, or a gap that has been reported, explains an object with another key.
+    let mayLackKey =
+      plan.base.keyID != backup.keyID
+      || catalog.marks.contains {
+        guard case .loss(let id, _) = $0 else { return false }
+        return plan.segments.contains { $0.fileName == id }
+      }
     let found: UInt32
     do {
       found = try read(plan.stopping(at: .revision(revision))) { try $0.liveHash() }
     } catch let failure as BackupFailure
-      where failure.kind == .wrongKey && plan.base.keyID != backup.keyID
+      where failure.kind == .wrongKey && mayLackKey
     {
       return nil
     }

@@ -17,6 +17,8 @@ struct TargetInspector {
   var suspects: Set<String> = []
   /// Objects that have not changed since this time, in Unix milliseconds, were checked by earlier leaders.
   private var trustedUntil: Int64?
+  /// The keys of the last check.
+  private var keys = ArchiveKeys()
 
   private var job: ArchiveJob { session.job }
 
@@ -38,8 +40,11 @@ struct TargetInspector {
   /// Lists the timeline, reads the objects that are new or have changed, and reports new losses.
   mutating func check() throws -> (catalog: TimelineCatalog, newLosses: [ArchiveProblem]) {
     // Only what was uploaded before the listing must be in it.
-    let (archive, before) = (try job.archive(), job.state.withLock { $0 })
-    var found = try archive.catalog(of: session.timeline, previous: catalog)
+    let before = job.state.withLock { $0 }
+    var found = try job.archive().catalog(of: session.timeline, previous: catalog)
+    let archive = try job.archive(continuing: found)
+    if archive.keys.ids != keys.ids { results = results.filter { $1.failure?.kind != .wrongKey } }
+    keys = archive.keys
     guard job.member.catchUp(unless: { session.isOver }) else { throw CancellationError() }
     try session.checkCancelled()
     if !job.environment.has(.ignoredCopy),
@@ -110,6 +115,7 @@ struct TargetInspector {
       losses.append(
         ArchiveProblem(object: backup.id, "the full backup \(backup.id) has disappeared"))
     }
+    if let loss = segmentWithoutKey(in: found) { losses.append(loss) }
     losses.removeAll { reported.contains($0.id) }
     if catalog == nil, found.backups.isEmpty, session.hasSeenBackup {
       losses.append(ArchiveProblem(object: "all", "all full backups have disappeared"))
@@ -133,6 +139,21 @@ struct TargetInspector {
       return []
     }
     return losses
+  }
+
+  /// Returns a loss if the newest changes need a key that this member lacks, as when a rotation has reached only the
+  /// last leader. If this member has a new key itself, a full backup is due anyway.
+  private func segmentWithoutKey(in found: TimelineCatalog) -> ArchiveProblem? {
+    guard let base = found.backups.last, found.keyID == keys.writingKeyID,
+      !job.environment.has(.ignoredSegmentKey)
+    else { return nil }
+    for segment in found.segments.reversed() where !base.position.covers(segment.end) {
+      guard let failure = results[segment.fileName]?.failure, failure.kind == .wrongKey else {
+        continue
+      }
+      return ArchiveProblem(object: segment.fileName, failure.description)
+    }
+    return nil
   }
 
   // MARK: Reading
@@ -237,10 +258,10 @@ struct TargetInspector {
 }
 
 extension ArchiveJob.Session {
-  private var disk: FileTarget { FileTarget(path: job.settings.directory, mustExist: false) }
-
   /// Whether this member has seen a backup of the timeline, also before a restart.
-  fileprivate var hasSeenBackup: Bool { (try? disk.read("seen/\(timeline)", 0..<1)) != nil }
+  fileprivate var hasSeenBackup: Bool { (try? job.disk.read("seen/\(timeline)", 0..<1)) != nil }
 
-  fileprivate func noteBackupSeen() { if !hasSeenBackup { try? disk.put("seen/\(timeline)", []) } }
+  fileprivate func noteBackupSeen() {
+    if !hasSeenBackup { try? job.disk.put("seen/\(timeline)", []) }
+  }
 }

@@ -39,6 +39,13 @@ struct ArchiveModelTests {
       case .noSpoolBeforeListing: (.restartInOutage, "a gap is reported")
       case .ignoredCopy: (.copiedDisk, "share a timeline")
       case .skippedDrillPasses: (.fullDisk, "no alert")
+      case .unwatchedDrill: (.fillingDisk, "no alert")
+      case .uncheckedKey: (.wrongKey, "has changed the timeline")
+      case .uncheckedSpoolKey: (.wrongKeyInOutage, "a gap is reported")
+      case .ignoredSegmentKey: (.interruptedRotation, "no alert")
+      case .hastyRotation: (.slowRotation, "old backups are pruned")
+      case .forgottenAge: (.takeoverInOutage, "the age has fallen")
+      case .timelineFallback: (.newTimeline, "not restored as it is listed")
       }
     let violation = try #require(throws: ArchiveSimulation.Violation.self) {
       try ArchiveSimulation(seed: 1, bug: bug).run(days: 5, faults: [fault])

@@ -13,17 +13,19 @@ final class ArchiveSimulation {
     case lostSegment, damagedSegment, unreadableSegment, rottenSegment, wrongSegment
     case lostBackup, damagedBackup, unreadableManifest, rottenBackup, emptiedTarget
     case outage, restartInOutage, lostSpoolFile, newLeader, copiedDisk, newSchedule, fullDisk
+    case wrongKey, noKey, wrongKeyInOutage, slowRotation, interruptedRotation
+    case takeoverInOutage, fillingDisk, newTimeline
   }
 
   struct Violation: Error, CustomStringConvertible { let description: String }
 
-  private let time = SimulatedTime()
-  private let target: SimulatedTarget
-  private let cluster: SimulatedCluster
+  let time = SimulatedTime()
+  let target: SimulatedTarget
+  let cluster: SimulatedCluster
   private var copy: SimulatedCluster?
-  private var random: SeededGenerator
+  var random: SeededGenerator
   private var steps: [Fault] = []
-  private var intervalMinutes: Int64 = 180
+  private(set) var intervalMinutes: Int64 = 180
   private(set) var restoreCount = 0
 
   init(seed: UInt64, bug: PlantedArchiveBug? = nil) throws {
@@ -87,18 +89,26 @@ final class ArchiveSimulation {
         minutes: intervalMinutes, count: .random(in: 4...6, using: &random))
       schedule.retention.daily = .random(in: 0...3, using: &random)
       try harmless { cluster.schedules = [schedule] }
-    case .fullDisk:
+    case .fullDisk, .fillingDisk:
       let before = try catalog().backups
-      cluster.freeBytes = 0
+      cluster.disk = fault == .fullDisk ? .full : .filledByDrill
       try pass(minutes: 2 * intervalMinutes + 2, ticks: 2)
+      try require(cluster.leader.metric("retention_blocked") == 1, "skipped drills raise no alert")
+      try require(cluster.leader.metric("last_drill_failed") == 0, "a lack of room fails a drill")
       try require(
         Set(catalog().backups).isSuperset(of: before), "a backup was pruned without a drill")
-      try require(cluster.leader.metric("retention_blocked") == 1, "skipped drills raise no alert")
-      cluster.freeBytes = 1 << 40
+      cluster.disk = .empty
+    case .wrongKey: try harmless { try leadWithoutKey() }
+    case .noKey: try harmless { try leadWithoutKey([]) }
+    case .wrongKeyInOutage: try harmless(spoolWithWrongKey)
+    case .slowRotation: try harmless(rotateSlowly)
+    case .interruptedRotation: try interruptRotation()
+    case .takeoverInOutage: try harmless(takeOverInOutage)
+    case .newTimeline: try forceNewTimeline()
     }
   }
 
-  private func draw() -> Bool { .random(using: &random) }
+  func draw() -> Bool { .random(using: &random) }
 
   private func damage(_ object: inout SimulatedTarget.Object?) {
     guard let count = object?.bytes.count else { return }
@@ -126,7 +136,7 @@ final class ArchiveSimulation {
     try expectAlert(minutes: intervalMinutes + 10)
   }
 
-  private func restart() throws {
+  func restart() throws {
     try cluster.leader.restart()
     cluster.elect(cluster.leadership.member)
   }
@@ -163,6 +173,15 @@ final class ArchiveSimulation {
     target.isDown = false
   }
 
+  private func takeOverInOutage() throws {
+    target.isDown = true
+    try pass(minutes: 30, ticks: 3)
+    try draw() ? restart() : cluster.elect(1 - cluster.leadership.member)
+    cluster.runJobs()
+    try require(cluster.leader.metric("restorable_age_seconds") >= 30 * 60, "the age has fallen")
+    target.isDown = false
+  }
+
   private func runCopy() throws {
     let (timeline, common, start) = (cluster.branch, cluster.revision, time.seconds)
     let other = try cluster.copy(.init(minutes: 4, count: 1))
@@ -191,7 +210,7 @@ final class ArchiveSimulation {
 
   // MARK: Victims
 
-  private func catalog() throws -> TimelineCatalog {
+  func catalog() throws -> TimelineCatalog {
     try cluster.archive().catalog(of: cluster.branch)
   }
 
@@ -216,7 +235,7 @@ final class ArchiveSimulation {
 
   // MARK: Time
 
-  private func pass(minutes: Int64, ticks: Int64) throws {
+  func pass(minutes: Int64, ticks: Int64) throws {
     let clusters = [cluster, copy].compactMap(\.self)
     for _ in 0..<ticks {
       time.milliseconds += minutes * 60_000 / ticks
@@ -231,7 +250,7 @@ final class ArchiveSimulation {
   }
 
   /// Lets the last changes reach the target.
-  private func settle() {
+  func settle() {
     for _ in 0..<4 {
       time.milliseconds += 5_000
       cluster.runJobs()
@@ -240,14 +259,14 @@ final class ArchiveSimulation {
 
   // MARK: Checks
 
-  private func require(_ condition: Bool, _ message: @autoclosure () -> String) throws {
+  func require(_ condition: Bool, _ message: @autoclosure () -> String) throws {
     if condition { return }
     throw Violation(
       description: "step \(steps.count), \(steps.suffix(3).map { "\($0)" }): \(message())\n"
         + cluster.log.joined(separator: "\n"))
   }
 
-  private func expectAlert(minutes: Int64 = 10) throws {
+  func expectAlert(minutes: Int64 = 10) throws {
     let start = time.seconds
     if minutes > 10 { try pass(minutes: minutes - 10, ticks: 2) }
     try pass(minutes: 9, ticks: 6)

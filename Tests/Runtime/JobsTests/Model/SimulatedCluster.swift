@@ -18,7 +18,7 @@ struct Contents: Equatable {
 
   init() {}
 
-  init(at point: RestorePoint, of timeline: TimelineID, in archive: Archive) throws {
+  init(at point: RestorePoint, of timeline: TimelineID?, in archive: Archive) throws {
     let reader = ArchiveReader(try archive.plan(to: point, in: timeline), in: archive)
     while let stored = try reader.next() {
       let record = try Record.decode(revision: stored.revision, stored: stored.stored)
@@ -30,15 +30,19 @@ struct Contents: Equatable {
 
 /// A real store without Raft, its model, and members that run the real archive job step by step.
 final class SimulatedCluster: @unchecked Sendable {
-  static let timeline = TimelineID(rawValue: 7)
+  enum Disk { case empty, full, filledByDrill }
 
+  var timeline = TimelineID(rawValue: 7)
+  /// The operator's copy of the key file. A byte stands for each key.
+  var keys: [UInt8] = [1] { didSet { directory.writeKeys(keys) } }
+  private let directory = TemporaryDirectory()
   let time: SimulatedTime
   let target: SimulatedTarget
   let store: Store
   private(set) var members: [SimulatedMember] = []
   private(set) var leadership = (member: 0, term: Term(1))
   var schedules: [ArchiveSchedule]
-  var freeBytes: Int64 = 1 << 40
+  var disk = Disk.empty
   var log: [String] = []
   /// The contents right after each revision, from 0.
   private(set) var history: [(time: WallTime, contents: Contents)]
@@ -56,6 +60,7 @@ final class SimulatedCluster: @unchecked Sendable {
     store = try Store(engine: MemoryEngine(), configuration: configuration)
     (self.time, self.target, schedules, self.bug) = (time, target, [schedule], bug)
     history = Array(repeating: (time.wallTime, Contents()), count: 2)
+    directory.writeKeys(keys)
     members = try (0..<count).map { try SimulatedMember($0, of: self) }
   }
 
@@ -64,11 +69,12 @@ final class SimulatedCluster: @unchecked Sendable {
   var leader: SimulatedMember { members[leadership.member] }
   var revision: Int64 { store.currentRevision.rawValue }
   var branch: TimelineID {
-    ArchiveBranch.timeline(of: Self.timeline, value: contents.keys[ArchiveBranch.key])
+    ArchiveBranch.timeline(of: timeline, value: contents.keys[ArchiveBranch.key])
   }
 
   func archive() throws -> Archive {
-    var archive = Archive(target, keys: try ArchiveKeys(path: nil))
+    var archive = Archive(target, keys: try ArchiveKeys(path: directory.keyFile))
+    archive.hasFallbackBug = bug == .timelineFallback
     archive.parallelism = 1
     return archive
   }
@@ -80,6 +86,8 @@ final class SimulatedCluster: @unchecked Sendable {
     let copy = try SimulatedCluster(members: 1, time, target, schedule, bug: bug)
     try commands.forEach(copy.execute)
     (copy.history, copy.journal, copy.contents) = (history, journal, contents)
+    (copy.timeline, copy.keys) = (timeline, keys)
+    try copy.leader.setKeys(keys)
     return copy
   }
 
@@ -147,13 +155,26 @@ final class SimulatedMember: ArchiveSource, @unchecked Sendable {
   }
 
   let directory = TemporaryDirectory()
-  private let number: Int
+  let number: Int
   private unowned let cluster: SimulatedCluster
   private var process: Process?
+  private var hasKeyFile = true
 
   init(_ number: Int, of cluster: SimulatedCluster) throws {
     (self.number, self.cluster) = (number, cluster)
+    directory.writeKeys(cluster.keys)
     try restart()
+  }
+
+  var job: ArchiveJob? { process?.job }
+
+  /// Replaces the key file. Adding or removing the flag takes a restart.
+  func setKeys(_ keys: [UInt8]) throws {
+    directory.writeKeys(keys)
+    if hasKeyFile == keys.isEmpty {
+      hasKeyFile.toggle()
+      try restart()
+    }
   }
 
   func kill() {
@@ -164,9 +185,10 @@ final class SimulatedMember: ArchiveSource, @unchecked Sendable {
   func restart() throws {
     kill()
     let (time, target) = (cluster.time, cluster.target)
-    let settings = ArchiveSettings(
+    var settings = ArchiveSettings(
       directory: directory.path, schedules: { _ in self.cluster.schedules },
       openTarget: { _ in target })
+    settings.keyFile = hasKeyFile ? directory.keyFile : nil
     let environment = ArchiveEnvironment(
       wallTime: { time.wallTime },
       now: { MonotonicTime(nanoseconds: 0) + .milliseconds(time.milliseconds) },
@@ -191,7 +213,7 @@ final class SimulatedMember: ArchiveSource, @unchecked Sendable {
     process.job.runDueTasks(&process.tasks)
   }
 
-  private func transferChanges() {
+  func transferChanges() {
     guard let process else { return }
     process.job.collect(&process.collecting)
     while process.job.upload(&process.uploading) {}
@@ -205,11 +227,19 @@ final class SimulatedMember: ArchiveSource, @unchecked Sendable {
 
   // MARK: ArchiveSource
 
+  var id: MemberID { MemberID(UInt64(number + 1)) }
+  var otherMembers: [MemberID] { cluster.members.map(\.id).filter { $0 != id } }
   var store: Store { cluster.store }
-  var timeline: TimelineID? { SimulatedCluster.timeline }
+  var timeline: TimelineID? { cluster.timeline }
   var isReady: Bool { true }
   var leadingTerm: Term? { cluster.leadership.member == number ? cluster.leadership.term : nil }
-  var freeBytes: Int64 { cluster.freeBytes }
+  var freeBytes: Int64 {
+    switch cluster.disk {
+    case .empty: 1 << 40
+    case .full: 0
+    case .filledByDrill: directory.names(in: "").contains("drill") ? 0 : 1 << 40
+    }
+  }
 
   func pinRecords() throws -> Pinned {
     let view = try store.snapshotView()
@@ -244,6 +274,14 @@ final class SimulatedMember: ArchiveSource, @unchecked Sendable {
     else { return false }
     cluster.time.milliseconds += 10
     return (try? cluster.set(put.key, to: put.value)) != nil
+  }
+}
+
+extension TemporaryDirectory {
+  fileprivate var keyFile: String { path + "/key" }
+
+  fileprivate func writeKeys(_ keys: [UInt8]) {
+    write(keys.map { "\(Base64.encoded(Bytes(repeating: $0, count: 32)))\n" }.joined(), to: "key")
   }
 }
 

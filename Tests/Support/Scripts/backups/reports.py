@@ -93,6 +93,51 @@ class Reports(Case):
         self.control("backup", "create", f"--target=file://{folder}")
         self.assertEqual({file.stat().st_uid for file in folder.glob("*/full/*")}, {owner})
 
+    def test_timelines(self) -> None:
+        target = f"--target=file://{self.folder}"
+        self.start_archiving(f"file://{self.folder}")
+        created = self.member.create(MAPS, named("prices"))["metadata"]["resourceVersion"]
+        self.member.must("DELETE", MAPS + "/prices")
+        revision = self.archive()
+        self.member.restart("--force-new-cluster")
+        [listed] = json.loads(self.control("backup", "list", "-w", "json", target))["timelines"]
+        timeline, time = listed["timeline"], r"\d{4}-\S+Z"
+
+        recover = ["kube", "recover", "configmap/prices", "--dry-run", target]
+        self.assertIn("choose another with --timeline", self.control(*recover, code=1))
+        for point, used in (([], r"\d+"), ([f"--revision={created}"], created)):
+            text = self.control(*recover, f"--timeline={timeline}", *point)
+            self.assertRegex(text, f"From timeline {timeline} .* at revision {used}, written by {time}:")
+        for command in (["export", self.folder / "export.db"], ["restore", f"--data-dir={self.folder}/copy"]):
+            self.assertIn("is after the last archived change", self.control("backup", *command, target, "--to-time=0s", code=1))
+            text = self.control("backup", *command, target, f"--to-revision={revision}")
+            self.assertRegex(text, f"(?s)revision {revision} .*of {time} in timeline {timeline}")
+
+    def test_leader_with_another_key(self) -> None:
+        target = f"file://{self.folder}"
+        members = [Member(self, "--unsafe-no-fsync", f"--backup-target={target}", "--backup-upload-interval=20ms", name=n) for n in "ab"]
+        cluster = ",".join(f"{member.data.name}={member.peer}" for member in members)
+        for member in members:
+            member.data.with_suffix(".key").write_bytes(base64.b64encode(b"k" * 32))
+            member.launch(f"--backup-key-file={member.data}.key", f"--initial-advertise-peer-urls={member.peer}",
+                          f"--initial-cluster={cluster}", "--backup-drill=false")
+        for member in members:
+            member.wait()
+
+        def metrics(member: Member) -> str:
+            return member.get("/metrics")
+
+        odd = self.member = until(lambda: next((m for m in members if "\nkeelson_archive_active 1" in metrics(m)), None), "a leader")
+        self.archive()
+        odd.data.with_suffix(".key").write_bytes(base64.b64encode(b"o" * 32))
+        [self.member] = [member for member in members if member is not odd]
+        until(lambda: self.metric("active"), "the handover", 0.2)
+        revision = self.archive()
+        self.assertEqual(['problem="backup_key_mismatch"} 1' in metrics(member) for member in (odd, self.member)], [True, False])
+        self.assertIn("has the wrong key", self.control("backup", "create", "--target", target, f"--key-file={odd.data}.key", code=1))
+        self.control("backup", "export", self.folder / "export.db", "--target", target, f"--key-file={self.member.data}.key",
+                     f"--to-revision={revision}")
+
     def test_bucket(self) -> None:
         bucket = Bucket(self)
         bucket.version = "3"

@@ -1,15 +1,15 @@
 internal import Primitives
 
-/// Decides when a leader that cannot run the controllers transfers leadership, and to whom.
+/// Decides when a leader that cannot run the controllers or the backups hands over, and to whom.
 ///
-/// Each member is tried once, those in the `kubernetes` Service first. It is tried again only if it
+/// Each member is tried once, the registered ones first. It is tried again only if it
 /// reconnects, keeps the leadership for a while, or evidently renews its registration. So transfers
-/// end if no member can run the controllers.
+/// end if no member can do the work.
 struct LeaderHandover {
   /// A connected voting member.
   struct Peer {
     var id: MemberID
-    /// Whether it is an endpoint of the `kubernetes` Service.
+    /// Whether it claims to be able, such as by being an endpoint of the `kubernetes` Service.
     var isRegistered: Bool
   }
 
@@ -29,7 +29,7 @@ struct LeaderHandover {
   init(member: MemberID) { self.member = member }
 
   /// Returns the member that should lead instead, if any. Call it every second while this member
-  /// cannot run the controllers.
+  /// cannot do the work.
   mutating func successor(leader current: MemberID, peers: [Peer]) -> MemberID? {
     secondsOfLeader = current == leader ? secondsOfLeader + 1 : 1
     leader = current
