@@ -252,7 +252,7 @@ let package = Package(
       "Kubernetes/Manifests",
       [
         "APITypes", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
-        "Admission", "Registry", "Controllers", "Authorization", "Certificates",
+        "FieldManager", "Admission", "Registry", "Controllers", "Authorization", "Certificates",
       ]),
     module(
       "Kubernetes/AccessReview",

@@ -223,6 +223,88 @@ struct HarmlessImportTests {
   }
 }
 
+@Suite("An object that is marked to be kept")
+struct KeptObjectTests {
+  private let target = Target()
+  private let set = "applySet=shop&prune=true"
+  private let map = manifest("ConfigMap", "a")
+  private let kept = manifest("Secret", "data, annotations: {keelson.dev/keep: 'true'}")
+
+  @Test(
+    "is recognised by the annotations of five tools",
+    arguments: [
+      ("annotations: {keelson.dev/keep: 'yes'}", true),
+      ("annotations: {keelson.dev/keep: 'false'}", false),
+      ("annotations: {helm.sh/resource-policy: ' Keep'}", true),
+      ("annotations: {helm.sh/resource-policy: delete}", false),
+      ("annotations: {kustomize.toolkit.fluxcd.io/prune: disabled}", true),
+      ("labels: {kustomize.toolkit.fluxcd.io/prune: Disabled}", true),
+      ("labels: {kustomize.toolkit.fluxcd.io/prune: enabled}", false),
+      ("annotations: {argocd.argoproj.io/sync-options: 'Replace=true, Prune=false'}", true),
+      ("annotations: {argocd.argoproj.io/sync-options: Prune=confirm}", true),
+      ("annotations: {argocd.argoproj.io/sync-options: 'PruneLast=false,Validate=false'}", false),
+      ("annotations: {kapp.k14s.io/delete-strategy: orphan}", true),
+      ("annotations: {kapp.k14s.io/delete-strategy: ''}", false),
+    ] as [(ByteString, Bool)])
+  func marks(metadata: ByteString, isKept: Bool) async throws {
+    let secret = "---\n{apiVersion: v1, kind: Secret, metadata: {name: data, \(metadata)}}"
+    #expect(try await target.apply(map + secret, set).summary.created == 2)
+    try await target.apply(map, set)
+    #expect((try target.object("secrets/default/data") != nil) == isKept)
+  }
+
+  @Test("leaves its set in a prune or a rollback", arguments: [false, true])
+  func leavesSet(isRollback: Bool) async throws {
+    try await target.apply(map, set)
+    try await target.apply(map + kept, set)
+    let lines = try await target.lines(map, isRollback ? "applySet=shop&rollbackTo=1" : set)
+    #expect(
+      lines == [
+        "configmap/a unchanged",
+        "not pruned, because keelson.dev/keep keeps it; it leaves the apply set",
+      ])
+    #expect(try await target.versions() == [1, 2, 3])
+    #expect(
+      try target.object("secrets/default/data")?[path: "metadata", "labels"]
+        == .object(["app": "shop"]))
+    #expect(try await target.lines(map, set) == ["configmap/a unchanged"])
+    #expect(try await target.apply(kept, "applySet=other").summary.configured == 1)
+  }
+
+  @Test("survives a selector, also if it is marked just before its deletion")
+  func selector() async throws {
+    try await target.apply(map + kept + manifest("Secret", "late"))
+    target.store.state.withLock { state in
+      state.beforePut = { state, key in
+        state.change(key) {
+          $0["metadata"] = $0["metadata"]?.with(path: ["annotations", "keelson.dev/keep"], "true")
+        }
+      }
+    }
+    var options = ImportOptions()
+    options.prune = try LabelSelector("app=shop")
+    _ = try await importing(map, into: target.store, options: options)
+    #expect(target.store.keys.count == 3)
+  }
+
+  @Test("protects its Namespace, its CRD and its owner")
+  func indirectDeletions() async throws {
+    let mark = "annotations: {keelson.dev/keep: 'true'}"
+    let owner = "ownerReferences: [{apiVersion: v1, kind: Secret, name: owner, uid: old}]"
+    let text =
+      crd("Order") + manifest("Namespace", "team") + manifest("Secret", "owner")
+      + manifest("Order", "one, namespace: team, \(mark)", in: "example.test/v1")
+      + manifest("ConfigMap", "dependent, \(mark), \(owner)")
+    #expect(try await target.apply(map + text, set).summary.created == 6)
+    // In the second apply, the marked objects are no longer members.
+    for warnings in [5, 2] {
+      let result = try await target.apply(map, set + "&pruneContents=true")
+      #expect(result.summary.text == "0 created, 0 configured, 1 unchanged, 0 pruned, 0 failed")
+      #expect(result.warnings.count == warnings)
+    }
+  }
+}
+
 @Suite("An atomic apply")
 struct AtomicApplyTests {
   private let target = Target()

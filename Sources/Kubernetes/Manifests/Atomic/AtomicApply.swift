@@ -168,7 +168,8 @@ package struct AtomicApply {
     var members = plan.members
     let absent = previous.keys.filter { members[$0] == nil && !plan.pruned.contains($0) }
     for record in try await store.records(at: absent) {
-      let live = StoredValue(record.value).object
+      // The plan may have removed the set's label from an object that is kept.
+      let live = StoredValue((staged.knownRecord(record.key) ?? record).value).object
       if live.map({ selector.matches($0) && !$0.isTerminating }) ?? true {
         members[record.key] = previous[record.key]
       }

@@ -372,6 +372,20 @@ package struct ManifestImport {
     guard found.errors.isEmpty else { return fail(found.errors, report) }
 
     for warning in found.warnings { report(.warned(warning)) }
+    for (object, reason) in found.kept {
+      var message = "not pruned, because \(reason)"
+      if options.membership != nil {
+        do throws(WriteFailure) {
+          try await objects.release(object, checker.table, recordCache.policies)
+        } catch {
+          try fail(object, "it is kept, but cannot leave the apply set", error, report)
+          continue
+        }
+        message += "; it leaves the apply set"
+      }
+      report(.warned(ManifestError(object, message)))
+    }
+
     for object in found.objects {
       do throws(WriteFailure) {
         guard let last = try await objects.prune(object, checker.table, recordCache.policies)
@@ -383,11 +397,18 @@ package struct ManifestImport {
           report(event)
         }
       } catch {
-        if case .store(let failure) = error { throw failure }
-        var message = ManifestError(object, "it cannot be pruned: \(error.explanation)")
-        message.code = error.code
-        fail([message], report)
+        try fail(object, "it cannot be pruned", error, report)
       }
     }
+  }
+
+  /// Reports the failed write of an object that is in no file.
+  private mutating func fail(
+    _ object: ObjectReference, _ consequence: ByteString, _ error: WriteFailure, _ report: Report
+  ) throws(StoreFailure) {
+    if case .store(let failure) = error { throw failure }
+    var message = ManifestError(object, "\(consequence): \(error.explanation)")
+    message.code = error.code
+    fail([message], report)
   }
 }

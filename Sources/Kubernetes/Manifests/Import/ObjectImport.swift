@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Admission
 internal import Documents
+internal import FieldManager
 package import Primitives
 internal import Registry
 internal import Requests
@@ -189,8 +190,9 @@ final class ObjectImport: Sendable {
     } catch { throw .rejected(error) }
     if let policies { request.policies = policies }
     let write = ObjectWrite(request: request, object: object) { [options] _, current in
-      let live = StoredValue(current.value).object
-      return live.map { ObjectPruning.isPrunable($0, at: current.key, options) } ?? false
+      guard let live = StoredValue(current.value).object else { return false }
+      return ObjectPruning.isPrunable(live, at: current.key, options)
+        && KeepMark.name(on: live) == nil
     }
 
     do throws(WriteFailure) {
@@ -201,6 +203,26 @@ final class ObjectImport: Sendable {
       if error.code == 404 { return nil }
       throw error
     }
+  }
+
+  /// Takes an object out of its apply set, by removing the set's label.
+  func release(
+    _ object: ObjectReference, _ kinds: ResourceTable, _ policies: AdmissionPolicies?
+  ) async throws(WriteFailure) {
+    let patch = Value.emptyObject.with(path: ["metadata", "labels", ApplySetLabel.member], .null)
+    var request: WriteRequest
+    do throws(APIError) {
+      try admission.authorize("get", object)
+      request = try WriteRequest(
+        .patch, type: object.type, version: object.version, namespace: object.namespace,
+        name: object.name, patch: ObjectPatch(.merge, patch), options: writeOptions, kinds: kinds,
+        at: stamp)
+    } catch { throw .rejected(error) }
+    request.keepsVersion = true
+    if let policies { request.policies = policies }
+    _ = try await writer.execute(
+      ObjectWrite(request: request, object: object, body: patch),
+      replacing: .record(try await writer.record(object.key)))
   }
 
   // MARK: Reading

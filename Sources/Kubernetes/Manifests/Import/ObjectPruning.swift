@@ -8,10 +8,20 @@ struct ObjectPruning {
   struct Findings {
     /// The objects to delete, in order.
     var objects: [ObjectReference] = []
+    /// The objects that stay because of a `KeepMark`, and leave their apply set.
+    var kept: [(object: ObjectReference, reason: ByteString)] = []
     /// If there is an error, nothing may be deleted.
     var errors: [ManifestError] = []
     var warnings: [ManifestError] = []
-    fileprivate var uids: Set<ByteString> = []
+    fileprivate var candidates: [Candidate] = []
+  }
+
+  /// An applied object that has left the input.
+  fileprivate struct Candidate {
+    var object: ObjectReference
+    var uid: ByteString
+    var owners: [ByteString]
+    var reasonToKeep: ByteString?
   }
 
   let store: any WritableObjectStore
@@ -38,16 +48,34 @@ struct ObjectPruning {
     func holdsObjects(_ object: ObjectReference) -> Bool {
       object.type.isA(.namespaces) || object.type.isA(.customResourceDefinitions)
     }
-    let all = found.objects.sorted { isOrdered($0.key, before: $1.key) }
+    var candidates = found.candidates.sorted { isOrdered($0.object.key, before: $1.object.key) }
+    Self.keepOwners(among: &candidates)
+    found.kept = candidates.compactMap { kept in kept.reasonToKeep.map { (kept.object, $0) } }
+    candidates.removeAll { $0.reasonToKeep != nil }
+
+    let (all, uids) = (candidates.map(\.object), Set(candidates.map(\.uid)))
     found.objects = all.filter { !holdsObjects($0) }
     for object in all.filter(holdsObjects) {
-      if let reason = try await reasonToKeep(object, pruning: found.uids) {
+      if let reason = try await reasonToKeep(object, pruning: uids) {
         found.warnings.append(ManifestError(object, "not pruned, because \(reason)"))
       } else {
         found.objects.append(object)
       }
     }
     return found
+  }
+
+  /// Keeps the owners of kept objects too, because the garbage collector deletes what loses them.
+  private static func keepOwners(among candidates: inout [Candidate]) {
+    let indexes = Dictionary(zip(candidates.map(\.uid), candidates.indices)) { first, _ in first }
+    var dependents = candidates.filter { $0.reasonToKeep != nil }
+    while let dependent = dependents.popLast() {
+      for index in dependent.owners.compactMap({ indexes[$0] })
+      where candidates[index].reasonToKeep == nil {
+        candidates[index].reasonToKeep = "it owns \(dependent.object.title), which is kept"
+        dependents.append(candidates[index])
+      }
+    }
   }
 
   /// Lists all cluster-scoped objects, and those in the input's namespaces.
@@ -80,12 +108,16 @@ struct ObjectPruning {
         ManifestError(reference, "nothing is pruned, because it cannot be read: \(stored.problem)"))
     }
     guard Self.isPrunable(object, at: record.key, options) else { return }
-    if applied.owners.contains(object.string("metadata", "uid")) {
+    let (uid, mark) = (object.string("metadata", "uid"), KeepMark.name(on: object))
+    if mark == nil, applied.owners.contains(uid) {
       return found.warnings.append(
         ManifestError(reference, "not pruned, because it owns objects of the input"))
     }
-    found.objects.append(reference)
-    found.uids.insert(object.string("metadata", "uid"))
+    found.candidates.append(
+      Candidate(
+        object: reference, uid: uid,
+        owners: object.list("metadata", "ownerReferences").map { $0.string("uid") },
+        reasonToKeep: mark.map { "\($0) keeps it" }))
   }
 
   /// Whether an apply wrote an object, and it still has the labels that the import prunes by.
@@ -114,6 +146,7 @@ struct ObjectPruning {
       return "it holds the apply set"
     }
     var holdsInput = false
+    var keptType: ResourceType?
     var contents = pruned
     var others: [(type: ResourceType, owners: [ByteString])] = []
     for type in types
@@ -127,6 +160,7 @@ struct ObjectPruning {
         }
         let uid = object.string("metadata", "uid")
         contents.insert(uid)
+        if !object.isTerminating, KeepMark.name(on: object) != nil { keptType = type }
         let isAutomatic =
           RuntimeState.reason(object, type) != nil
           || type.isA(.serviceAccounts) && object.string("metadata", "name") == "default"
@@ -139,6 +173,7 @@ struct ObjectPruning {
     }
 
     if holdsInput { return "it holds objects of the input" }
+    if let keptType { return "it holds \(keptType.qualifiedName) that are marked to be kept" }
     // A dependent goes with its owner, which is either pruned or found here too.
     guard !options.prunesContents,
       let other = others.first(where: { $0.owners.isEmpty || !contents.isSuperset(of: $0.owners) })
