@@ -501,8 +501,8 @@ let package = Package(
         "KubernetesAPI", "HTTPTransport", "Member", "MVCC", "Raft", "ReplicaCore", "Registry",
         "Identity", "Primitives", "ProcessHarness", "Telemetry", "Access", "Certificates",
         "EtcdAPI", "EtcdProtocol", "Environment", "Documents", "APIMachinery", "Serialization",
-        "Requests", "Encoding", "Authorization", "Admission", "Controllers",
-        protobuf,
+        "Requests", "Encoding", "Authorization", "Admission", "Controllers", "FieldManager",
+        "Manifests", protobuf,
       ], exclude: ["Golden"]),
     tests("Services/ServiceRecords", ["ServiceRecords"]),
     tests(

@@ -44,16 +44,22 @@ extension KubernetesAPI {
       case .delete(let name): try request(.delete, name)
       }
     write.isInternal = true
-    let threads = ObjectTransaction.Threads(
-      execute: { DispatchQueue.global().async(execute: $0) },
-      read: { [readers = context.readers] in readers.submit($0) })
     let failure = Mutex<APIError?>(nil)
     let done = DispatchSemaphore(value: 0)
-    ObjectTransaction(write, of: type, in: context, on: threads).run { outcome in
+    ObjectTransaction(write, of: type, in: context, on: .init(context)).run { outcome in
       if case .failure(let error) = outcome { failure.withLock { $0 = error } }
       done.signal()
     }
     done.wait()
     if let error = failure.withLock({ $0 }) { throw error }
+  }
+}
+
+extension ObjectTransaction.Threads {
+  /// The threads of a write that has neither an event loop nor the controller thread.
+  init(_ context: KubernetesContext) {
+    self.init(
+      execute: { DispatchQueue.global().async(execute: $0) },
+      read: { [readers = context.readers] in readers.submit($0) })
   }
 }

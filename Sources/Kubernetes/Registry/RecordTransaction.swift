@@ -28,7 +28,7 @@ public struct RecordTransaction: Sendable {
 
 extension WritePlan {
   /// Returns the transaction, or nil if nothing changes. `current` is the record that the plan was made for.
-  public func transaction(_ key: Bytes, replacing current: StoredRecord?) -> RecordTransaction? {
+  func transaction(_ key: Bytes, replacing current: StoredRecord?) -> RecordTransaction? {
     let value: Bytes?
     switch change {
     case .none: return nil

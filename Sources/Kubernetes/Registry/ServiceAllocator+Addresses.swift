@@ -57,6 +57,14 @@ extension ServiceAllocator {
       && target.stamp.seconds < entry.end
   }
 
+  /// Whether a request specifies a ClusterIP or NodePort that is taken, and is not its Service's own.
+  func hasTakenValue(of request: WriteRequest, replacing current: StoredRecord?) -> Bool {
+    var claims = ServiceAllocations(request.body ?? .emptyObject)
+    claims.subtract(ServiceAllocations(current.flatMap(request.read) ?? .emptyObject))
+    return !claims.ports.isDisjoint(with: allocatedPorts)
+      || claims.addresses.contains { isTaken($0, for: request.target) }
+  }
+
   /// Returns the writes that create the IPAddress objects for a Service's new ClusterIPs.
   func creations(
     of addresses: Set<ByteString>, for service: Value, at stamp: RequestStamp

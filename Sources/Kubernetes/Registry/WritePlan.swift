@@ -1,9 +1,8 @@
 internal import APIMachinery
-public import Admission
 public import Documents
 internal import Kinds
 public import Primitives
-public import Requests
+internal import Requests
 public import Serialization
 
 /// The outcome of planning a write: the change to the store, and the response.
@@ -23,10 +22,8 @@ public struct WritePlan: Sendable {
   public var removesObject = false
   /// Other records that the plan depends on, as preconditions or as writes in the same transaction.
   public var related: [RelatedRecord] = []
-  /// Admission webhook calls to make first. Pass the replies to `WriteRequest.addReplies`, and plan again.
-  public private(set) var calls: [WebhookCall] = []
-  /// A conversion webhook call to make first. Pass the reply to `WriteRequest.addReply`, and plan again.
-  public private(set) var conversion: ConversionCall?
+  /// The webhook calls to make first. The plan has no other content then.
+  public private(set) var pendingCalls: WebhookCalls?
   /// The encoded object, also in a dry run. It is set only for custom resources and partial updates.
   var stored: Bytes?
   /// Whether `object` lacks fields that `stored` has.
@@ -56,14 +53,9 @@ public struct WritePlan: Sendable {
     completionSchema = target.responseSchema
   }
 
-  init(awaiting calls: [WebhookCall]) {
+  init(awaiting calls: WebhookCalls) {
     self.init(.none, response: .null)
-    self.calls = calls
-  }
-
-  init(awaiting conversion: ConversionCall) {
-    self.init(.none, response: .null)
-    self.conversion = conversion
+    pendingCalls = calls
   }
 
   /// Creates a plan whose response is a successful `Status`.

@@ -10,7 +10,7 @@ extension WriteRequest {
   var namespace: ByteString? { target.namespace }
 
   /// Whether the write stores recomputed usage in a ResourceQuota's status.
-  public var isQuotaRecount: Bool { quotaCounter != nil }
+  var isQuotaRecount: Bool { quotaCounter != nil }
 
   /// Returns the namespace whose quotas may apply, or nil if none do. `exists` tells whether the object is stored.
   public func quotaNamespace(exists: Bool) -> ByteString? {

@@ -10,8 +10,8 @@ public import Serialization
 
 /// A request that creates, updates or deletes an object.
 ///
-/// It does no I/O. The caller reads the records at `key` and `requiredKeys`, calls `plan`, and commits the plan if
-/// those records are unchanged. On a conflict, the caller plans again with the newer records.
+/// It does no I/O: `plan` computes the change from the records at `key` and `requiredKeys`. A `WriteMachine` takes
+/// the request from there to its commit.
 public struct WriteRequest: Sendable {
   public enum Verb: Hashable, Sendable {
     /// Creates an object, or a pod's `binding` or `eviction`.
@@ -46,8 +46,8 @@ public struct WriteRequest: Sendable {
   public var settings = AdmissionSettings()
   public var policies = AdmissionPolicies()
   public var policyAuthorizer: PolicyAuthorizer?
-  /// The namespace's quotas; nil if none applies. The caller must read them again for each plan.
-  public var quotas: NamespaceQuotas?
+  /// The namespace's quotas; nil if none applies.
+  var quotas: NamespaceQuotas?
   /// Computes the usage if this write is a quota recount; otherwise nil.
   public var quotaCounter: QuotaCounter?
   /// Whether this is the API server's own cleanup, which bypasses admission policies and webhooks.
@@ -68,7 +68,7 @@ public struct WriteRequest: Sendable {
   var decodesWholeObject = false
   /// The number of conflicts so far. Concurrent Service deletions all update the NodePort bitmap, so after
   /// `conflictsMax` conflicts a deletion leaves it for the next allocation to correct.
-  public var conflictCount = 0
+  public internal(set) var conflictCount = 0
   private static let conflictsMax = 2
   private var replies: [WebhookReply] = []
   private var conversions: [ConversionReply] = []
@@ -179,7 +179,7 @@ public struct WriteRequest: Sendable {
   }
 
   /// Generates another name after a collision. Returns false if the name was not generated.
-  public mutating func rename(at stamp: RequestStamp) -> Bool {
+  mutating func rename(at stamp: RequestStamp) -> Bool {
     guard let generateName else { return false }
     target.stamp = stamp
     target.name = Self.name(generateName, stamp)
@@ -192,11 +192,14 @@ public struct WriteRequest: Sendable {
   }
 
   /// Whether an object that is too large can be written without `managedFields`. Server-side apply depends on them.
-  public var canDropManagedFields: Bool {
+  var canDropManagedFields: Bool {
     verb != .delete && patch?.kind != .apply && !target.dropsManagedFields
   }
 
-  public mutating func dropManagedFields() { target.dropsManagedFields = true }
+  var dropsManagedFields: Bool {
+    get { target.dropsManagedFields }
+    set { target.dropsManagedFields = newValue }
+  }
 
   private static func name(_ start: ByteString, _ stamp: RequestStamp) -> ByteString {
     // The name with its suffix must fit in a 63-byte DNS label.
@@ -209,7 +212,7 @@ public struct WriteRequest: Sendable {
   }
 
   /// Whether the object is written even without a change, if it is not encrypted with the current key. Clients rotate keys so.
-  public var reencrypts: Bool { (verb == .update || verb == .patch) && !target.options.isDryRun }
+  var reencrypts: Bool { (verb == .update || verb == .patch) && !target.options.isDryRun }
 
   /// Whether this deletion also removes an object that cannot be decrypted or decoded.
   public var ignoresReadError: Bool { verb == .delete && target.options.ignoresReadError }
@@ -221,11 +224,13 @@ public struct WriteRequest: Sendable {
 
   /// Whether a full store must accept the write so that a deletion can finish: a deletion sets `deletionTimestamp`,
   /// clients remove finalizers, and the garbage collector removes owner references.
-  public func isPartOfDeletion(of record: StoredRecord?) -> Bool {
+  func isPartOfDeletion(of record: StoredRecord?) -> Bool {
     guard let record else { return false }
-    return verb == .delete || subresource == "eviction" || isByController
+    return isDeletion || isByController
       || read(record)?[path: "metadata", "deletionTimestamp"]?.string != nil
   }
+
+  var isDeletion: Bool { verb == .delete || subresource == "eviction" }
 
   private var isService: Bool { target.type.strategy.traits.allocatesAddresses }
 
@@ -233,9 +238,12 @@ public struct WriteRequest: Sendable {
   public var needsAllocator: Bool { isService && subresource == nil && verb != .delete }
 
   /// Adds the replies to a plan's webhook calls. If the object changes, the next plan calls the webhooks again.
-  public mutating func addReplies(_ replies: [WebhookReply]) { self.replies += replies }
-
-  public mutating func addReply(_ reply: ConversionReply) { conversions.append(reply) }
+  mutating func add(_ replies: WebhookReplies) {
+    switch replies {
+    case .admission(let replies): self.replies += replies
+    case .conversion(let reply): conversions.append(reply)
+    }
+  }
 
   /// Plans the write, or throws the error to return to the client. It uses the current
   /// `WorkBudget`, or else one of its own.
@@ -272,7 +280,7 @@ public struct WriteRequest: Sendable {
       return try write.target.readBack(plan, subresource: subresource, isDeletion: verb == .delete)
     }
     // Discard a plan that was made while a webhook conversion was still pending.
-    if let call = conversions.pendingCall { return WritePlan(awaiting: call) }
+    if let call = conversions.pendingCall { return WritePlan(awaiting: .conversion(call)) }
     if let refusal = conversions.failure { throw refusal }
     return try plan.get()
   }
@@ -302,7 +310,9 @@ public struct WriteRequest: Sendable {
       plan.warnings += dispatcher.warnings
       return plan
     } catch {
-      if !dispatcher.pendingCalls.isEmpty { return WritePlan(awaiting: dispatcher.pendingCalls) }
+      if !dispatcher.pendingCalls.isEmpty {
+        return WritePlan(awaiting: .admission(dispatcher.pendingCalls))
+      }
       var error = error
       error.warnings += dispatcher.warnings
       throw error

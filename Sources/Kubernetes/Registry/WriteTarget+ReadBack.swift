@@ -11,7 +11,7 @@ extension WriteTarget {
   func readBack(
     _ plan: WritePlan, subresource: ByteString?, isDeletion: Bool
   ) throws(APIError) -> WritePlan {
-    guard type.isCustom, plan.calls.isEmpty else { return plan }
+    guard type.isCustom, plan.pendingCalls == nil else { return plan }
     var shown = plan
     try shown.mapObject { (object: Value) throws(APIError) in
       // A deletion operates on the stored version.

@@ -2,6 +2,8 @@ import Documents
 import Foundation
 import MVCC
 import Primitives
+import Registry
+import Requests
 import TestSupport
 import Testing
 
@@ -156,13 +158,18 @@ struct CRDLifecycleTests {
     let kinds = try server.api.context.kinds.refresh()
     let type = try #require(kinds.table.type(group: "example.org", plural: "safes"))
     let crd = try #require(kinds.crd(of: type))
-    for isCurrent in [true, false] {
-      var transaction = TransactionOperation()
-      transaction.comparisons = [crd.comparison]
-      transaction.success = [.put(PutOperation(key: Array("\(isCurrent)".utf8), value: []))]
-      try await server.applyCommand(.transaction(transaction))
-      #expect(server.has("\(isCurrent)") == isCurrent)
-      try await Safes.change(to: Safes.versions(["old", "new"]), on: server)
+    let context = server.api.context
+    for (name, isCurrent) in [("before", true), ("after", false)] {
+      let write = try WriteRequest(
+        .create, type: type, version: type.versions[0], namespace: nil, name: "",
+        body: try Value(json: Bytes(Safes.object(name).utf8)), kinds: kinds.table, at: .now)
+      let transaction = ObjectTransaction(
+        write, of: type, definedBy: crd, in: context, on: .init(context))
+      await withCheckedContinuation { continuation in transaction.admit { continuation.resume() } }
+      if !isCurrent { try await Safes.change(to: Safes.versions(["old", "new"]), on: server) }
+      await withCheckedContinuation { continuation in transaction.commit { continuation.resume() } }
+      #expect((server.value(write.key) != nil) == isCurrent)
+      #expect(isCurrent || transaction.outcome.map(\.revision) == .failure(.crdChanged))
     }
     await server.stop()
   }

@@ -35,7 +35,10 @@ struct WebhookClientTests {
       body: .object(["metadata": .object(["name": "n"])]), kinds: .kubernetes,
       at: RequestStamp(seconds: 1_800_000_000, random: 1))
     write.policies = AdmissionPolicies().updated(found.records.map(StoredRecord.init))
-    return try #require(try write.plan(nil).calls.first)
+    guard case .admission(let calls)? = try write.plan(nil).pendingCalls else {
+      throw HarnessError("the plan calls no webhook")
+    }
+    return calls[0]
   }
 
   @Test("are not made for objects that are deleted with their CRD")

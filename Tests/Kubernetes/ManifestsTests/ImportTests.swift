@@ -316,6 +316,7 @@ struct ImportTests {
       state.beforePut = { state, key in
         guard let record = state.records[key] else { return }
         state.set(key, record.value)
+        state.seconds += 8
       }
     }
     let (lines, summary) = try await importing(Self.configMap, into: store)

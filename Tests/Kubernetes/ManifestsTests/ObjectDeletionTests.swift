@@ -29,7 +29,7 @@ struct ObjectDeletionTests {
   }
 
   private func deletion(_ store: FakeStore) -> ObjectDeletion<FakeStore> {
-    ObjectDeletion(in: store, now: { Self.now })
+    ObjectDeletion(in: store, now: { Self.now + store.state.withLock(\.seconds) })
   }
 
   private func type(_ name: ByteString) throws -> ResourceType {
@@ -178,11 +178,25 @@ struct ObjectDeletionTests {
     let plain = Self.typed(#"{"metadata":{"name":"b"}}"#, key)
     store.state.withLock {
       $0.set(Bytes(key.utf8), plain)
-      $0.beforePut = { state, key in state.set(key, plain) }
+      $0.beforePut = { state, key in
+        state.set(key, plain)
+        state.seconds += 8
+      }
     }
     let outcome = try await deletion(store).delete(type("cm"), namespace: "a", name: "b")
     #expect(outcome == .rejected("others changed it 8 times meanwhile; try again"))
     #expect(store.keys == [key])
+  }
+
+  @Test("an object above the request limit is marked for its finalizers")
+  func oversized() async throws {
+    let data = ByteString(repeating: "x", count: ProtocolLimits.requestBytes)
+    let store = store(
+      "/registry/configmaps/a/b",
+      #"{"data":{"k":"\#(data)"},"metadata":{"finalizers":["x.io/y"],"name":"b"}}"#)
+    #expect(
+      try await deletion(store).delete(type("cm"), namespace: "a", name: "b")
+        == .held(finalizers: ["x.io/y"]))
   }
 
   @Test("an unreadable object is deleted only by force")

@@ -23,6 +23,8 @@ final class FakeStore: WritableObjectStore {
     var records: [Bytes: StoredRecord] = [:]
     var revision: Int64 = 1
     var puts = 0
+    /// How far the clock of an import has advanced.
+    var seconds: Int64 = 0
     /// Requests that read records.
     var reads = 0
     /// Called before each put. It may change the store like a concurrent writer.
@@ -103,6 +105,13 @@ final class FakeStore: WritableObjectStore {
   }
 
   func commit(_ transaction: RecordTransaction) async throws(StoreFailure) -> WriteOutcome {
+    if !transaction.isBatch,
+      transaction.writes.contains(where: { $0.value?.count ?? 0 > requestBytes })
+    {
+      var failure = StoreFailure("request is too large", isFinal: false)
+      failure.isRequestTooLarge = true
+      throw failure
+    }
     let key = transaction.conditions[0].key
     let (outcome, failure) = state.withLock { state -> (WriteOutcome, StoreFailure?) in
       state.puts += 1
@@ -157,7 +166,7 @@ func importing(
 ) async throws -> (lines: [ByteString], summary: ByteString) {
   let numbers = Mutex(SplitMix64(seed: 7))
   var manifests = ManifestImport(
-    into: store, options: options, now: { now },
+    into: store, options: options, now: { now + store.state.withLock(\.seconds) },
     random: { numbers.withLock { $0.next() } })
   var lines: [ByteString] = []
   let summary = try await manifests.run(texts.map { MemoryFile($0) }) { event in

@@ -12,7 +12,7 @@ import Testing
 @testable import Serialization
 
 /// An in-memory store for controllers.
-struct MemoryStore: StoreView {
+struct MemoryStore: StoreView, MemoryDriver {
   var kinds = ResourceTable.kubernetes
   private(set) var records: [Bytes: StoredRecord] = [:]
   private var keys: [Bytes] = []
@@ -76,8 +76,7 @@ struct MemoryStore: StoreView {
   /// The revision up to which the changes have been taken.
   var takenRevision: Revision { Revision(revision - Int64(changes.count)) }
 
-  /// Plans a write, and applies it.
-  mutating func applyCommand(_ write: WriteRequest) throws(APIError) -> Value {
+  func records(for write: WriteRequest) -> WriteMachine.Records {
     var others: [Bytes: StoredRecord] = [:]
     for need in write.requiredKeys {
       if need.last == UInt8(ascii: "/") {
@@ -87,22 +86,26 @@ struct MemoryStore: StoreView {
         others[need] = records[need]
       }
     }
-    let allocator = write.needsAllocator ? ServiceAllocator(ranges: ["10.0.0.0/16"]) : nil
-    var write = write
-    if write.quotaNamespace(exists: records[write.key] != nil) != nil {
-      write.quotas = try? NamespaceQuotas(
+    var found = WriteMachine.Records(current: records[write.key], others: others)
+    if write.needsAllocator { found.allocator = ServiceAllocator(ranges: ["10.0.0.0/16"]) }
+    if write.quotaNamespace(exists: found.current != nil) != nil {
+      found.quotas = try? NamespaceQuotas(
         for: write, in: self, hasController: countsQuotas, at: RequestStamp(seconds: 0, random: 0))
     }
-    let plan = try write.plan(records[write.key], others, allocator: allocator)
-    for related in plan.related where plan.change != .none {
-      if related.value != nil || related.isRemoved { put(related.key, related.value) }
+    return found
+  }
+
+  /// Writes the object's own record last, so that its revision is the store's.
+  mutating func commit(_ transaction: RecordTransaction) -> WriteMachine.Event {
+    for (key, value) in transaction.writes.dropFirst() + transaction.writes.prefix(1) {
+      put(key, value)
     }
-    switch plan.change {
-    case .write(let bytes): put(write.key, bytes)
-    case .delete: put(write.key, nil)
-    case .none: break
-    }
-    let received = plan.response(at: Revision(revision))
+    return .committed(Revision(revision))
+  }
+
+  /// Plans a write, and applies it.
+  mutating func applyCommand(_ write: WriteRequest) throws(APIError) -> Value {
+    let received = try execute(write).plan.response(at: Revision(revision))
     if write.key.starts(with: ResourceType.customResourceDefinitions.prefix()) { readKinds() }
     return received
   }

@@ -114,7 +114,7 @@ extension ConversionTests {
     var write = try WriteRequest(
       .patch, type: Self.type, version: "v2", namespace: "default", name: "c", patch: patch,
       kinds: Self.kinds, at: RequestStamp(seconds: 0, random: 1))
-    #expect(try write.plan(record).conversion != nil)
+    #expect(try write.plan(record).pendingCalls != nil)
     write.keepsVersion = true
     let plan = try write.plan(record)
     guard case .write(let bytes) = plan.change else {

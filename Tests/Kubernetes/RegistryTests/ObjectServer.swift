@@ -12,7 +12,7 @@ import Testing
 @testable import Serialization
 
 /// The API's write path on an in-memory store, without HTTP.
-struct ObjectServer {
+struct ObjectServer: MemoryDriver {
   struct Request {
     var method: ByteString
     /// The path with its query, as in a URL.
@@ -223,48 +223,7 @@ struct ObjectServer {
     write.policyAuthorizer = { [roles] in (roles.allows($0, to: $1), roles.reason(for: $0, of: $1))
     }
     write.auditAnnotations = auditAnnotations
-    var others: [Bytes: StoredRecord] = [:]
-    for need in write.requiredKeys {
-      for (key, record) in records
-      where key == need || need.last == UInt8(ascii: "/") && key.starts(with: need) {
-        others[key] = record
-      }
-    }
-    for key in allocator.rangeKeys {
-      allocator.rangeStates[key] = .changed(at: records[key]?.modRevision ?? .zero)
-    }
-    for (key, record) in records where key.starts(with: ServiceAllocator.addressPrefix) {
-      allocator.update(address: record)
-    }
-    allocator.retainAddresses(at: Set(records.keys))
-    // Members read the allocations only for requests that may allocate.
-    let allocator = write.needsAllocator ? allocator : nil
-    var plan = try write.plan(records[write.key], others, allocator: allocator)
-    while !plan.calls.isEmpty || plan.conversion != nil {
-      if let call = plan.conversion {
-        write.addReply(ConversionReply(conversion(call), to: call))
-      } else {
-        write.addReplies(plan.calls.map { WebhookReply(webhook($0), to: $0) })
-      }
-      plan = try write.plan(records[write.key], others, allocator: allocator)
-    }
-    if plan.change != .none { revision += 1 }
-    for related in plan.related {
-      let state = RecordState.changed(at: records[related.key]?.modRevision ?? .zero)
-      precondition(related.state == nil || related.state == state)
-      if plan.change == .none { continue }
-      if related.isRemoved { records[related.key] = nil }
-      guard let value = related.value else { continue }
-      records[related.key] = StoredRecord(
-        key: related.key, value: value, modRevision: Revision(revision))
-    }
-    switch plan.change {
-    case .write(let bytes):
-      records[write.key] = StoredRecord(
-        key: write.key, value: bytes, modRevision: Revision(revision))
-    case .delete: records[write.key] = nil
-    case .none: break
-    }
+    let plan = try execute(write).plan
     let received = plan.response(at: Revision(revision))
     // Servers encode the response from the bytes that they have written.
     let (body, expected) = (
@@ -292,6 +251,42 @@ struct ObjectServer {
   }
 
   // MARK: The store
+
+  mutating func records(for write: WriteRequest) -> WriteMachine.Records {
+    let keys = write.requiredKeys
+    let others = records.filter { key, _ in
+      keys.contains { key == $0 || $0.last == UInt8(ascii: "/") && key.starts(with: $0) }
+    }
+    var found = WriteMachine.Records(current: records[write.key], others: others)
+    // Members read the allocations only for requests that may allocate.
+    guard write.needsAllocator else { return found }
+    for key in allocator.rangeKeys {
+      allocator.rangeStates[key] = .changed(at: records[key]?.modRevision ?? .zero)
+    }
+    for (key, record) in records where key.starts(with: ServiceAllocator.addressPrefix) {
+      allocator.update(address: record)
+    }
+    allocator.retainAddresses(at: Set(records.keys))
+    found.allocator = allocator
+    return found
+  }
+
+  func replies(to calls: WebhookCalls) -> WebhookReplies {
+    calls.replies(admission: webhook, conversion: conversion)
+  }
+
+  mutating func commit(_ transaction: RecordTransaction) -> WriteMachine.Event {
+    for (key, state) in transaction.conditions {
+      #expect(state == .changed(at: records[key]?.modRevision ?? .zero))
+    }
+    revision += 1
+    for (key, value) in transaction.writes {
+      records[key] = value.map {
+        StoredRecord(key: key, value: $0, modRevision: Revision(revision))
+      }
+    }
+    return .committed(Revision(revision))
+  }
 
   /// Stores an object unchanged, at its own resource version.
   mutating func put(_ object: Value) throws {

@@ -307,10 +307,17 @@ extension WebhookTests {
     var record = try #require(server.records[write.key])
     let calls = try write.plan(record).calls
     #expect(calls.count == 1)
-    write.addReplies(calls.map { WebhookReply(Self.received($0, #""allowed": true"#), to: $0) })
+    write.add(
+      .admission(calls.map { WebhookReply(Self.received($0, #""allowed": true"#), to: $0) }))
     #expect(try write.plan(record).calls.isEmpty)
     record.modRevision = Revision(9_999)
     let others = try write.plan(record).calls
     #expect(others.count == 1 && others.first?.uid != calls.first?.uid)
+  }
+}
+
+extension WritePlan {
+  fileprivate var calls: [WebhookCall] {
+    if case .admission(let calls)? = pendingCalls { calls } else { [] }
   }
 }

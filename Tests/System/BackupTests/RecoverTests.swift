@@ -120,6 +120,33 @@ struct RecoverTests {
   }
 
   @Test(
+    "a ConfigMap that fits only without managedFields can be validated, applied and recovered",
+    .release, arguments: [4_200, 5_600])
+  func largeObject(keys: Int) async throws {
+    let cluster = try ArchivingCluster(kubernetes: true)
+    try await cluster.start()
+    let file = cluster.folder.path + "/large.json"
+    let data = (0..<keys).map { #""\#($0)\#(String(repeating: "k", count: 196))": "v""# }
+    try """
+    {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "large"},
+     "data": {\(data.joined(separator: ", "))}}
+    """.write(toFile: file, atomically: false, encoding: .utf8)
+    try await control(["validate", "-f", file])
+
+    try await cluster.kubectl("create -f \(file)")
+    let stored = try await cluster.kubectl("get configmap large -o jsonpath={.data}")
+    for command in [
+      ["kube", "recover", "configmap/large", "-n", "default", "--yes"], ["apply", "-f", file],
+      ["apply", "--atomic", "-f", file],
+    ] {
+      try await cluster.kubectl("delete configmap large")
+      try await control(cluster.endpoints + command)
+      let isEqual = try await cluster.kubectl("get configmap large -o jsonpath={.data}") == stored
+      #expect(isEqual, "\(command)")
+    }
+  }
+
+  @Test(
     "each of several objects returns as it was before its own deletion", .release,
     arguments: [false, true])
   func several(fromSnapshot: Bool) async throws {

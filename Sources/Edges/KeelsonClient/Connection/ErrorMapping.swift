@@ -76,4 +76,7 @@ extension KeelsonError {
 
   /// Whether a member rejected the request because of its own state, without executing it.
   var isRefusal: Bool { Self.refusals.contains(message) }
+
+  /// Whether the request exceeded the server's `--max-request-bytes`. The protocol has no code for that.
+  package var isRequestTooLarge: Bool { message == "etcdserver: request is too large" }
 }

@@ -17,6 +17,8 @@ final class MemberObjectStore: WritableObjectStore {
 
   init(_ context: KubernetesContext) { self.context = context }
 
+  var requestBytes: Int { context.member.configuration.requestBytes }
+
   var failure: APIError? { error.withLock { $0 } }
 
   /// Makes all further reads and commits fail. Thread-safe.

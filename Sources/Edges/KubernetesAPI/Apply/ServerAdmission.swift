@@ -44,11 +44,33 @@ struct ServerAdmission: WriteAdmission {
     }
   }
 
-  func plan(
-    _ write: ObjectWrite, _ current: StoredRecord?, _ others: [Bytes: StoredRecord],
-    allocator: ServiceAllocator?
-  ) async throws(APIError) -> WritePlan {
+  func prepare(
+    _ request: inout WriteRequest, _ records: inout WriteMachine.Records
+  ) async throws(APIError) {
     try apply.store.checkIsRunning()
+    request.settings = context.options.admission
+    request.policyAuthorizer = context.policyAuthorizer
+    request.lookUp = { [store = context.store] key, limit throws(APIError) in
+      try store.readPage(at: key, limit: limit)
+    }
+    request.auditAnnotations = apply.audit.map { _ in AuditAnnotations() }
+    if !user.isAdministrator {
+      // The checks for escalation read further records and kinds.
+      request.authorizer = nil
+      let known = request.requiredKeys
+      request.authorizer = StagedRoles(apply.authorizer ?? context.authorizer, staged)
+      let further = request.requiredKeys.filter { !known.contains($0) }
+      do throws(StoreFailure) {
+        for record in try await staged.records(at: further) { records.others[record.key] = record }
+      } catch { throw .unavailable(error.message) }
+      if request.needsKinds { request.kinds = kinds(adding: request.kinds) }
+    }
+    records.quotas = try quotas(for: request, exists: records.current != nil)
+  }
+
+  func supervise(
+    _ write: ObjectWrite, exists: Bool, _ makePlan: () throws(APIError) -> WritePlan
+  ) throws(APIError) -> WritePlan {
     let (type, version) = (write.object.type, write.object.version)
     let isServed =
       type.isCustom
@@ -58,31 +80,11 @@ struct ServerAdmission: WriteAdmission {
       throw .badRequest("\(type.apiVersion(version)) \(type.plural) are not served")
     }
 
-    var request = write.request
-    request.settings = context.options.admission
-    request.policyAuthorizer = context.policyAuthorizer
-    request.auditAnnotations = apply.audit.map { _ in AuditAnnotations() }
-    request.lookUp = { [store = context.store] key, limit throws(APIError) in
-      try store.readPage(at: key, limit: limit)
-    }
-    var others = others
-    if !user.isAdministrator {
-      request.authorizer = StagedRoles(apply.authorizer ?? context.authorizer, staged)
-      // The checks for escalation read further records and kinds.
-      let known = write.request.requiredKeys
-      let further = request.requiredKeys.filter { !known.contains($0) }
-      do throws(StoreFailure) {
-        for record in try await staged.records(at: further) { others[record.key] = record }
-        if request.needsKinds { request.kinds = kinds(adding: request.kinds) }
-      } catch { throw .unavailable(error.message) }
-    }
-
-    let verb = write.body == nil ? "delete" : current == nil ? "create" : "patch"
+    let verb = write.body == nil ? "delete" : exists ? "patch" : "create"
     let access = attributes(verb, write.object)
     if (try? apply.check(access)) == nil {
       // kubectl sends no patch for an unchanged object, and so needs no right to.
-      if verb == "patch", let plan = try? request.plan(current, others, allocator: allocator),
-        plan.change == .none, plan.calls.isEmpty, plan.conversion == nil
+      if verb == "patch", let plan = try? makePlan(), plan.change == .none, plan.pendingCalls == nil
       {
         try apply.audit?.record(write, attributes("get", write.object), .success(plan), nil)
         return plan
@@ -90,60 +92,28 @@ struct ServerAdmission: WriteAdmission {
       try authorize(verb, write.object)
     }
 
-    let outcome: Result<WritePlan, APIError>
-    do throws(APIError) {
-      outcome = .success(try await admit(request, current, others, allocator))
-    } catch { outcome = .failure(error) }
-    let isUnchanged = (try? outcome.get().change == .none) == true
+    let outcome = Result(catching: makePlan)
+    let plan = try? outcome.get()
+    // A write that waits for webhooks is audited with its next plan.
+    if let plan, plan.pendingCalls != nil { return plan }
     try apply.audit?.record(
-      write, isUnchanged ? attributes("get", write.object) : access, outcome,
-      request.auditAnnotations)
+      write, plan?.change == WritePlan.Change.none ? attributes("get", write.object) : access,
+      outcome,
+      write.request.auditAnnotations)
     return try outcome.get()
+  }
+
+  func makeWebhookCaller() -> WebhookCaller {
+    { [session = WebhookSession(context.webhooks)] calls in
+      await withCheckedContinuation { continuation in
+        session.call(calls) { continuation.resume(returning: $0) }
+      }
+    }
   }
 
   /// Returns the served kinds, with those that the input defines.
   private func kinds(adding planned: ResourceTable) -> ResourceTable {
     planned.types.last?.isCustom == true ? planned : served
-  }
-
-  /// Plans a write, and again with the response of each webhook that it needs.
-  private func admit(
-    _ request: WriteRequest, _ current: StoredRecord?, _ others: [Bytes: StoredRecord],
-    _ allocator: ServiceAllocator?
-  ) async throws(APIError) -> WritePlan {
-    var request = request
-    let deadline = ContinuousClock.now + .seconds(KubernetesLimits.webhookSeconds)
-    let (webhooks, memory) = (context.webhooks, context.webhooks.share())
-    while true {
-      request.quotas = try quotas(for: request, exists: current != nil)
-      let plan = try request.plan(current, others, allocator: allocator)
-      if plan.calls.isEmpty, plan.conversion == nil { return plan }
-
-      let seconds = (deadline - .now) / .seconds(1)
-      guard seconds > 0 else { throw .requestTimeout }
-      if let call = plan.conversion {
-        request.addReply(
-          try await reply { done throws(APIError) in
-            try webhooks.invoke(call, seconds: seconds, holding: memory, completion: done)
-          })
-      } else {
-        request.addReplies(
-          try await reply { done throws(APIError) in
-            try webhooks.invoke(plan.calls, seconds: seconds, holding: memory, completion: done)
-          })
-      }
-    }
-  }
-
-  private func reply<Reply: Sendable>(
-    to call: (@escaping @Sendable (Result<Reply, APIError>) -> Void) throws(APIError) -> Void
-  ) async throws(APIError) -> Reply {
-    let result: Result<Reply, APIError> = await withCheckedContinuation { continuation in
-      do throws(APIError) { try call { continuation.resume(returning: $0) } } catch {
-        continuation.resume(returning: .failure(error))
-      }
-    }
-    return try result.get()
   }
 
   /// Reads the quotas with what the plan has charged so far.

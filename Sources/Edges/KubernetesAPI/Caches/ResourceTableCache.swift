@@ -5,6 +5,7 @@ internal import Kinds
 internal import MVCC
 internal import Member
 internal import Primitives
+internal import Registry
 internal import Serialization
 internal import Synchronization
 

@@ -4,6 +4,7 @@ internal import Encoding
 internal import HTTPTransport
 internal import MVCC
 internal import Primitives
+internal import Registry
 internal import Requests
 internal import Serialization
 

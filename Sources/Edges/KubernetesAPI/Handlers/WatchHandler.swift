@@ -4,6 +4,7 @@ internal import HTTPTransport
 internal import MVCC
 internal import Member
 internal import Primitives
+internal import Registry
 internal import Requests
 
 /// Serves `watch`: the initial objects, if requested, and then each change.

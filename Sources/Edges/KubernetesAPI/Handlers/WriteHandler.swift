@@ -83,14 +83,14 @@ struct WriteHandler {
   }
 
   func encode() throws(APIError) {
-    let (plan, revision) = try transaction.outcome.mapError { error in
+    let done = try transaction.outcome.mapError { error in
       var error = error
       error.warnings = warnings + error.warnings
       return error
     }.get()
     let encoder = ResponseEncoder(type, version: version, form: call.form)
-    let body = try encoder.responseBody(plan, at: revision)
-    call.respond(plan.status, body, warnings: warnings + plan.warnings)
+    let body = try encoder.responseBody(done.plan, at: done.revision)
+    call.respond(done.plan.status, body, warnings: warnings + done.plan.warnings)
   }
 }
 

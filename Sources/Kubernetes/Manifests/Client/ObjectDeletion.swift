@@ -46,12 +46,12 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
     do throws(WriteFailure) {
       let object = ObjectReference(type, namespace: namespace, name: name)
       let write = ObjectWrite(request: try await request(object), object: object)
-      let done = try await DirectWriter(store: store).execute(write, replacing: .record(record))
+      let done = try await ObjectWriter(store, checksCRDs: false, now: now)
+        .execute(write, replacing: .found(record))
       return Self.outcome(of: done.plan, type)
     } catch {
       switch error {
       case .store(let failure): throw failure
-      case .tooManyConflicts: return .rejected(error.explanation)
       case .rejected(let error):
         return error.reason == "NotFound" ? .absent : .rejected(error.explanation)
       case .unreadable(let record): return try await deleteUnreadable(record)
@@ -112,7 +112,7 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
     let outcome = try await store.commit(
       RecordTransaction(record.key, changedAt: record.modRevision, value: nil))
     if case .written = outcome { return .deleted }
-    return .rejected(WriteFailure.tooManyConflicts(times: 1).explanation)
+    return .rejected("another client has changed it meanwhile; try again")
   }
 }
 

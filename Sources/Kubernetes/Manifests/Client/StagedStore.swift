@@ -175,13 +175,12 @@ package final class StagedStore: WritableObjectStore {
 
   // MARK: Writing
 
+  package var requestBytes: Int { base?.requestBytes ?? ProtocolLimits.requestBytes }
+
   package func commit(_ transaction: RecordTransaction) async throws(StoreFailure) -> WriteOutcome {
     let keys = transaction.conditions.map(\.key) + transaction.writes.map(\.key)
     try await load(keys)
     for case (let key, let value?) in transaction.writes {
-      guard key.count + value.count <= ProtocolLimits.requestBytes else {
-        throw StoreFailure("etcdserver: request is too large", isFinal: false)
-      }
       try await base?.checkWriting(value, at: key)
     }
 

@@ -3,6 +3,9 @@ public import Registry
 public import Serialization
 
 public protocol WritableObjectStore: ObjectStore {
+  /// The store's `--max-request-bytes`, as far as the client knows it.
+  var requestBytes: Int { get }
+
   /// Returns the latest records at some keys. A key that ends with a slash is a prefix.
   func records(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord]
 
@@ -14,7 +17,22 @@ public protocol WritableObjectStore: ObjectStore {
 }
 
 extension WritableObjectStore {
+  public var requestBytes: Int { ProtocolLimits.requestBytes }
+
   public func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {}
+
+  /// Commits a transaction that may hold an object above the request limit. Earlier releases stored
+  /// such objects, and only a batch can write them.
+  package func commit(oversized transaction: RecordTransaction) async throws(StoreFailure)
+    -> WriteOutcome
+  {
+    do throws(StoreFailure) { return try await commit(transaction) } catch {
+      guard error.isRequestTooLarge else { throw error }
+      var batch = transaction
+      batch.isBatch = true
+      return try await commit(batch)
+    }
+  }
 }
 
 public enum WriteOutcome: Hashable, Sendable {

@@ -4,7 +4,7 @@ package import Documents
 package import Primitives
 package import Registry
 internal import Requests
-package import Serialization
+internal import Serialization
 
 /// An object's identity, and the API version in which it is written.
 package struct ObjectReference: Hashable, Sendable {
@@ -34,18 +34,6 @@ package struct ObjectWrite: Sendable {
   package var body: Value?
   /// Decides, for every plan that would change a stored object, whether to go through with it.
   var confirm: (@Sendable (WritePlan, StoredRecord) throws(APIError) -> Bool)?
-
-  /// Plans the write. See `WriteRequest.plan` for the parameters.
-  func plan(
-    _ current: StoredRecord?, _ others: [Bytes: StoredRecord], allocator: ServiceAllocator? = nil,
-    by admission: any WriteAdmission
-  ) async throws(APIError) -> WritePlan {
-    var plan = try await admission.plan(self, current, others, allocator: allocator)
-    if let confirm, let current, plan.change != .none, try !confirm(plan, current) {
-      plan.change = .none
-    }
-    return plan
-  }
 }
 
 /// What differs between a write by keelsonctl and one by an API server: the user, RBAC, webhooks
@@ -60,12 +48,20 @@ package protocol WriteAdmission: Sendable {
   /// Throws unless the user may use a verb.
   func authorize(_ verb: ByteString, _ object: ObjectReference) throws(APIError)
 
-  /// Authorizes and admits a write, and returns a plan that waits for no webhook.
-  func plan(
-    _ write: ObjectWrite, _ current: StoredRecord?, _ others: [Bytes: StoredRecord],
-    allocator: ServiceAllocator?
-  ) async throws(APIError) -> WritePlan
+  /// Adds what only this admission knows to a request and its records, before each plan.
+  func prepare(_ request: inout WriteRequest, _ records: inout WriteMachine.Records)
+    async throws(APIError)
+
+  /// Authorizes a write, plans it with `makePlan`, and audits the outcome.
+  func supervise(
+    _ write: ObjectWrite, exists: Bool, _ makePlan: () throws(APIError) -> WritePlan
+  ) throws(APIError) -> WritePlan
+
+  /// Returns the function that calls the webhooks of one write.
+  func makeWebhookCaller() -> WebhookCaller
 }
+
+package typealias WebhookCaller = @Sendable (WebhookCalls) async -> Result<WebhookReplies, APIError>
 
 /// The admission of a client that writes to the store itself, and so is an administrator.
 package struct DirectAdmission: WriteAdmission {
@@ -79,28 +75,30 @@ package struct DirectAdmission: WriteAdmission {
 
   package func authorize(_ verb: ByteString, _ object: ObjectReference) {}
 
-  /// Treats every webhook call as failed, because only API servers call webhooks.
-  package func plan(
-    _ write: ObjectWrite, _ current: StoredRecord?, _ others: [Bytes: StoredRecord],
-    allocator: ServiceAllocator?
-  ) async throws(APIError) -> WritePlan {
-    var (request, others) = (write.request, others)
+  package func prepare(
+    _ request: inout WriteRequest, _ records: inout WriteMachine.Records
+  ) async throws(APIError) {
     do throws(StoreFailure) {
       for record in try await parameters?.records(at: request.requiredKeys) ?? []
-      where others[record.key] == nil { others[record.key] = record }
+      where records.others[record.key] == nil { records.others[record.key] = record }
     } catch { throw .internalError(error.message) }
-
-    while true {
-      let plan = try request.plan(current, others, allocator: allocator)
-      let response = WebhookResponse.none(
-        "only members that serve the Kubernetes API call webhooks: use kubectl")
-      if let conversion = plan.conversion {
-        request.addReply(ConversionReply(response, to: conversion))
-      } else if plan.calls.isEmpty {
-        return plan
-      } else {
-        request.addReplies(plan.calls.map { WebhookReply(response, to: $0) })
-      }
-    }
   }
+
+  package func supervise(
+    _ write: ObjectWrite, exists: Bool, _ makePlan: () throws(APIError) -> WritePlan
+  ) throws(APIError) -> WritePlan {
+    try makePlan()
+  }
+
+  /// Treats every webhook call as failed, because only API servers call webhooks.
+  package func makeWebhookCaller() -> WebhookCaller {
+    let failure = WebhookResponse.none(
+      "only members that serve the Kubernetes API call webhooks: use kubectl")
+    return { .success($0.replies(admission: { _ in failure }, conversion: { _ in failure })) }
+  }
+}
+
+extension UserInfo {
+  /// The user of direct writes. A client with write access to the whole store is effectively an administrator.
+  static let storeAdministrator = administrator("kubernetes-admin")
 }

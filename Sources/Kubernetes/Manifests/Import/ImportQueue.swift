@@ -31,11 +31,7 @@ struct ImportQueue {
     var others: [Bytes: StoredRecord]
   }
 
-  enum Finished: Sendable {
-    case completed([(Ticket, Outcome)])
-    /// A Service that is ready to be planned.
-    case needsAllocation(Ticket, ServiceWriter.Service)
-  }
+  typealias Finished = [(ticket: Ticket, outcome: Outcome)]
 
   private let objects: ObjectImport
   private let concurrency: Int
@@ -69,13 +65,13 @@ struct ImportQueue {
       || busy.contains(manifest.key)
   }
 
-  /// Adds an object to the batch, and starts the batch once it is full.
+  /// Adds an object to the batch, and starts the batch once it is full. A Service starts it at once.
   mutating func start(
     _ manifest: Manifest, _ write: ObjectWrite, among others: [Bytes: StoredRecord],
     _ group: inout TaskGroup<Finished>
   ) {
     batch.append(Item(ticket: ticket(manifest, write.request.key), write: write, others: others))
-    if batch.count >= batchSize { send(&group) }
+    if batch.count >= batchSize || write.request.needsAllocator { send(&group) }
   }
 
   /// Starts a partial batch if there is no task in flight to wait for.
@@ -89,7 +85,7 @@ struct ImportQueue {
     tasks += 1
     group.addTask { [objects, areExpected = expectsObjects] in
       let outcomes = await objects.apply(items, areExpected: areExpected)
-      return .completed(Array(zip(items.map(\.ticket), outcomes)))
+      return Array(zip(items.map(\.ticket), outcomes))
     }
   }
 
@@ -109,21 +105,14 @@ struct ImportQueue {
     nextIndex += 1
   }
 
-  /// Records a task's result. Returns a Service that is ready to be planned, if any.
-  mutating func take(_ finished: Finished) -> (Ticket, ServiceWriter.Service)? {
+  /// Records the results of a task.
+  mutating func complete(_ finished: Finished) {
     tasks -= 1
-    switch finished {
-    case .completed(let outcomes):
-      for (ticket, outcome) in outcomes { finish(ticket, outcome) }
-      return nil
-    case .needsAllocation(let ticket, let service): return (ticket, service)
+    for (ticket, outcome) in finished {
+      busy.remove(ticket.key)
+      if case .success(let result) = outcome { expectsObjects = result.action != .created }
+      waiting[ticket.index] = .done(ticket.manifest, outcome)
     }
-  }
-
-  mutating func finish(_ ticket: Ticket, _ outcome: Outcome) {
-    busy.remove(ticket.key)
-    if case .success(let result) = outcome { expectsObjects = result.action != .created }
-    waiting[ticket.index] = .done(ticket.manifest, outcome)
   }
 
   /// Returns the next result in input order, or nil if it is not available yet.
@@ -131,51 +120,5 @@ struct ImportQueue {
     guard let slot = waiting.removeValue(forKey: nextReport) else { return nil }
     nextReport += 1
     return slot
-  }
-
-  /// Starts the write of a Service by reading its current record, which planning needs.
-  mutating func start(
-    _ manifest: Manifest, _ service: ServiceWriter.Service,
-    _ group: inout TaskGroup<Finished>
-  ) {
-    let ticket = ticket(manifest, service.write.request.key)
-    tasks += 1
-    group.addTask { [store = objects.store] in
-      var service = service
-      do throws(StoreFailure) { service.current = try await store.record(ticket.key) } catch {
-        return .completed([(ticket, .failure(.store(error)))])
-      }
-      return .needsAllocation(ticket, service)
-    }
-  }
-
-  /// Commits the plan of a Service.
-  mutating func proceed(
-    _ ticket: Ticket, _ service: ServiceWriter.Service, _ step: ServiceWriter.Step,
-    _ group: inout TaskGroup<Finished>
-  ) {
-    let (plan, transaction): (WritePlan, RecordTransaction)
-    switch step {
-    case .done(let done): return finish(ticket, .success(objects.result(of: done, service.write)))
-    case .commit(let planned, let changes): (plan, transaction) = (planned, changes)
-    }
-    tasks += 1
-    group.addTask { [objects] in
-      var service = service
-      do throws(StoreFailure) {
-        switch try await objects.store.commit(transaction) {
-        case .written(let revision):
-          let done = DirectWriter.Done(
-            plan: plan, former: service.current, revision: revision)
-          return .completed([(ticket, .success(objects.result(of: done, service.write)))])
-        case .conflict(let record):
-          service.current = record
-          service.attempts += 1
-          return .needsAllocation(ticket, service)
-        }
-      } catch {
-        return .completed([(ticket, .failure(.store(error)))])
-      }
-    }
   }
 }

@@ -23,8 +23,6 @@ package struct ManifestImport {
   private var recordCache: ImportRecordCache
   private var pass = ImportPass.remaining
   private var queue: ImportQueue
-  /// The writer of Services; nil until first needed, and `.some(nil)` without a ClusterIP range.
-  private var services: ServiceWriter??
   private var applied = AppliedSet()
   private var owners = OwnerLinks()
   private var summary = ImportSummary()
@@ -232,9 +230,7 @@ package struct ManifestImport {
     do throws(WriteFailure) {
       var write = try objects.write(applying: manifest, checker.table)
       let records = try await admissionRecords(for: &write)
-      if write.request.needsAllocator, case .some(.some) = services {
-        queue.start(manifest, .init(write: write, others: records), &group)
-      } else if options.isOffline {
+      if options.isOffline {
         // Nothing waits for I/O, and a second thread would add half to the CPU time.
         let result = try await objects.apply(write, among: records)
         queue.add(.done(manifest, .success(result)))
@@ -257,9 +253,6 @@ package struct ManifestImport {
         try await loadCRDs()
         write.request.kinds = checker.table
         records = try await recordCache.admissionRecords(for: &write.request)
-      }
-      if write.request.needsAllocator, services == nil {
-        services = .some(try await ServiceWriter(store, objects.admission))
       }
       if options.isOffline { AssumedObjects.add(to: &records, for: &write) }
       return records
@@ -292,16 +285,7 @@ package struct ManifestImport {
   /// Waits for one task, and reports the results that are next in order.
   private mutating func advance(_ group: inout Group, _ report: Report) async {
     queue.sendIfIdle(&group)
-    if let finished = await group.next(), case (let ticket, var service)? = queue.take(finished) {
-      do throws(WriteFailure) {
-        guard let step = try await services??.plan(&service) else {
-          fatalError("a Service needs allocation, but there is no allocator")
-        }
-        queue.proceed(ticket, service, step, &group)
-      } catch {
-        queue.finish(ticket, .failure(error))
-      }
-    }
+    if let finished = await group.next() { queue.complete(finished) }
     settleNext(report)
   }
 

@@ -35,7 +35,7 @@ final class ObjectImport: Sendable {
   private let random: @Sendable () -> UInt64
   /// Caches decoded Namespaces and other objects that admission reads for most manifests.
   private let cache = ObjectCache()
-  private let writer: DirectWriter
+  private let writer: ObjectWriter
   let isStaged: Bool
 
   init(
@@ -44,8 +44,7 @@ final class ObjectImport: Sendable {
   ) {
     (self.store, self.admission, self.options) = (store, admission, options)
     (self.now, self.random, isStaged) = (now, random, store is StagedStore)
-    writer = DirectWriter(
-      store: store, admission: admission, crds: options.isOffline ? nil : CRDConditions())
+    writer = ObjectWriter(store, admission: admission, checksCRDs: !options.isOffline, now: now)
   }
 
   private var stamp: RequestStamp {
@@ -130,7 +129,7 @@ final class ObjectImport: Sendable {
     _ write: ObjectWrite, among others: [Bytes: StoredRecord]
   ) async throws(WriteFailure) -> ImportResult {
     let current = try await writer.record(write.request.key)
-    let done = try await writer.execute(write, replacing: .record(current), among: others)
+    let done = try await writer.execute(write, replacing: .found(current), among: others)
     return result(of: done, write)
   }
 
@@ -149,8 +148,11 @@ final class ObjectImport: Sendable {
     var outcomes: [ImportQueue.Outcome] = []
     for (item, key) in zip(items, keys) {
       do throws(WriteFailure) {
-        var current = found.map { DirectWriter.CurrentRecord.record($0[key]) } ?? .unknown
-        if found == nil, readsFirst { current = .record(try await writer.record(key)) }
+        var current = found.map { WriteMachine.CurrentRecord.found($0[key]) } ?? .unread
+        // The failed create of a Service would void the allocations that follow it.
+        if found == nil, readsFirst || item.write.request.needsAllocator {
+          current = .found(try await writer.record(key))
+        }
         let done = try await writer.execute(item.write, replacing: current, among: item.others)
         outcomes.append(.success(result(of: done, item.write)))
       } catch {
@@ -160,7 +162,7 @@ final class ObjectImport: Sendable {
     return outcomes
   }
 
-  func result(of done: DirectWriter.Done, _ write: ObjectWrite) -> ImportResult {
+  private func result(of done: WriteMachine.Completion, _ write: ObjectWrite) -> ImportResult {
     var result = ImportResult(
       action: done.former == nil ? .created : done.plan.change == .none ? .unchanged : .configured,
       isTracked: done.plan.annotations?[LastApplied.annotation] != nil,
@@ -196,8 +198,8 @@ final class ObjectImport: Sendable {
     }
 
     do throws(WriteFailure) {
-      let done = try await DirectWriter(store: store, admission: admission)
-        .execute(write, replacing: .record(try await writer.record(object.key)))
+      let done = try await ObjectWriter(store, admission: admission, checksCRDs: false, now: now)
+        .execute(write, replacing: .found(try await writer.record(object.key)))
       return done.plan.change == .none ? nil : done.former.flatMap { Self.shown($0, request) }
     } catch {
       if error.code == 404 { return nil }
@@ -222,7 +224,7 @@ final class ObjectImport: Sendable {
     if let policies { request.policies = policies }
     _ = try await writer.execute(
       ObjectWrite(request: request, object: object, body: patch),
-      replacing: .record(try await writer.record(object.key)))
+      replacing: .found(try await writer.record(object.key)))
   }
 
   // MARK: Reading

@@ -40,7 +40,7 @@ extension RecoveryPlan {
         transaction.add(records)
         // Watchers get the owners first.
         transaction.writes.append(transaction.writes.removeFirst())
-        if case .written = try await store.commit(transaction) { break }
+        if case .written = try await store.commit(oversized: transaction) { break }
         allocator = nil
         try await reread(batch, in: store, givesUp: attempt == Self.attemptsMax)
       }
@@ -74,7 +74,7 @@ extension RecoveryPlan {
           "another object with its name was just created; --overwrite replaces it")
       } else if givesUp {
         items[index].action = .conflict(
-          WriteFailure.tooManyConflicts(times: Self.attemptsMax).explanation)
+          "others changed it \(Self.attemptsMax) times meanwhile; try again")
       }
     }
   }

@@ -54,6 +54,8 @@ public struct StoreFailure: Error, Hashable, Sendable {
   public var message: ByteString
   /// Whether other requests would fail too, so that the caller should stop.
   public var isFinal: Bool
+  /// Whether the store has refused the request because of its size.
+  public var isRequestTooLarge = false
 
   public init(_ message: ByteString, isFinal: Bool) {
     self.message = message

@@ -72,6 +72,13 @@ struct KeelsonStore: WritableObjectStore {
     return records
   }
 
+  /// The etcd API does not tell a server's limit, so a user who has raised it gives the same flag.
+  var requestBytes: Int {
+    let limit = client.configuration.maxRequestBytes
+    let defaultLimit = ProtocolLimits.requestBytes + ProtocolLimits.messageOverheadBytes
+    return limit == defaultLimit ? ProtocolLimits.requestBytes : limit
+  }
+
   func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {
     _ = try await writing.encrypted(value, at: key)
   }
@@ -164,5 +171,6 @@ extension StoreFailure {
   init(_ error: KeelsonError) {
     let isRefusal = [.invalidArgument, .resourceExhausted, .unknown].contains(error.code)
     self.init(ByteString(error.message), isFinal: !isRefusal)
+    isRequestTooLarge = error.isRequestTooLarge
   }
 }

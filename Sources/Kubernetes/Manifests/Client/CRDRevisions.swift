@@ -2,22 +2,23 @@ internal import APIMachinery
 internal import Documents
 internal import Kinds
 internal import Primitives
+internal import Registry
 internal import Serialization
 internal import Synchronization
 
-/// Makes writes of custom resources conditional on their CRD, so that an outdated schema never prunes a stored field.
-final class CRDConditions: Sendable {
+/// Finds the revisions of CRDs on which the writes of custom resources are conditional.
+final class CRDRevisions: Sendable {
   /// The mod revision at which each `specDigest` was last seen in the store.
   private let revisions = Mutex<[Bytes: Revision]>([:])
 
-  /// Returns the condition that the CRD of `type` is unchanged.
-  /// - Parameter rereads: whether to read the CRD again, because a write with the last condition has failed.
-  func condition(
-    for type: ResourceType, in store: some ObjectStore, rereads: Bool
-  ) async throws(WriteFailure) -> RelatedRecord {
+  /// Returns a revision at which the stored CRD has the schema of `type`.
+  /// - Parameter rereads: whether to read the CRD again, because a write with the last revision has failed.
+  func revision(
+    of type: ResourceType, in store: some ObjectStore, rereads: Bool
+  ) async throws(WriteFailure) -> CRDRevision {
     let key = ResourceType.builtIn("customresourcedefinitions").prefix() + type.qualifiedName.utf8
     if !rereads, let revision = revisions.withLock({ $0[type.specDigest] }) {
-      return RelatedRecord(key: key, state: .changed(at: revision))
+      return CRDRevision(key: key, modRevision: revision)
     }
     let record: StoredRecord?
     do throws(StoreFailure) { record = try await store.record(key) } catch { throw .store(error) }
@@ -29,6 +30,6 @@ final class CRDConditions: Sendable {
         APIError(409, "Conflict", "its CustomResourceDefinition has changed meanwhile; try again"))
     }
     revisions.withLock { $0[type.specDigest] = record.modRevision }
-    return RelatedRecord(key: key, state: .changed(at: record.modRevision))
+    return CRDRevision(key: key, modRevision: record.modRevision)
   }
 }

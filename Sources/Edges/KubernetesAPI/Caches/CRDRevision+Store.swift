@@ -1,0 +1,11 @@
+internal import APIMachinery
+internal import MVCC
+internal import Primitives
+internal import Registry
+
+extension CRDRevision {
+  /// Throws `crdChanged` if the CRD has been changed or deleted. Cheap enough for an event loop.
+  func check(in store: Store) throws(APIError) {
+    if store.get(key, in: 0..<key.count).record?.revision.main != modRevision { throw .crdChanged }
+  }
+}

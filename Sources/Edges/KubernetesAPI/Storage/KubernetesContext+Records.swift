@@ -1,0 +1,97 @@
+internal import APIMachinery
+internal import Admission
+internal import Encryption
+internal import MVCC
+internal import Member
+internal import Primitives
+internal import Registry
+internal import Serialization
+internal import Synchronization
+
+/// The reads of a `WriteMachine`.
+extension KubernetesContext {
+  /// Returns the records of a write without blocking, or nil if the write needs a reader thread.
+  /// - Parameter quotaNamespace: the namespace whose quotas apply, if any.
+  func residentRecords(
+    for write: WriteRequest, _ current: WriteMachine.CurrentRecord, _ quotaNamespace: ByteString?
+  ) -> WriteMachine.Records? {
+    guard !write.needsSlowAdmission, let others = admissionRecords.records(at: write.requiredKeys)
+    else { return nil }
+    var records = WriteMachine.Records(current: nil, others: others)
+    switch current {
+    case .found(let record): records.current = record
+    case .unread:
+      let key = write.key
+      guard let record = member.store.get(key, in: 0..<key.count).record else { break }
+      if record.lacksValue || record.valueCount > SizeThreshold.inlineRead { return nil }
+      records.current = StoredRecord(record)
+    }
+
+    let size = records.current?.value.count ?? 0
+    let isSmall =
+      size <= SizeThreshold.inlineWrite || size <= SizeThreshold.inlineRead && write.mayBePartial
+    guard isSmall, (try? decrypt(&records, for: write, mayBlock: false)) != nil else { return nil }
+
+    guard let quotaNamespace else { return records }
+    records.quotas = cachedQuotas(in: quotaNamespace, for: write)
+    return records.quotas == nil ? nil : records
+  }
+
+  /// Returns the records of a write, and updates its kinds if it needs them. May block on disk I/O.
+  func records(
+    for write: inout WriteRequest, _ current: WriteMachine.CurrentRecord
+  ) throws(APIError) -> WriteMachine.Records {
+    var records = WriteMachine.Records(current: nil, others: [:])
+    switch current {
+    case .found(let record): records.current = record
+    case .unread:
+      do throws(StoreError) {
+        let found = try member.store.range(RangeOperation(KeyRange(write.key)))
+        records.current = found.records.first.map(StoredRecord.init)
+      } catch { throw APIError(reading: error) }
+    }
+    try decrypt(&records, for: write, mayBlock: true)
+
+    if write.needsKinds { write.kinds = try kinds.refresh().table }
+    for record in try store.readRecords(at: write.requiredKeys) {
+      records.others[record.key] = record
+    }
+    return records
+  }
+
+  private func decrypt(
+    _ records: inout WriteMachine.Records, for write: WriteRequest, mayBlock: Bool
+  ) throws(APIError) {
+    guard let keys = store.encryption.keys, let stored = records.current else { return }
+    do throws(EncryptionError) {
+      let decrypted = try keys.decrypt(stored.value, at: stored.key, mayBlock: mayBlock)
+      records.current?.value = decrypted.value
+      records.hasOldEncryptionKey = decrypted.isStale
+    } catch {
+      // An object is not given up because of an outage.
+      guard write.ignoresReadError, error.kind == .configuration || error.kind == .kmsRejected
+      else { throw APIError(error, reading: stored.key) }
+    }
+  }
+
+  /// Returns the quotas that apply to a write, without blocking. Nil if they are too many, too large, not in memory, or
+  /// need a recount.
+  private func cachedQuotas(in namespace: ByteString, for write: WriteRequest) -> NamespaceQuotas? {
+    guard let records = admissionRecords.records(at: [QuotaIndex.type.prefix(namespace: namespace)])
+    else {
+      return nil
+    }
+    return NamespaceQuotas(
+      records.values.sorted { isOrdered($0.key, before: $1.key) }, for: write,
+      hasController: countsQuotas.load(ordering: .acquiring))
+  }
+
+  /// Returns the quotas that apply to a write. May be slow, and block on disk I/O.
+  func quotas(for write: WriteRequest) throws(APIError) -> NamespaceQuotas {
+    do throws(StoreFailure) {
+      return try NamespaceQuotas(
+        for: write, in: try storeView(), hasController: countsQuotas.load(ordering: .acquiring),
+        at: .now)
+    } catch { throw .unavailable(error.message) }
+  }
+}

@@ -1,0 +1,37 @@
+internal import APIMachinery
+internal import Registry
+
+/// The webhook calls of one write, which share a deadline and a memory reservation.
+struct WebhookSession: Sendable {
+  private let client: WebhookClient
+  private let memory: ByteBudget.Share
+  private let deadline = ContinuousClock.now + .seconds(KubernetesLimits.webhookSeconds)
+
+  init(_ client: WebhookClient) {
+    self.client = client
+    memory = client.share()
+  }
+
+  /// May block on disk I/O. `completion` is called once, on any thread.
+  func call(
+    _ calls: WebhookCalls,
+    completion: @escaping @Sendable (Result<WebhookReplies, APIError>) -> Void
+  ) {
+    let seconds = (deadline - .now) / .seconds(1)
+    guard seconds > 0 else { return completion(.failure(.requestTimeout)) }
+    do throws(APIError) {
+      switch calls {
+      case .admission(let calls):
+        try client.invoke(calls, seconds: seconds, holding: memory) {
+          completion($0.map(WebhookReplies.admission))
+        }
+      case .conversion(let call):
+        try client.invoke(call, seconds: seconds, holding: memory) {
+          completion($0.map(WebhookReplies.conversion))
+        }
+      }
+    } catch {
+      completion(.failure(error))
+    }
+  }
+}
