@@ -78,14 +78,9 @@ public struct RevisionHistory: Sendable {
   /// Returns a key's version at a revision, or nil if the key did not exist then. Cost: O(log n) in the key's versions.
   public func version(of key: Bytes, at revision: Revision) -> Version? {
     guard let versions = keys[key] else { return nil }
-    var low = 0
-    var high = versions.count
-    while low < high {
-      let middle = (low + high) / 2
-      if versions[middle].revision <= revision { low = middle + 1 } else { high = middle }
-    }
-    guard low > 0, let value = versions[low - 1].value else { return nil }
-    return Version(value: value, modified: versions[low - 1].revision)
+    let later = versions.indices.partitioningIndex { versions[$0].revision > revision }
+    guard later > 0, let value = versions[later - 1].value else { return nil }
+    return Version(value: value, modified: versions[later - 1].revision)
   }
 
   /// Returns the revision that wrote a value, or nil if none did. Requires `valuesAreUnique`.

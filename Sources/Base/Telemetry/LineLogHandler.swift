@@ -106,35 +106,18 @@ public enum Timestamp {
   public static func now() -> String {
     var instant = timespec()
     unsafe clock_gettime(CLOCK_REALTIME, &instant)
-    var parts = unsafe tm()
-    unsafe gmtime_r(&instant.tv_sec, &parts)
-    let date =
-      unsafe "\(parts.tm_year + 1900)-\(padded(Int(parts.tm_mon) + 1, 2))-\(padded(Int(parts.tm_mday), 2))"
-    let time =
-      unsafe "\(padded(Int(parts.tm_hour), 2)):\(padded(Int(parts.tm_min), 2)):\(padded(Int(parts.tm_sec), 2))"
-    return "\(date)T\(time).\(padded(instant.tv_nsec / 1_000, 6))Z"
+    let time = CivilTime(seconds: Int64(instant.tv_sec))
+    return "\(time.date())T\(time.timeOfDay()).\(zeroPadded(instant.tv_nsec / 1_000, to: 6))Z"
   }
 
   /// Returns the current time with milliseconds, in a form that is safe in file names: `2026-01-02T15-04-05.123`.
   static func forFileName(usesLocalTime: Bool) -> String {
     var instant = timespec()
     unsafe clock_gettime(CLOCK_REALTIME, &instant)
-    var parts = unsafe tm()
-    if usesLocalTime {
-      unsafe localtime_r(&instant.tv_sec, &parts)
-    } else {
-      unsafe gmtime_r(&instant.tv_sec, &parts)
-    }
-    let numbers = unsafe [
-      parts.tm_year + 1900, parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min,
-      parts.tm_sec,
-    ].map { padded(Int($0), 2) }
-    return numbers[..<3].joined(separator: "-") + "T" + numbers[3...].joined(separator: "-")
-      + "." + padded(instant.tv_nsec / 1_000_000, 3)
-  }
-
-  private static func padded(_ number: Int, _ width: Int) -> String {
-    let digits = String(number)
-    return String(repeating: "0", count: max(0, width - digits.count)) + digits
+    var local = unsafe tm()
+    if usesLocalTime { unsafe localtime_r(&instant.tv_sec, &local) }
+    let time = unsafe CivilTime(seconds: Int64(instant.tv_sec + local.tm_gmtoff))
+    let milliseconds = zeroPadded(instant.tv_nsec / 1_000_000, to: 3)
+    return "\(time.date())T\(time.timeOfDay(separator: "-")).\(milliseconds)"
   }
 }

@@ -62,12 +62,8 @@ public struct KeySet: Hashable, Sendable {
 
   /// Returns the index of the last interval that starts at or before `key`.
   private func index(of key: Bytes) -> Int? {
-    var (low, high) = (0, intervals.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if isOrdered(key, before: intervals[middle].start) { high = middle } else { low = middle + 1 }
-    }
-    return low > 0 ? low - 1 : nil
+    let next = intervals.indices.partitioningIndex { isOrdered(key, before: intervals[$0].start) }
+    return next > 0 ? next - 1 : nil
   }
 
   /// Appends an interval, which must not start before any existing interval.

@@ -84,22 +84,13 @@ struct SortedTable: Sendable {
 
   /// Returns the position of the first key that is not less than `key`. The chunk is `chunks.count` if there is none.
   private func position(of key: Bytes) -> (chunk: Int, slot: Int) {
-    var low = 0
-    var high = chunks.count
-    while low < high {
-      let middle = (low + high) / 2
-      let keys = chunks[middle].keys
-      if isOrdered(keys[keys.count - 1], before: key) { low = middle + 1 } else { high = middle }
+    let chunk = chunks.indices.partitioningIndex {
+      let keys = chunks[$0].keys
+      return !isOrdered(keys[keys.count - 1], before: key)
     }
-    if low == chunks.count { return (low, 0) }
-    let keys = chunks[low].keys
-    var first = 0
-    var end = keys.count
-    while first < end {
-      let middle = (first + end) / 2
-      if isOrdered(keys[middle], before: key) { first = middle + 1 } else { end = middle }
-    }
-    return (low, first)
+    if chunk == chunks.count { return (chunk, 0) }
+    let keys = chunks[chunk].keys
+    return (chunk, keys.indices.partitioningIndex { !isOrdered(keys[$0], before: key) })
   }
 
   private mutating func append(_ key: Bytes, _ value: Bytes) {

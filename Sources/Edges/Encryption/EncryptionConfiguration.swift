@@ -155,7 +155,7 @@ struct EncryptionConfiguration {
         node.position, "the endpoint must be unix:///PATH; abstract sockets are not supported")
     }
     let timeout = node["timeout"].flatMap { $0.isNull ? nil : $0.string ?? "" } ?? "3s"
-    guard let nanoseconds = DurationText.nanoseconds(timeout), nanoseconds > 0 else {
+    guard let nanoseconds = GoDuration.nanoseconds(timeout), nanoseconds > 0 else {
       throw SyntaxError(node.position, "the timeout must be a positive duration, such as 3s")
     }
     let path = "/" + endpoint.dropFirst("unix:".count).drop { $0 == "/" }

@@ -222,18 +222,6 @@ struct Query {
   }
 
   private static func decoded(_ text: ByteSubstring) -> ByteString {
-    var bytes: Bytes = []
-    var rest = Array(text.utf8)[...]
-    while let byte = rest.popFirst() {
-      if byte == UInt8(ascii: "%"), rest.count >= 2,
-        let value = UInt8(ByteString(decoding: rest.prefix(2)), radix: 16)
-      {
-        bytes.append(value)
-        rest = rest.dropFirst(2)
-      } else {
-        bytes.append(byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)
-      }
-    }
-    return ByteString(decoding: bytes)
+    ByteString(decoding: text.decodingPercentEscapes(plusIsSpace: true).bytes)
   }
 }

@@ -1,4 +1,5 @@
 internal import HTTPTransport
+internal import Primitives
 
 /// A peer URL: `http://HOST:PORT`, `https://HOST:PORT`, `unix://PATH` or `unixs://PATH`.
 ///
@@ -8,25 +9,17 @@ struct PeerURL: Hashable, Sendable {
   let isSecure: Bool
 
   init?(_ text: String) {
-    let schemes: [(name: String, isSecure: Bool)] = [
-      ("https://", true), ("http://", false), ("unixs://", true), ("unix://", false),
-    ]
-    guard let scheme = schemes.first(where: { text.hasPrefix($0.name) }) else { return nil }
-    isSecure = scheme.isSecure
-    let address = text.dropFirst(scheme.name.count)
-    if scheme.name.hasPrefix("unix") {
-      if address.isEmpty { return nil }
-      endpoint = .unix(path: String(address))
-      return
+    let url = SplitURL(ByteString(text))
+    isSecure = url.scheme == "https" || url.scheme == "unixs"
+    switch url.scheme {
+    case "unix", "unixs":
+      if url.afterScheme.isEmpty { return nil }
+      endpoint = .unix(path: String(url.afterScheme))
+    case "http", "https":
+      guard !url.host.isEmpty, let port = url.portNumber else { return nil }
+      endpoint = .tcp(host: String(url.host), port: port)
+    default: return nil
     }
-    let rest = address.prefix { $0 != "/" }
-    guard let colon = rest.lastIndex(of: ":"), let port = Int(rest[rest.index(after: colon)...]),
-      (1...65_535).contains(port)
-    else { return nil }
-    var host = String(rest[..<colon])
-    if host.hasPrefix("["), host.hasSuffix("]") { host = String(host.dropFirst().dropLast()) }
-    if host.isEmpty { return nil }
-    endpoint = .tcp(host: host, port: port)
   }
 
   /// Returns the TLS options for this URL. A Unix socket has no host name, so its certificate must be for `localhost`.

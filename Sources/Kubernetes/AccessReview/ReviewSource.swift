@@ -56,22 +56,16 @@ package struct StoreReviewSource: ReviewSource {
 
   /// Returns why some records could not be read, if so.
   package func forEach(below prefix: Bytes, _ body: (StoredRecord) -> Void) async -> ByteString? {
-    var next: Bytes? = prefix
     var problem: ByteString?
-    while let key = next {
-      do throws(StoreFailure) {
-        let page = try await store.records(
-          prefix: prefix, from: key, limit: 500, revision: revision)
-        for record in page.records {
-          if record.value.starts(with: "k8s:enc:".utf8) {
-            problem = "some are encrypted; give --encryption-provider-config"
-          } else {
-            body(record)
-          }
+    do throws(StoreFailure) {
+      try await store.forEach(below: prefix, at: revision) { record in
+        if record.value.starts(with: "k8s:enc:".utf8) {
+          problem = "some are encrypted; give --encryption-provider-config"
+        } else {
+          body(record)
         }
-        next = page.hasMore ? page.records.last.map { $0.key + [0] } : nil
-      } catch { return error.message }
-    }
+      }
+    } catch { return error.message }
     return problem
   }
 }

@@ -48,11 +48,8 @@ struct ContentDeleter: Sendable {
       let page = try view.records(prefix: prefix, from: position ?? prefix, limit: room)
       pass.spend(1 + page.records.count)
       for record in page.records { remove(record, type, &pass) }
-      if page.hasMore, let last = page.records.last {
-        position = last.key + [0]
-        continue
-      }
-      position = nil
+      position = page.nextKey
+      if position != nil { continue }
       types.removeLast()
       if type.isA(.pods), !isEmpty { types = [] }
     }

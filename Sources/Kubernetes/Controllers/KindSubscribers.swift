@@ -34,13 +34,8 @@ struct KindSubscribers: Sendable {
 
   /// Returns the entry with the longest prefix of `key`, in O(log n) and without allocating.
   func entry(of key: Bytes) -> Entry? {
-    var low = 0
-    var high = entries.count
-    while low < high {
-      let middle = (low + high) / 2
-      if isOrdered(key, before: entries[middle].prefix) { high = middle } else { low = middle + 1 }
-    }
-    var candidate = low > 0 ? low - 1 : nil
+    let next = entries.indices.partitioningIndex { isOrdered(key, before: entries[$0].prefix) }
+    var candidate = next > 0 ? next - 1 : nil
     while let index = candidate {
       if key.starts(with: entries[index].prefix) { return entries[index] }
       candidate = entries[index].parent

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// A listen or advertise URL: `http://HOST:PORT`, `https://HOST:PORT`, or a Unix domain socket as `unix://PATH` or,
 /// with TLS, `unixs://PATH`.
 ///
@@ -18,39 +20,24 @@ public struct MemberURL: Hashable, Sendable {
   public let isSecure: Bool
 
   public init(_ text: String) throws(MemberURLError) {
-    let schemes = [("http", false), ("https", true), ("unix", false), ("unixs", true)]
-    guard let (scheme, isSecure) = schemes.first(where: { text.hasPrefix($0.0 + "://") }) else {
-      throw MemberURLError("URL scheme must be http, https, unix, or unixs: \(text)")
-    }
-    let rest = text.dropFirst(scheme.count + 3)
+    let url = SplitURL(ByteString(text))
     self.text = text
-    self.isSecure = isSecure
-    if scheme.hasPrefix("unix") {
-      if rest.isEmpty { throw MemberURLError("URL names no socket: \(text)") }
-      place = .socket(path: String(rest))
-    } else {
-      place = try Self.host(rest, text)
+    isSecure = url.scheme == "https" || url.scheme == "unixs"
+    switch url.scheme {
+    case "unix", "unixs":
+      if url.afterScheme.isEmpty { throw MemberURLError("URL names no socket: \(text)") }
+      place = .socket(path: String(url.afterScheme))
+    case "http", "https":
+      let isPlainHost =
+        !url.isHostAmbiguous && !url.host.contains { "[]?# ".unicodeScalars.contains($0) }
+      guard isPlainHost, url.userInfo == nil, let digits = url.port,
+        digits.utf8.allSatisfy(isDigit),
+        let port = UInt16(digits)
+      else { throw MemberURLError("URL address does not have the form \"host:port\": \(text)") }
+      guard url.path.isEmpty else { throw MemberURLError("URL must not contain a path: \(text)") }
+      place = .host(String(url.host), port: Int(port))
+    default: throw MemberURLError("URL scheme must be http, https, unix, or unixs: \(text)")
     }
-  }
-
-  private static func host(_ rest: Substring, _ text: String) throws(MemberURLError) -> Place {
-    let authority = rest.prefix { $0 != "/" }
-    let malformed = MemberURLError("URL address does not have the form \"host:port\": \(text)")
-    guard let colon = authority.lastIndex(of: ":") else { throw malformed }
-    var host = authority[..<colon]
-    if host.hasPrefix("["), host.hasSuffix("]") {
-      host = host.dropFirst().dropLast()
-    } else if host.contains(":") {
-      throw malformed
-    }
-    let digits = authority[authority.index(after: colon)...]
-    guard !host.contains(where: { "[]@?# ".contains($0) }), let port = UInt16(digits),
-      digits.allSatisfy(\.isNumber)
-    else { throw malformed }
-    if authority.endIndex < rest.endIndex {
-      throw MemberURLError("URL must not contain a path: \(text)")
-    }
-    return .host(String(host), port: Int(port))
   }
 
   /// The host, or nil for a Unix domain socket.

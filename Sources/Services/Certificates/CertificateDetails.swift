@@ -83,13 +83,8 @@ public struct CertificateDetails: Hashable, Sendable {
 
   /// Formats a Unix time as `2026-12-01 14:05 UTC`.
   public static func formatted(_ seconds: Int64) -> String {
-    var (time, parts) = (time_t(seconds), unsafe tm())
-    unsafe gmtime_r(&time, &parts)
-    let numbers = unsafe [parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min].map {
-      $0 < 10 ? "0\($0)" : "\($0)"
-    }
-    let year = unsafe parts.tm_year + 1900
-    return "\(year)-\(numbers[0])-\(numbers[1]) \(numbers[2]):\(numbers[3]) UTC"
+    let time = CivilTime(seconds: seconds)
+    return "\(time.date()) \(time.timeOfDay().prefix(5)) UTC"
   }
 
   /// Replaces control characters, because a certificate's names are untrusted and are printed to terminals.

@@ -37,23 +37,16 @@ public struct CertificateLifetime: Hashable, Sendable {
   }
 
   private static func seconds(_ text: ArraySlice<UInt8>, yearDigits: Int) -> Int64? {
-    let (zero, nine) = (UInt8(ascii: "0"), UInt8(ascii: "9"))
     guard text.count == yearDigits + 11, text.last == UInt8(ascii: "Z"),
-      text.dropLast().allSatisfy({ (zero...nine).contains($0) })
+      text.dropLast().allSatisfy(isDigit)
     else { return nil }
-    func number(_ offset: Int, _ count: Int) -> Int64 {
-      text.dropFirst(offset).prefix(count).reduce(0) { $0 * 10 + Int64($1 - zero) }
+    func number(_ offset: Int, _ count: Int) -> Int {
+      text.dropFirst(offset).prefix(count).reduce(0) { $0 * 10 + Int($1 - UInt8(ascii: "0")) }
     }
     var year = number(0, yearDigits)
     if yearDigits == 2 { year += year < 50 ? 2_000 : 1_900 }
-    func part(_ offset: Int) -> Int64 { number(yearDigits + 2 * offset, 2) }
-    return days(year, part(0), part(1)) * 86_400 + part(2) * 3_600 + part(3) * 60 + part(4)
-  }
-
-  /// Returns the days since 1970 of a Gregorian date. The calculation starts each year in March.
-  private static func days(_ year: Int64, _ month: Int64, _ day: Int64) -> Int64 {
-    let year = month > 2 ? year : year - 1
-    let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
-    return year * 365 + year / 4 - year / 100 + year / 400 + dayOfYear - 719_468
+    func part(_ offset: Int) -> Int { number(yearDigits + 2 * offset, 2) }
+    return CivilTime.seconds(
+      year: year, month: part(0), day: part(1), hour: part(2), minute: part(3), second: part(4))
   }
 }

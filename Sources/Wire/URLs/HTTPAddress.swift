@@ -12,26 +12,17 @@ package struct HTTPAddress: Hashable, Sendable {
   package var path: String
 
   package init?(_ text: String) {
-    isSecure = text.hasPrefix("https://")
-    guard isSecure || text.hasPrefix("http://"),
-      text.utf8.allSatisfy({ (0x21..<0x7f).contains($0) })
+    let url = SplitURL(ByteString(text))
+    isSecure = url.scheme == "https"
+    guard isSecure || url.scheme == "http", text.utf8.allSatisfy({ (0x21..<0x7f).contains($0) }),
+      url.port == nil || url.portNumber != nil
     else { return nil }
-    let rest = text.dropFirst(isSecure ? 8 : 7)
-    var authority = rest.prefix { $0 != "/" }
-    path = rest.count == authority.count + 1 ? "" : String(rest.dropFirst(authority.count))
-    if let at = authority.lastIndex(of: "@") {
-      userInfo = percentDecoded(authority[..<at])
-      authority = authority[at...].dropFirst()
-    }
-    port = isSecure ? 443 : 80
-    if !authority.hasSuffix("]"), let colon = authority.lastIndex(of: ":") {
-      guard let number = UInt16(authority[colon...].dropFirst()), number > 0 else { return nil }
-      (port, authority) = (Int(number), authority[..<colon])
-    }
-    let isBracketed = authority.hasPrefix("[") && authority.hasSuffix("]")
-    host = (isBracketed ? authority.dropFirst().dropLast() : authority).lowercased()
+    userInfo = url.userInfo.map { percentDecoded(String($0)[...]) }
+    host = String(url.host.lowercased())
+    port = url.portNumber ?? (isSecure ? 443 : 80)
+    path = url.path == "/" ? "" : String(url.path)
     guard
-      isBracketed
+      url.isBracketed
         ? IPAddress(ByteString(host)) != nil : !host.isEmpty && host.utf8.allSatisfy(isUnreserved)
     else { return nil }
   }
@@ -80,7 +71,7 @@ package struct HTTPAddress: Hashable, Sendable {
 
 /// Whether a byte needs no percent-encoding (RFC 3986, section 2.3).
 package func isUnreserved(_ byte: UInt8) -> Bool {
-  (byte | 0x20) &- 0x61 < 26 || byte &- 0x30 < 10 || "-._~".utf8.contains(byte)
+  isLetterOrDigit(byte) || "-._~".utf8.contains(byte)
 }
 
 package func percentEncoded(_ text: String, keepingSlashes: Bool = false) -> String {
@@ -93,14 +84,5 @@ package func percentEncoded(_ text: String, keepingSlashes: Bool = false) -> Str
 
 /// Decodes `%XX` escapes, and keeps any other percent sign.
 package func percentDecoded(_ text: Substring) -> String {
-  var (bytes, rest) = (Bytes(), text.utf8)
-  while let byte = rest.popFirst() {
-    let digits = String(decoding: rest.prefix(2), as: UTF8.self)
-    let escaped =
-      byte == UInt8(ascii: "%") && digits.count(where: \.isHexDigit) == 2
-      ? UInt8(digits, radix: 16) : nil
-    bytes.append(escaped ?? byte)
-    if escaped != nil { rest = rest.dropFirst(2) }
-  }
-  return String(decoding: bytes, as: UTF8.self)
+  String(decoding: ByteString(text)[...].decodingPercentEscapes().bytes, as: UTF8.self)
 }

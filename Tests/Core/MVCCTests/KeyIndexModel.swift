@@ -12,13 +12,7 @@ struct KeyIndexModel {
   private(set) var records: [(key: Bytes, record: Record)] = []
 
   private func position(of key: Bytes) -> Int {
-    var low = 0
-    var high = records.count
-    while low < high {
-      let middle = (low + high) / 2
-      if isOrdered(records[middle].key, before: key) { low = middle + 1 } else { high = middle }
-    }
-    return low
+    records.indices.partitioningIndex { !isOrdered(records[$0].key, before: key) }
   }
 
   private func found(_ key: Bytes) -> Int? {

@@ -146,12 +146,7 @@ final class WatchModel: WatchSource {
   }
 
   static func partition(_ events: [WatchEvent], _ isBefore: (WatchEvent) -> Bool) -> Int {
-    var (low, high) = (0, events.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if isBefore(events[middle]) { low = middle + 1 } else { high = middle }
-    }
-    return low
+    events.indices.partitioningIndex { !isBefore(events[$0]) }
   }
 }
 

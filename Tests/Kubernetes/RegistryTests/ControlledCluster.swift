@@ -38,12 +38,7 @@ struct MemoryStore: StoreView, MemoryDriver {
   }
 
   private func place(of key: Bytes) -> Int {
-    var (low, high) = (0, keys.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if isOrdered(keys[middle], before: key) { low = middle + 1 } else { high = middle }
-    }
-    return low
+    keys.indices.partitioningIndex { !isOrdered(keys[$0], before: key) }
   }
 
   /// Sets the value of a key; nil deletes it.

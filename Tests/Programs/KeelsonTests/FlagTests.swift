@@ -392,7 +392,7 @@ struct FlagTests {
       ("1.5s", 1_500_000_000),
     ])
   func durations(text: String, nanoseconds: Int64) {
-    #expect(GoDuration.nanoseconds(text) == nanoseconds)
+    #expect(FlagValues.nanoseconds(parsing: text) == nanoseconds)
   }
 
   @Test("no flag is defined twice, and each has help")

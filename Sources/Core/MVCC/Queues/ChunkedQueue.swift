@@ -1,4 +1,5 @@
 internal import DequeModule
+internal import Primitives
 
 /// A `Deque` for millions of elements, indexed from 0 for the oldest. It grows and shrinks by chunks, because a single
 /// buffer would be copied under the store's lock, and would never be freed.
@@ -35,11 +36,6 @@ struct ChunkedQueue<Element: Sendable>: Sendable {
 
   /// Returns the first position whose element does not satisfy `isBefore`. The queue must be partitioned by it.
   func partition(_ isBefore: (Element) -> Bool) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if isBefore(self[middle]) { low = middle + 1 } else { high = middle }
-    }
-    return low
+    (0..<count).partitioningIndex { !isBefore(self[$0]) }
   }
 }

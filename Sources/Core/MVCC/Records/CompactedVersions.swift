@@ -115,13 +115,7 @@ struct CompactedVersions: Sendable {
   }
 
   private func index(of revision: Int64) -> Int {
-    var low = 1
-    var high = intervals.count
-    while low < high {
-      let middle = (low + high) / 2
-      if intervals[middle].first <= revision { low = middle + 1 } else { high = middle }
-    }
-    return low - 1
+    intervals.indices.dropFirst().partitioningIndex { intervals[$0].first > revision } - 1
   }
 
   // MARK: Tracking the engine's files

@@ -47,24 +47,14 @@ public final class KeyHistory: @unchecked Sendable {
 
   /// Returns the newest version at or below a revision. Cost: O(log n).
   func newest(atOrBelow revision: Revision) -> Version? {
-    var low = head
-    var high = versions.count
-    while low < high {
-      let middle = (low + high) / 2
-      if versions[middle].main <= revision.rawValue { low = middle + 1 } else { high = middle }
-    }
-    return low > head ? versions[low - 1] : nil
+    let newer = (head..<versions.count).partitioningIndex { versions[$0].main > revision.rawValue }
+    return newer > head ? versions[newer - 1] : nil
   }
 
   /// Returns the newest version before a sub-revision. Cost: O(log n).
   func newest(before revision: SubRevision) -> Version? {
-    var low = head
-    var high = versions.count
-    while low < high {
-      let middle = (low + high) / 2
-      if versions[middle].revision < revision { low = middle + 1 } else { high = middle }
-    }
-    return low > head ? versions[low - 1] : nil
+    let newer = (head..<versions.count).partitioningIndex { versions[$0].revision >= revision }
+    return newer > head ? versions[newer - 1] : nil
   }
 
   /// Removes the oldest version, whose successor is at or below the compacted revision. Nil if it was already removed.

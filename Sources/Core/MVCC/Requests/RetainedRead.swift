@@ -92,11 +92,6 @@ extension RangeSlice {
 extension [Record] {
   /// Returns the number of these sorted records that precede a key.
   fileprivate func position(of key: Bytes) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if isOrdered(self[middle].key, before: key) { low = middle + 1 } else { high = middle }
-    }
-    return low
+    indices.partitioningIndex { !isOrdered(self[$0].key, before: key) }
   }
 }

@@ -80,13 +80,8 @@ public struct TermRuns: Hashable, Sendable {
 
   /// Returns the position of the run that contains an entry, or nil at or before the base.
   private func slot(of index: LogIndex) -> Int? {
-    var low = 0
-    var high = runs.count
-    if high > 0, runs[high - 1].first <= index { return high - 1 }
-    while low < high {
-      let middle = (low + high) / 2
-      if runs[middle].first <= index { low = middle + 1 } else { high = middle }
-    }
-    return low == 0 ? nil : low - 1
+    if let last = runs.last, last.first <= index { return runs.count - 1 }
+    let next = runs.indices.partitioningIndex { runs[$0].first > index }
+    return next == 0 ? nil : next - 1
   }
 }

@@ -74,12 +74,7 @@ public struct RevisionTimes: Hashable, Sendable {
 
   /// Returns the index of the first span that satisfies a condition, which must hold for all later spans too.
   private func firstSpan(where holds: (Span) -> Bool) -> Int {
-    var (low, high) = (0, spans.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if holds(spans[middle]) { high = middle } else { low = middle + 1 }
-    }
-    return low
+    (0..<spans.count).partitioningIndex { holds(spans[$0]) }
   }
 
   /// Returns whether the leader must log a new timestamp before a write at `now`.

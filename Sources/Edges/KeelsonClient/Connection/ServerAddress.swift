@@ -1,4 +1,5 @@
 internal import HTTPTransport
+internal import Primitives
 
 /// A parsed endpoint.
 struct ServerAddress: Sendable, Hashable {
@@ -11,40 +12,31 @@ struct ServerAddress: Sendable, Hashable {
   /// Parses `host:port`, `http://host:port`, `https://…`, `unix:path`, `unix:///path` or `unixs:…`.
   init(_ text: String) throws(KeelsonError) {
     self.text = text
-    var rest = Substring(text)
-    if let scheme = Self.removeScheme(&rest, ["unixs:", "unix:"]) {
-      if rest.hasPrefix("//") { rest = rest.dropFirst(2) }
-      guard !rest.isEmpty else { throw Self.malformed(text, "the path is missing") }
-      endpoint = .unix(path: String(rest))
+    // As in gRPC, the slashes before the path of a socket are optional.
+    if let scheme = ["unixs:", "unix:"].first(where: text.hasPrefix) {
+      let path = text.dropFirst(scheme.count).trimmingPrefix("//")
+      guard !path.isEmpty else { throw Self.malformed(text, "the path is missing") }
+      endpoint = .unix(path: String(path))
       isEncrypted = scheme == "unixs:"
       return
     }
-    let scheme = Self.removeScheme(&rest, ["https://", "http://"])
-    isEncrypted = scheme.map { $0 == "https://" }
-    if scheme == nil, rest.contains("://") {
+
+    let url = SplitURL(ByteString(text))
+    guard [nil, "http", "https"].contains(url.scheme) else {
       throw Self.malformed(text, "the scheme must be http, https, unix or unixs")
     }
-    if let slash = rest.firstIndex(of: "/") {
-      guard rest.index(after: slash) == rest.endIndex else {
-        throw Self.malformed(text, "a path does not belong there")
-      }
-      rest = rest[..<slash]
+    guard url.path.isEmpty || url.path == "/" else {
+      throw Self.malformed(text, "a path does not belong there")
     }
-    guard let colon = rest.lastIndex(of: ":"),
-      rest.hasPrefix("[") || rest.firstIndex(of: ":") == colon
-    else { throw Self.malformed(text, "the port is missing") }
-    guard let port = UInt16(rest[rest.index(after: colon)...]), port > 0 else {
+    guard url.userInfo == nil else { throw Self.malformed(text, "a user does not belong there") }
+    guard url.port != nil, !url.isHostAmbiguous else {
+      throw Self.malformed(text, "the port is missing")
+    }
+    guard let port = url.portNumber else {
       throw Self.malformed(text, "the port must be a number from 1 to 65535")
     }
-    var host = rest[..<colon]
-    if host.hasPrefix("["), host.hasSuffix("]") { host = host.dropFirst().dropLast() }
-    endpoint = .tcp(host: host.isEmpty ? "127.0.0.1" : String(host), port: Int(port))
-  }
-
-  private static func removeScheme(_ text: inout Substring, _ schemes: [String]) -> String? {
-    guard let scheme = schemes.first(where: { text.hasPrefix($0) }) else { return nil }
-    text = text.dropFirst(scheme.count)
-    return scheme
+    endpoint = .tcp(host: url.host.isEmpty ? "127.0.0.1" : String(url.host), port: port)
+    isEncrypted = url.scheme.map { $0 == "https" }
   }
 
   private static func malformed(_ text: String, _ why: String) -> KeelsonError {

@@ -221,7 +221,4 @@ public enum NameRules {
     (0x30...0x39).contains(byte) || (0x61...0x7a).contains(byte)
   }
 
-  private static func isLetterOrDigit(_ byte: UInt8) -> Bool {
-    isLowerOrDigit(byte) || (0x41...0x5a).contains(byte)
-  }
 }

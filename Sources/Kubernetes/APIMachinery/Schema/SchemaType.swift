@@ -279,13 +279,8 @@ public final class SchemaFields: Sendable {
   @inline(__always)
   private func firstFieldIndex(of key: StringKey) -> Int? {
     unsafe keys.withUnsafeBufferPointer { keys in
-      var low = 0
-      var high = keys.count
-      while low < high {
-        let middle = (low &+ high) / 2
-        if unsafe keys[middle] < key { low = middle &+ 1 } else { high = middle }
-      }
-      return unsafe low < keys.count && keys[low] == key ? low : nil
+      let index = (0..<keys.count).partitioningIndex { unsafe !(keys[$0] < key) }
+      return unsafe index < keys.count && keys[index] == key ? index : nil
     }
   }
 }

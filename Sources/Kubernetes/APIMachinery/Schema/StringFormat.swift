@@ -22,7 +22,7 @@ public enum StringFormat: ByteString, Sendable {
       return !text.isEmpty && Base64.unbroken(text) == text
         && Base64.firstInvalidOffset(in: text) == nil
     case .cidr: return IPRange(Self.withoutLeadingZeros(text)) != nil
-    case .creditcard: return Self.isCardNumber(text.utf8.filter(Self.isDigit))
+    case .creditcard: return Self.isCardNumber(text.utf8.filter(isDigit))
     case .date: return text.utf8.count == 10 && Timestamp.seconds(text + "T00:00:00Z") != nil
     case .datetime:
       return isAll(Self.dateTime)
@@ -92,8 +92,6 @@ public enum StringFormat: ByteString, Sendable {
   }
 
   // MARK: Numbers
-
-  private static func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
 
   /// Removes the leading zeros of each number in an address. Kubernetes accepts them in `ipv4` and `cidr`.
   package static func withoutLeadingZeros(_ text: ByteString) -> ByteString {

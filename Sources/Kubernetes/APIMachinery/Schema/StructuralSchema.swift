@@ -132,17 +132,12 @@ public final class StructuralSchema: Sendable {
   func property(_ key: StringKey, hasName: (ByteString) -> Bool, precedes: (ByteString) -> Bool)
     -> StructuralSchema?
   {
-    var (low, high) = (0, properties.count)
-    while low < high {
-      let middle = (low + high) / 2
-      var isBefore = properties[middle].key < key
-      if properties[middle].key == key {
-        if key.isComplete || hasName(properties[middle].name) { return properties[middle].schema }
-        isBefore = precedes(properties[middle].name)
-      }
-      if isBefore { low = middle + 1 } else { high = middle }
+    let (index, exists) = properties.indices.binarySearch { index in
+      if properties[index].key != key { return properties[index].key < key ? -1 : 1 }
+      if key.isComplete || hasName(properties[index].name) { return 0 }
+      return precedes(properties[index].name) ? -1 : 1
     }
-    return nil
+    return exists ? properties[index].schema : nil
   }
 
   /// Returns the schema of a member, and the step to it; nil if the member is unknown.

@@ -149,7 +149,7 @@ public struct QuotaCount: Sendable {
         pass.spend(page.records.count)
         var kind = kinds.removeValue(forKey: type.plural) ?? Kind()
         for record in page.records { kind.append(record, type) }
-        kind.position = page.hasMore ? page.records.last.map { $0.key + [0] } : nil
+        kind.position = page.nextKey
         kinds[type.plural] = kind
       }
     }

@@ -83,7 +83,7 @@ extension Compiler {
   /// Validates literal arguments of `duration()` and `timestamp()` at compile time.
   private mutating func checkLiteral(_ name: ByteString, _ arguments: [Part], at offset: Int) {
     guard arguments.count == 1, case .string(let text)? = arguments[0].constant else { return }
-    if name == "duration", DurationText.nanoseconds(text) == nil {
+    if name == "duration", GoDuration.nanoseconds(text) == nil {
       report("invalid duration argument", at: offset)
     }
     if name == "timestamp", Timestamp(dateTime: text) == nil {

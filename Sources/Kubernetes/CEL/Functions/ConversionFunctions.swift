@@ -65,7 +65,7 @@ enum ConversionFunctions {
       },
       Function("duration(string) -> duration") { values, frame in
         let text = try values.string(0, &frame)
-        guard let span = DurationText.nanoseconds(text) else {
+        guard let span = GoDuration.nanoseconds(text) else {
           throw conversion("string", "google.protobuf.Duration")
         }
         return .duration(span)

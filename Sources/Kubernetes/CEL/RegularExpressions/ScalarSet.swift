@@ -95,14 +95,9 @@ struct ScalarSet: Sendable {
   }
 
   private func search(_ scalar: Unicode.Scalar) -> Bool {
-    var low = 0
-    var high = ranges.count
-    while low < high {
-      let middle = (low + high) / 2
-      if ranges[middle].upperBound < scalar.value { low = middle + 1 } else { high = middle }
-    }
+    let index = ranges.indices.partitioningIndex { ranges[$0].upperBound >= scalar.value }
     let isFound =
-      (low < ranges.count && ranges[low].contains(scalar.value))
+      (index < ranges.count && ranges[index].contains(scalar.value))
       || categories.contains(scalar)
     return isFound != isNegated
   }

@@ -78,7 +78,7 @@ extension ExpressionValue {
       }
       return .timestamp(timestamp)
     case .duration:
-      guard let nanoseconds = DurationText.nanoseconds(text) else {
+      guard let nanoseconds = GoDuration.nanoseconds(text) else {
         throw EvaluationError("\(quoted(text)) is no duration")
       }
       return .duration(nanoseconds)

@@ -16,7 +16,7 @@ enum StringConversion {
       }
       return text
     case .timestamp(let timestamp): return timestamp.nanoText
-    case .duration(let nanoseconds): return DurationText.text(nanoseconds)
+    case .duration(let nanoseconds): return GoDuration.secondsText(nanoseconds)
     case .extended(.address(let address)): return address.text
     case .extended(.range(let range)): return "\(range.address.text)/\(range.length)"
     default: throw EvaluationError.noOverload

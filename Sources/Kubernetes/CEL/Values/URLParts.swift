@@ -45,50 +45,31 @@ public struct URLParts: Hashable, Sendable {
       guard !scheme.isEmpty, !rest.isEmpty else { return nil }
       rest = ""
     }
-    if let position = authority.lastIndex(of: "@") {
-      let user = authority[..<position].utf8
-      guard user.allSatisfy({ isLetterOrDigit($0) || "-._:~!$&'()*+,;=%@".utf8.contains($0) })
-      else { return nil }
-      authority = authority[authority.index(after: position)...]
-    }
-    guard Self.isHost(authority), Percent.decode(rest, plusIsSpace: false) != nil else {
+    let parts = SplitURL(ByteString(authority))
+    guard Self.isValidAuthority(parts), Self.decoded(rest, plusIsSpace: false) != nil else {
       return nil
     }
-    host = ByteString(authority)
+    host = parts.hostAndPort
     path = ByteString(rest)
   }
 
-  private static func isHost(_ host: ByteSubstring) -> Bool {
-    var name = host
-    if host.hasPrefix("[") {
-      guard let end = host.lastIndex(of: "]") else { return false }
-      name = host[...end]
-    } else if let position = host.lastIndex(of: ":") {
-      name = host[..<position]
-      if name.contains(":") { return false }
+  private static func isValidAuthority(_ parts: SplitURL) -> Bool {
+    let isValidUser = (parts.userInfo ?? "").utf8.allSatisfy {
+      isLetterOrDigit($0) || "-._:~!$&'()*+,;=%@".utf8.contains($0)
     }
-    let port = host.dropFirst(name.count)
-    return (port.isEmpty || (port.hasPrefix(":") && port.dropFirst().utf8.allSatisfy(isDigit)))
-      && name.utf8.allSatisfy {
-        isLetterOrDigit($0) || $0 > 0x7f || "-._~!$&'()*+,;=:[]<>\"%".utf8.contains($0)
-      }
+    let isValidHost = parts.host.utf8.allSatisfy {
+      isLetterOrDigit($0) || $0 > 0x7f || "-._~!$&'()*+,;=:[]<>\"%".utf8.contains($0)
+    }
+    let hasUnclosedBracket = parts.hostAndPort.hasPrefix("[") && !parts.isBracketed
+    return isValidUser && isValidHost && !hasUnclosedBracket && !parts.isHostAmbiguous
+      && (parts.port ?? "").utf8.allSatisfy(isDigit)
   }
 
   /// The host without its port and brackets.
-  var hostname: ByteString {
-    if host.hasPrefix("["), let end = host.lastIndex(of: "]") {
-      return ByteString(host[..<end].dropFirst())
-    }
-    return ByteString(host.prefix { $0 != ":" })
-  }
+  var hostname: ByteString { SplitURL(host).host }
 
   /// The port; empty if the URL has none.
-  var port: ByteString {
-    guard let position = host.lastIndex(of: ":"), !host[position...].contains("]") else {
-      return ""
-    }
-    return ByteString(host[host.index(after: position)...])
-  }
+  var port: ByteString { SplitURL(host).port ?? "" }
 
   /// The percent-encoded path.
   var escapedPath: ByteString {
@@ -96,7 +77,7 @@ public struct URLParts: Hashable, Sendable {
       isLetterOrDigit($0) || "-_.~!$&'()*+,;=:@[]/%".utf8.contains($0)
     }
     if isEscaped { return path }
-    let decoded = Percent.decode(path[...], plusIsSpace: false) ?? path
+    let decoded = Self.decoded(path[...], plusIsSpace: false) ?? path
     return decoded.utf8.map { byte in
       isLetterOrDigit(byte) || "-_.~$&+,/:;=@".utf8.contains(byte)
         ? ByteString(Unicode.Scalar(byte))
@@ -110,8 +91,8 @@ public struct URLParts: Hashable, Sendable {
     var positions: [MapKey: Int] = [:]
     for pair in query.split(separator: "&") where !pair.contains(";") {
       let parts = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      guard let name = Percent.decode(parts[0], plusIsSpace: true),
-        let value = Percent.decode(parts.count > 1 ? parts[1] : "", plusIsSpace: true)
+      guard let name = Self.decoded(parts[0], plusIsSpace: true),
+        let value = Self.decoded(parts.count > 1 ? parts[1] : "", plusIsSpace: true)
       else { continue }
       if let position = positions[.string(name)] {
         parameters[position].values.append(value)
@@ -122,24 +103,10 @@ public struct URLParts: Hashable, Sendable {
     }
     return parameters
   }
-}
 
-/// Percent-decoding that replaces invalid UTF-8 instead of rejecting it.
-private enum Percent {
-  /// Decodes a percent-encoded string; nil for a malformed escape.
-  static func decode(_ text: ByteSubstring, plusIsSpace: Bool) -> ByteString? {
-    var bytes: [UInt8] = []
-    var rest = text.utf8[...]
-    while let byte = rest.popFirst() {
-      if byte == UInt8(ascii: "%") {
-        guard let high = rest.popFirst().flatMap(hexadecimalValue),
-          let low = rest.popFirst().flatMap(hexadecimalValue)
-        else { return nil }
-        bytes.append(high << 4 | low)
-      } else {
-        bytes.append(plusIsSpace && byte == UInt8(ascii: "+") ? 0x20 : byte)
-      }
-    }
-    return ByteString(decoding: bytes)
+  /// Returns nil for a malformed escape. Invalid UTF-8 is replaced instead of rejected.
+  private static func decoded(_ text: ByteSubstring, plusIsSpace: Bool) -> ByteString? {
+    let (bytes, malformed) = text.decodingPercentEscapes(plusIsSpace: plusIsSpace)
+    return malformed == nil ? ByteString(decoding: bytes) : nil
   }
 }

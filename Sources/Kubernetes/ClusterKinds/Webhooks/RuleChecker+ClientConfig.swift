@@ -85,10 +85,8 @@ extension RuleChecker {
       invalid(field, .string(url.scheme), "'https' is the only allowed URL scheme\(form)")
     }
     if url.host.isEmpty { invalid(field, "", "host must be specified\(form)") }
-    let authority = base.dropFirst(url.scheme.count + "://".count).prefix { $0 != "/" }
-    if !url.host.isEmpty, let end = authority.lastIndex(of: "@") {
-      invalid(
-        field, ByteString(authority[..<end]), ["user information is not permitted in the URL"])
+    if !url.host.isEmpty, let user = SplitURL(base).userInfo {
+      invalid(field, user, ["user information is not permitted in the URL"])
     }
     for (part, name) in [(fragment, "fragments"), (query, "query parameters")] where part.count > 1
     {

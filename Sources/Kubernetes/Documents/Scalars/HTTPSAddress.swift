@@ -5,7 +5,7 @@ public struct HTTPSAddress: Hashable, Sendable {
   /// The host with the optional port, for the `Host` header.
   public let authority: ByteString
   public let host: ByteString
-  /// The port; 0 if the URL's port is invalid, so that connecting fails.
+  /// The port; 0 if it is invalid or the URL has user information, so that connecting fails.
   public let port: Int
   /// The path and query, escaped for the HTTP request line.
   public let path: ByteString
@@ -14,18 +14,12 @@ public struct HTTPSAddress: Hashable, Sendable {
 
   /// Parses a URL that starts with `https://`.
   public init(_ url: ByteString) {
-    let rest = url.dropFirst(Self.start.count)
-    let hostAndPort = rest.prefix { $0 != "/" }
-    authority = ByteString(hostAndPort)
-    path = Self.escaped(ByteString(rest.dropFirst(hostAndPort.count)))
-    // Colons inside the brackets of an IPv6 address do not start the port.
-    let end =
-      hostAndPort.lastIndex(of: "]").map { hostAndPort.index(after: $0) } ?? hostAndPort.startIndex
-    let colon = hostAndPort[end...].firstIndex(of: ":")
-    host = ByteString(hostAndPort[..<(colon ?? hostAndPort.endIndex)]).filter {
-      $0 != "[" && $0 != "]"
-    }
-    port = colon.map { Self.port(Int64(hostAndPort[$0...].dropFirst()) ?? 0) } ?? 443
+    let parts = SplitURL(url)
+    authority = parts.hostAndPort
+    host = parts.host
+    path = Self.escaped(parts.path)
+    let isUsable = parts.userInfo == nil && !parts.isHostAmbiguous
+    port = !isUsable ? 0 : parts.port == nil ? 443 : parts.portNumber ?? 0
   }
 
   /// Returns the number if it is a valid port, or else 0.

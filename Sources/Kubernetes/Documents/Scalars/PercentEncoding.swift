@@ -17,24 +17,8 @@ public enum PercentEncoding {
     guard source.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }) else {
       return ByteString(text)
     }
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(source.count)
-    var position = source.startIndex
-    while position < source.endIndex {
-      let byte = source[position]
-      let next = source.index(after: position)
-      guard byte == UInt8(ascii: "%") else {
-        bytes.append(plusIsSpace && byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)
-        position = next
-        continue
-      }
-      let digits = source[next...].prefix(2)
-      guard digits.count == 2, let high = value(digits.first), let low = value(digits.last) else {
-        throw .escape(ByteString(decoding: source[position...].prefix(3)))
-      }
-      bytes.append(high << 4 | low)
-      position = digits.endIndex
-    }
+    let (bytes, malformed) = text.decodingPercentEscapes(plusIsSpace: plusIsSpace)
+    if let malformed { throw .escape(malformed) }
     guard let decoded = ByteString(validating: bytes) else { throw .encoding }
     return decoded
   }
@@ -57,13 +41,4 @@ public enum PercentEncoding {
   private static let plain = Set(
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/:@!$'()*,;?".utf8)
   private static let digits = [UInt8]("0123456789ABCDEF".utf8)
-
-  private static func value(_ digit: UInt8?) -> UInt8? {
-    switch digit {
-    case let digit? where (0x30...0x39).contains(digit): digit - 0x30
-    case let digit? where (0x41...0x46).contains(digit): digit - 0x41 + 10
-    case let digit? where (0x61...0x66).contains(digit): digit - 0x61 + 10
-    default: nil
-    }
-  }
 }

@@ -23,7 +23,6 @@ public enum TimeErrorMessage {
       "parsing time \"\(text)\" as \"\(layout)\": cannot parse "
         + "\"\(ByteString(decoding: rest))\" as \"\(missing)\""
     }
-    func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
     for part in parts {
       switch part {
       case .digits(let count, let layout):

@@ -236,20 +236,11 @@ public enum Value: Hashable, Sendable {
     /// Returns the index of a member, or the index at which it would be inserted.
     private func search(_ key: StringKey, _ name: ByteString) -> (index: Int, exists: Bool) {
       unsafe members.withUnsafeBufferPointer { members in
-        var low = 0
-        var high = members.count
-        while low < high {
-          let middle = (low &+ high) / 2
-          let other = unsafe members[middle].key
-          var isBefore = other < key
-          if other == key {
-            let order = key.isComplete ? 0 : unsafe members[middle].name.compare(to: name)
-            if order == 0 { return (middle, true) }
-            isBefore = order < 0
-          }
-          if isBefore { low = middle &+ 1 } else { high = middle }
+        (0..<members.count).binarySearch { index in
+          let other = unsafe members[index].key
+          if other != key { return other < key ? -1 : 1 }
+          return key.isComplete ? 0 : unsafe members[index].name.compare(to: name)
         }
-        return (low, false)
       }
     }
   }

@@ -47,15 +47,8 @@ public struct FieldSet: Sendable {
 
   /// Looks up a direct child of the set's root. Cost: O(log children).
   subscript(element: PathElement) -> Branch? {
-    var low = 0
-    var high = branches.count
-    while low < high {
-      let middle = (low + high) / 2
-      let order = branches[middle].element.order(to: element)
-      if order == 0 { return branches[middle] }
-      if order < 0 { low = middle + 1 } else { high = middle }
-    }
-    return nil
+    let (index, exists) = branches.indices.binarySearch { branches[$0].element.order(to: element) }
+    return exists ? branches[index] : nil
   }
 
   /// Returns the fields in either set. Cost: O(fields of both sets).

@@ -7,8 +7,6 @@ public import Serialization
 public struct ObjectReader<Store: ObjectStore>: Sendable {
   public let store: Store
 
-  public static var pageRecords: Int { 500 }
-
   public init(_ store: Store) { self.store = store }
 
   /// Returns the built-in kinds and those of the stored CRDs.
@@ -76,30 +74,20 @@ public struct ObjectReader<Store: ObjectStore>: Sendable {
 
 /// Pages through the objects of a kind at one revision, in key order.
 public struct ObjectPages<Store: ObjectStore>: Sendable {
-  private let store: Store
   private let type: ResourceType
-  private let prefix: Bytes
-  /// The key at which the next page starts; nil at the end.
-  private var key: Bytes?
+  private var pages: RecordPages<Store>
+
   /// The revision being read. If none was requested, it is zero until the first page.
-  public private(set) var revision: Revision
+  public var revision: Revision { pages.revision }
 
   init(store: Store, type: ResourceType, namespace: ByteString?, revision: Revision) {
-    self.store = store
     self.type = type
-    self.revision = revision
-    prefix = type.prefix(namespace: namespace)
-    key = prefix
+    pages = RecordPages(store, prefix: type.prefix(namespace: namespace), revision: revision)
   }
 
   /// Returns the next page, which may be empty, or nil at the end.
   public mutating func next() async throws(StoreFailure) -> [StoredObject]? {
-    guard let key else { return nil }
-    let page = try await store.records(
-      prefix: prefix, from: key, limit: ObjectReader<Store>.pageRecords, revision: revision)
-    revision = page.revision
-    self.key = page.hasMore ? page.records.last.map { $0.key + [0] } : nil
-    return page.records.compactMap { StoredObject($0, type: type) }
+    try await pages.next()?.compactMap { StoredObject($0, type: type) }
   }
 }
 

@@ -129,7 +129,7 @@ package final class StagedStore: WritableObjectStore {
   /// Applies the staged writes to a page, which may then exceed its limit. Callers take an empty
   /// page for the last one, so in its place this returns nil, and moves `start` to the next page.
   private func merged(_ page: RecordPage, prefix: Bytes, from start: inout Bytes) -> RecordPage? {
-    let end = page.hasMore ? page.records.last.map { $0.key + [0] } : nil
+    let end = page.nextKey
     let records = state.withLock { [start] state in
       let known = (state.keysByPrefix[prefix] ?? []).filter { key in
         !isOrdered(key, before: start) && end.map { isOrdered(key, before: $0) } ?? true

@@ -44,20 +44,4 @@ extension WritableObjectStore {
     }
     return allocator
   }
-
-  /// Visits all records with a key prefix, at one revision.
-  func forEach(
-    below prefix: Bytes, _ body: (StoredRecord) -> Void
-  ) async throws(StoreFailure) {
-    var key = prefix
-    var revision = Revision.zero
-    while true {
-      let page = try await records(
-        prefix: prefix, from: key, limit: ObjectReader<Self>.pageRecords, revision: revision)
-      for record in page.records { body(record) }
-      guard page.hasMore, let last = page.records.last else { return }
-      key = last.key + [0]
-      revision = page.revision
-    }
-  }
 }

@@ -56,7 +56,7 @@ public struct QueryParameters: Hashable, Sendable {
 
   /// Rejects a malformed `timeout`. Clients enforce it themselves.
   public func checkTimeout() throws(APIError) {
-    guard let text = self["timeout"], !text.isEmpty, DurationText.nanoseconds(text) == nil else {
+    guard let text = self["timeout"], !text.isEmpty, GoDuration.nanoseconds(text) == nil else {
       return
     }
     throw .badRequest(

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Primitives
 
 /// The fields of a protobuf message, ordered by number.
 ///
@@ -40,13 +41,8 @@ struct ProtobufLayout: Sendable {
 
   /// Looks up a field number, and returns nil if it is unknown. Cost: O(log fields).
   func target(_ number: UInt64) -> Target? {
-    var low = 0
-    var high = entries.count
-    while low < high {
-      let middle = (low + high) / 2
-      if entries[middle].number < number { low = middle + 1 } else { high = middle }
-    }
-    return low < entries.count && entries[low].number == number ? entries[low].target : nil
+    let index = entries.indices.partitioningIndex { entries[$0].number >= number }
+    return index < entries.count && entries[index].number == number ? entries[index].target : nil
   }
 
   /// The layouts of the built-in types, computed on first use. Cost: about 1 ms.

@@ -19,6 +19,17 @@ extension ObjectStore {
   public func record(_ key: Bytes) async throws(StoreFailure) -> StoredRecord? {
     try await record(key, revision: .zero)
   }
+
+  /// Visits all records with a prefix in key order, and returns the revision at which it read them.
+  /// - Parameter revision: the revision to read at, or zero for the latest.
+  @discardableResult
+  public func forEach(
+    below prefix: Bytes, at revision: Revision = .zero, _ body: (StoredRecord) -> Void
+  ) async throws(StoreFailure) -> Revision {
+    var pages = RecordPages(self, prefix: prefix, revision: revision)
+    while let records = try await pages.next() { records.forEach(body) }
+    return pages.revision
+  }
 }
 
 /// A key-value pair from the store, with its mod revision.
@@ -47,6 +58,37 @@ public struct RecordPage: Sendable {
     self.records = records
     self.hasMore = hasMore
     self.revision = revision
+  }
+
+  /// The key at which the next page starts, or nil if this page is the last one.
+  public var nextKey: Bytes? { hasMore ? records.last.map { $0.key + [0] } : nil }
+}
+
+/// Reads the records with a prefix page by page, in key order and at one revision.
+public struct RecordPages<Store: ObjectStore>: Sendable {
+  public static var pageRecords: Int { 500 }
+
+  private let store: Store
+  private let prefix: Bytes
+  private var nextKey: Bytes?
+  /// The revision being read. If none was requested, it is zero until the first page.
+  public private(set) var revision: Revision
+
+  public init(_ store: Store, prefix: Bytes, revision: Revision = .zero) {
+    self.store = store
+    self.prefix = prefix
+    self.revision = revision
+    nextKey = prefix
+  }
+
+  /// Returns the next page, which may be empty, or nil at the end.
+  public mutating func next() async throws(StoreFailure) -> [StoredRecord]? {
+    guard let key = nextKey else { return nil }
+    let page = try await store.records(
+      prefix: prefix, from: key, limit: Self.pageRecords, revision: revision)
+    revision = page.revision
+    nextKey = page.nextKey
+    return page.records
   }
 }
 

@@ -38,13 +38,13 @@ extension StoreView {
   /// Returns all records with a prefix, reading them in pages.
   public func records(below prefix: Bytes) throws(StoreFailure) -> [StoredRecord] {
     var found: [StoredRecord] = []
-    var key = prefix
-    while true {
+    var nextKey: Bytes? = prefix
+    while let key = nextKey {
       let page = try records(prefix: prefix, from: key, limit: 1_000)
       found += page.records
-      guard page.hasMore, let last = page.records.last else { return found }
-      key = last.key + [0]
+      nextKey = page.nextKey
     }
+    return found
   }
 }
 

@@ -30,7 +30,7 @@ public struct CronSchedule: Sendable {
   /// Returns why a CronJob's schedule is invalid; nil if it is valid.
   static func errorMessage(_ text: ByteString) -> ByteString? {
     // Kubernetes accepts a duration that is not positive, and treats it as one second.
-    if text.hasPrefix("@every "), DurationText.nanoseconds(ByteString(text.dropFirst(7))) != nil {
+    if text.hasPrefix("@every "), GoDuration.nanoseconds(ByteString(text.dropFirst(7))) != nil {
       return nil
     }
     do throws(ParseError) { _ = try CronSchedule(text) } catch { return error.message }
@@ -44,7 +44,7 @@ public struct CronSchedule: Sendable {
       if zone == nil { throw ParseError(message: "unknown time zone \(timeZone)") }
     }
     if text.hasPrefix("@every ") {
-      guard let nanoseconds = DurationText.nanoseconds(ByteString(text.dropFirst(7))),
+      guard let nanoseconds = GoDuration.nanoseconds(ByteString(text.dropFirst(7))),
         nanoseconds > 0
       else { throw ParseError(message: "@every needs a duration, such as 1h30m") }
       interval = max(1, nanoseconds / 1_000_000_000)

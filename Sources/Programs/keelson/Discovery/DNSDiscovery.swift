@@ -1,4 +1,5 @@
 internal import Member
+internal import Primitives
 internal import ServiceRecords
 
 /// Discovers members through DNS SRV records: `--discovery-srv` and `--discovery-srv-name`.
@@ -42,11 +43,13 @@ struct DNSDiscovery: Sendable {
   func own(of urls: [String], advertised: [String]) throws(FlagError) -> String {
     if let own = urls.first(where: advertised.contains) { return own }
     var near: String?
-    for known in advertised.compactMap(Location.init) {
-      let addresses = addresses(known.host)
+    for known in advertised.map({ SplitURL(ByteString($0.lowercased())) }) where known.port != nil {
+      let addresses = addresses(String(known.host))
       for url in urls {
-        guard let other = Location(url), other.port == known.port else { continue }
-        guard other.host == known.host || !self.addresses(other.host).isDisjoint(with: addresses)
+        let other = SplitURL(ByteString(url.lowercased()))
+        guard other.port == known.port,
+          other.host == known.host
+            || !self.addresses(String(other.host)).isDisjoint(with: addresses)
         else { continue }
         if other.scheme == known.scheme { return url }
         near = url
@@ -61,20 +64,5 @@ struct DNSDiscovery: Sendable {
     throw FlagError(
       description: "--discovery-srv: cannot find the local member among the SRV records of"
         + " \(domain), \(urls.joined(separator: ",")); --initial-advertise-peer-urls is \(mine)")
-  }
-
-  private struct Location {
-    let scheme: String
-    let host: String
-    let port: String
-
-    init?(_ url: String) {
-      guard let mark = url.range(of: "://") else { return nil }
-      scheme = String(url[..<mark.lowerBound])
-      let rest = url[mark.upperBound...].prefix { $0 != "/" }
-      guard let colon = rest.lastIndex(of: ":") else { return nil }
-      port = String(rest[rest.index(after: colon)...])
-      host = rest[..<colon].filter { $0 != "[" && $0 != "]" }.lowercased()
-    }
   }
 }

@@ -53,7 +53,8 @@ enum AuthenticationFlags {
       case "pub-key": publicKeys.append(sides[1])
       case "priv-key": privateKeys.append(sides[1])
       case "ttl":
-        guard let nanoseconds = GoDuration.nanoseconds(sides[1]), nanoseconds >= 1_000_000_000
+        guard let nanoseconds = FlagValues.nanoseconds(parsing: sides[1]),
+          nanoseconds >= 1_000_000_000
         else {
           throw FlagError(
             description:

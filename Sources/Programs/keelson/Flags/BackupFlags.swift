@@ -43,7 +43,7 @@ struct BackupFlags {
     let text = values.text("backup-retention")
     guard
       let retention = BackupRetention(
-        text, seconds: GoDuration.nanoseconds(text).map { $0 / 1_000_000_000 })
+        text, seconds: FlagValues.nanoseconds(parsing: text).map { $0 / 1_000_000_000 })
     else {
       throw Self.invalid(
         "backup-retention", values, "a number of files such as 28, or a duration such as 336h")

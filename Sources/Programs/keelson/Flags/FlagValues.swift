@@ -96,7 +96,7 @@ struct FlagValues: Sendable {
     case .number:
       isValid = Int64(value).map { $0 >= 0 || flag.name == "quota-backend-bytes" } ?? false
     case .boolean: isValid = boolean(value) != nil
-    case .duration: isValid = GoDuration.nanoseconds(value) != nil
+    case .duration: isValid = Self.nanoseconds(parsing: value) != nil
     }
     if !isValid {
       throw FlagError(
@@ -159,7 +159,15 @@ struct FlagValues: Sendable {
 
   func flag(_ name: String) -> Bool { Self.boolean(text(name)) ?? false }
 
-  func nanoseconds(_ name: String) -> Int64 { GoDuration.nanoseconds(text(name)) ?? 0 }
+  func nanoseconds(_ name: String) -> Int64 { Self.nanoseconds(parsing: text(name)) ?? 0 }
+
+  /// Parses the duration of a flag, which cannot be negative. An empty string means 0.
+  static func nanoseconds(parsing text: String) -> Int64? {
+    if text.isEmpty { return 0 }
+    // The upper bound leaves room for adding the duration to a reading of the clock.
+    let valid: Range<Int64> = 0..<9_000_000_000_000_000_000
+    return GoDuration.nanoseconds(ByteString(text)).flatMap { valid.contains($0) ? $0 : nil }
+  }
 
   /// The flags that were set but have no effect, with the reason to log.
   var notices: [(flag: String, reason: String)] {

@@ -213,7 +213,8 @@ struct ServerSettings: Sendable {
     switch mode {
     case "periodic", "adaptive":
       let nanoseconds =
-        number.map { Double($0) * 3_600e9 } ?? GoDuration.nanoseconds(retention).map(Double.init)
+        number.map { Double($0) * 3_600e9 }
+        ?? FlagValues.nanoseconds(parsing: retention).map(Double.init)
       // The upper bound is that of durations in Go, 292 years.
       guard let nanoseconds, (0..<9e18).contains(nanoseconds) else {
         throw FlagError(

@@ -35,11 +35,9 @@ enum PeerCertificateCheck {
   }
 
   private static func host(ofURL url: String) -> String? {
-    guard let mark = url.range(of: "://") else { return nil }
+    let url = SplitURL(ByteString(url))
     // Peers expect a certificate for `localhost` from a member that listens on a Unix socket.
-    if url.hasPrefix("unix") { return "localhost" }
-    let authority = String(url[mark.upperBound...].prefix { $0 != "/" })
-    return host(of: authority) ?? authority
+    return url.scheme.map { $0.hasPrefix("unix") ? "localhost" : String(url.host) }
   }
 
   private static func host(of address: String) -> String? {

@@ -74,15 +74,8 @@ struct KubeCan: AsyncParsableCommand {
     var index = Index()
     var revision = Revision.zero
     for type in Index.types {
-      let prefix = type.prefix()
-      var next: Bytes? = prefix
-      while let key = next {
-        let page = try await store.records(
-          prefix: prefix, from: key, limit: ObjectReader<KeelsonStore>.pageRecords,
-          revision: revision)
-        revision = page.revision
-        for record in page.records { index.update(record.key, record.value) }
-        next = page.hasMore ? page.records.last.map { $0.key + [0] } : nil
+      revision = try await store.forEach(below: type.prefix(), at: revision) {
+        index.update($0.key, $0.value)
       }
     }
     return index

@@ -158,25 +158,25 @@ struct KubeRotateCA: AsyncParsableCommand {
   {
     let wanted = String(decoding: certificate, as: UTF8.self).filter { !$0.isWhitespace }
     let (maps, prefix) = (ResourceType.builtIn("configmaps"), ResourceType.namespaces.prefix())
-    var names: [String] = []
-    var start = prefix
-    while true {
-      let page = try await mappingFailure { [start] () async throws(StoreFailure) in
-        try await store.records(prefix: prefix, from: start, limit: 500, revision: .zero)
+    var namespaces: [String] = []
+    _ = try await mappingFailure { () async throws(StoreFailure) in
+      try await store.forEach(below: prefix) { record in
+        // No publisher updates a terminating namespace.
+        if ObjectMetadata(record.value)?.isDeleted == true { return }
+        namespaces.append(String(decoding: record.key.dropFirst(prefix.count), as: UTF8.self))
       }
-      // No publisher updates a terminating namespace.
-      for record in page.records where ObjectMetadata(record.value)?.isDeleted != true {
-        let name = String(decoding: record.key.dropFirst(prefix.count), as: UTF8.self)
-        let bundle = try await store.content(
-          at: maps.key(namespace: ByteString(name), name: "kube-root-ca.crt")
-        ) {
-          StoredValue($0).object?.string("data", "ca.crt").filter { !$0.isWhitespace }
-        }
-        if let bundle, !bundle.value.contains(ByteString(wanted)) { names.append(name) }
-      }
-      guard page.hasMore, let last = page.records.last else { return names }
-      start = last.key + [0]
     }
+
+    var lacking: [String] = []
+    for name in namespaces {
+      let bundle = try await store.content(
+        at: maps.key(namespace: ByteString(name), name: "kube-root-ca.crt")
+      ) {
+        StoredValue($0).object?.string("data", "ca.crt").filter { !$0.isWhitespace }
+      }
+      if let bundle, !bundle.value.contains(ByteString(wanted)) { lacking.append(name) }
+    }
+    return lacking
   }
 
   /// Waits until the members use a revision of the CA, and returns those that have not shown it.

@@ -80,11 +80,8 @@ struct KubeUser: AsyncParsableCommand {
 
   /// Returns the default URL of the Kubernetes API on the host of an etcd endpoint.
   static func address(of endpoint: String) -> String {
-    var host = endpoint[...]
-    if let scheme = host.firstRange(of: "://") { host = host[scheme.upperBound...] }
-    host = host.prefix { $0 != "/" }
-    if let colon = host.lastIndex(of: ":"), !host[colon...].contains("]") { host = host[..<colon] }
-    return "https://\(host):6443"
+    let url = SplitURL(ByteString(endpoint))
+    return "https://\(url.isBracketed ? "[\(url.host)]" : url.host):6443"
   }
 
   /// Creates a file that only its owner can read.

@@ -66,12 +66,7 @@ struct StoreHistoryStates: PastStates {
         }
         continue
       }
-      var next: Bytes? = key
-      while let start = next {
-        let page = try await store.records(prefix: key, from: start, limit: 500, revision: revision)
-        records += page.records.filter(isWanted)
-        next = page.hasMore ? page.records.last.map { $0.key + [0] } : nil
-      }
+      try await store.forEach(below: key, at: revision) { if isWanted($0) { records.append($0) } }
     }
     return records
   }

@@ -47,15 +47,10 @@ struct StoredPair {
         return record.map { [StoredPair(key: $0.key, value: $0.value)] } ?? []
       }
       var pairs: [StoredPair] = []
-      var from = key
-      var pinned = revision
-      while true {
-        let page = try await store.records(prefix: key, from: from, limit: 500, revision: pinned)
-        pairs += page.records.map { StoredPair(key: $0.key, value: $0.value) }
-        guard page.hasMore, let last = page.records.last else { return pairs }
-        from = last.key + [0]
-        pinned = page.revision
+      try await store.forEach(below: key, at: revision) {
+        pairs.append(StoredPair(key: $0.key, value: $0.value))
       }
+      return pairs
     }
   }
 

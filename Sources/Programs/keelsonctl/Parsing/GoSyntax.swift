@@ -21,30 +21,12 @@ enum GoSyntax {
     }
   }
 
-  private static let units: [(name: String, nanoseconds: Double)] = [
-    ("ns", 1), ("us", 1e3), ("µs", 1e3), ("μs", 1e3), ("ms", 1e6), ("s", 1e9), ("m", 60e9),
-    ("h", 3600e9),
-  ]
-
   /// Reads a duration such as `1m30s`, `1.5h` or `300ms`; nil for anything else, and beyond 100 years.
   static func duration(_ text: String) -> Duration? {
-    var rest = Substring(text)
-    let isNegative = rest.hasPrefix("-")
-    if isNegative || rest.hasPrefix("+") { rest = rest.dropFirst() }
-    if rest == "0" { return .zero }
-    guard !rest.isEmpty else { return nil }
-    var nanoseconds = 0.0
-    while !rest.isEmpty {
-      let number = rest.prefix { $0.isASCII && ($0.isNumber || $0 == ".") }
-      rest = rest.dropFirst(number.count)
-      let unit = rest.prefix { $0 != "." && !($0.isASCII && $0.isNumber) }
-      rest = rest.dropFirst(unit.count)
-      guard let amount = Double(number), let scale = units.first(where: { $0.name == unit })
-      else { return nil }
-      nanoseconds += amount * scale.nanoseconds
-    }
-    guard nanoseconds < 100 * 365 * 86_400e9 else { return nil }
-    return .nanoseconds(Int64(isNegative ? -nanoseconds : nanoseconds))
+    guard let nanoseconds = GoDuration.nanoseconds(ByteString(text)),
+      nanoseconds.magnitude < 100 * 365 * 86_400 * 1_000_000_000
+    else { return nil }
+    return .nanoseconds(nanoseconds)
   }
 
   /// Formats a duration as Go does: `4.356722ms`, `1.5s`, `1m0.5s`.

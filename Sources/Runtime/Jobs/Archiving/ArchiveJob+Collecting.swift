@@ -77,17 +77,10 @@ extension ArchiveJob {
     let byCount = Revision(max(1, store.currentRevision.rawValue - 1_000))
     let revision = max(min(byTime ?? byCount, byCount), store.compactedRevision, Revision(1))
 
-    // A binary search for the start of the journal.
-    var (low, high) = (0 as UInt64, store.appliedIndex.rawValue)
-    while low < high {
-      let middle = (low + high) / 2
-      if member.journal(after: LogIndex(middle), limit: 1) == nil {
-        low = middle + 1
-      } else {
-        high = middle
-      }
+    let journalStart = (0..<Int(store.appliedIndex.rawValue)).partitioningIndex {
+      member.journal(after: LogIndex(UInt64($0)), limit: 1) != nil
     }
-    return store.position(at: revision, index: LogIndex(low))
+    return store.position(at: revision, index: LogIndex(UInt64(journalStart)))
   }
 
   /// Collects and cuts segments until it has caught up or the spool is full. Returns false at a gap.

@@ -56,49 +56,22 @@ struct BackupName: Hashable, Sendable {
   }
 
   private static func stamp(_ time: Int64) -> String {
-    let days = time >= 0 ? time / 86_400 : (time - 86_399) / 86_400
-    let (year, month, day) = date(days)
-    let second = time - days * 86_400
-    func two(_ number: Int64) -> String { number < 10 ? "0\(number)" : "\(number)" }
-    return "\(two(year / 100))\(two(year % 100))\(two(month))\(two(day))T"
-      + "\(two(second / 3_600))\(two(second / 60 % 60))\(two(second % 60))Z"
+    let time = CivilTime(seconds: time)
+    return "\(time.date(separator: ""))T\(time.timeOfDay(separator: ""))Z"
   }
 
   private static func time(_ stamp: Substring) -> Int64? {
     let text = Array(stamp.utf8)
     guard text.count == stampCount, text[8] == UInt8(ascii: "T"), text[15] == UInt8(ascii: "Z")
     else { return nil }
-    func number(_ range: Range<Int>) -> Int64? {
-      let digits = text[range]
-      guard digits.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }) else {
-        return nil
-      }
-      return digits.reduce(0) { $0 * 10 + Int64($1 - UInt8(ascii: "0")) }
+    func number(_ range: Range<Int>) -> Int? {
+      text[range].allSatisfy(isDigit) ? Int(ByteString(decoding: text[range])) : nil
     }
     guard let year = number(0..<4), let month = number(4..<6), let day = number(6..<8),
       let hour = number(9..<11), let minute = number(11..<13), let second = number(13..<15),
       (1...12).contains(month), (1...31).contains(day), hour < 24, minute < 60, second < 60
     else { return nil }
-    return days(year, month, day) * 86_400 + hour * 3_600 + minute * 60 + second
-  }
-
-  /// Returns the days from 1970 to a date. Years start in March, so that the leap day is the last day of a year.
-  private static func days(_ year: Int64, _ month: Int64, _ day: Int64) -> Int64 {
-    let shifted = month > 2 ? year : year - 1
-    let dayOfYear = (153 * ((month + 9) % 12) + 2) / 5 + day - 1
-    return shifted * 365 + shifted / 4 - shifted / 100 + shifted / 400 + dayOfYear - 719_468
-  }
-
-  private static func date(_ days: Int64) -> (year: Int64, month: Int64, day: Int64) {
-    let fromZero = days + 719_468
-    let era = fromZero / 146_097
-    let inEra = fromZero % 146_097
-    let yearOfEra = (inEra - inEra / 1_460 + inEra / 36_524 - inEra / 146_096) / 365
-    let dayOfYear = inEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-    let month = (5 * dayOfYear + 2) / 153
-    return (
-      era * 400 + yearOfEra + (month >= 10 ? 1 : 0), month >= 10 ? month - 9 : month + 3,
-      dayOfYear - (153 * month + 2) / 5 + 1
-    )
+    return CivilTime.seconds(
+      year: year, month: month, day: day, hour: hour, minute: minute, second: second)
   }
 }

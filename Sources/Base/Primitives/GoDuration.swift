@@ -1,16 +1,14 @@
-package import Primitives
-
-/// Parses and formats durations: `1h30m`, `1.5s`, `-20ms`.
+/// Durations in Go's notation, which flags, Kubernetes and CEL use: `1h30m`, `1.5s`, `-20ms`.
 ///
 /// Source: https://pkg.go.dev/time#ParseDuration.
-package enum DurationText {
+public enum GoDuration {
   private static let units: [ByteString: Int64] = [
     "ns": 1, "us": 1000, "µs": 1000, "μs": 1000, "ms": 1_000_000, "s": 1_000_000_000,
     "m": 60_000_000_000, "h": 3_600_000_000_000,
   ]
 
   /// Parses a duration. Returns nil if it is malformed or overflows 64 bits of nanoseconds.
-  package static func nanoseconds(_ text: ByteString) -> Int64? {
+  public static func nanoseconds(_ text: ByteString) -> Int64? {
     var rest = Array(text.utf8)[...]
     let isNegative = rest.first == UInt8(ascii: "-")
     if isNegative || rest.first == UInt8(ascii: "+") { rest.removeFirst() }
@@ -54,7 +52,7 @@ package enum DurationText {
   }
 
   /// Formats a duration in seconds: `90s`, `0.5s`.
-  static func text(_ nanoseconds: Int64) -> ByteString {
+  public static func secondsText(_ nanoseconds: Int64) -> ByteString {
     let magnitude = nanoseconds.magnitude
     var text = (nanoseconds < 0 ? "-" : "") + ByteString(magnitude / 1_000_000_000)
     let fraction = magnitude % 1_000_000_000
