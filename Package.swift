@@ -192,8 +192,8 @@ let package = Package(
     module("Kubernetes/APIMachinery", ["Certificates", "Primitives", "Documents", "CEL"]),
     module("Kubernetes/KindRules", ["APITypes", "Primitives", "Documents", "APIMachinery"]),
     module(
-      "Kubernetes/PodKinds",
-      ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "KindRules"]),
+      "Kubernetes/CoreKinds",
+      ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "Certificates", "KindRules"]),
     module(
       "Kubernetes/WorkloadKinds",
       ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "Certificates", "KindRules"]),
@@ -203,7 +203,7 @@ let package = Package(
     module(
       "Kubernetes/Kinds",
       [
-        "APITypes", "Primitives", "Documents", "APIMachinery", "KindRules", "PodKinds",
+        "APITypes", "Primitives", "Documents", "APIMachinery", "KindRules", "CoreKinds",
         "WorkloadKinds", "ClusterKinds",
       ]),
     module("Kubernetes/Serialization", ["Primitives", "Documents", "APIMachinery", "Kinds"]),
@@ -534,7 +534,7 @@ let package = Package(
       "Kubernetes/Registry",
       [
         "APITypes", "Registry", "Primitives", "Certificates", "KubernetesRecordings", "Documents",
-        "APIMachinery", "Kinds", "WorkloadKinds", "Serialization", "Requests", "FieldManager",
+        "APIMachinery", "Kinds", "CoreKinds", "Serialization", "Requests", "FieldManager",
         "Encoding",
         "Authorization", "Admission", "Controllers", "Manifests",
       ]),

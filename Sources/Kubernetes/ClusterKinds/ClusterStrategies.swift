@@ -1,15 +1,16 @@
 @_exported public import KindRules
 
-/// The kinds that describe the cluster, and that extend and protect its API.
+/// The kinds of all other groups, whose names end with `.k8s.io`.
 package enum ClusterStrategies {
   package static let all: [any ResourceStrategy] = [
     CustomResourceDefinitionStrategy(), APIServiceStrategy(), StorageVersionStrategy(),
     AdmissionPolicyBindingStrategy(), MutatingAdmissionPolicyStrategy(),
     ValidatingAdmissionPolicyStrategy(), WebhookConfigurationStrategy(),
     CertificateSigningRequestStrategy(), ClusterTrustBundleStrategy(), LeaseStrategy(),
-    LeaseCandidateStrategy(), EventStrategy(), LimitRangeStrategy(), NamespaceStrategy(),
-    NodeStrategy(), ResourceQuotaStrategy(), ServiceAccountStrategy(), FlowSchemaStrategy(),
-    PriorityLevelConfigurationStrategy(), RoleStrategy(), RoleBindingStrategy(),
-    PriorityClassStrategy(),
+    LeaseCandidateStrategy(), EndpointSliceStrategy(), FlowSchemaStrategy(),
+    PriorityLevelConfigurationStrategy(), IPAddressStrategy(), IngressStrategy(),
+    IngressClassStrategy(), NetworkPolicyStrategy(), ServiceCIDRStrategy(), RoleStrategy(),
+    RoleBindingStrategy(), DeviceClassStrategy(), ResourceClaimStrategy(),
+    ResourceClaimTemplateStrategy(), ResourceSliceStrategy(), PriorityClassStrategy(),
   ]
 }

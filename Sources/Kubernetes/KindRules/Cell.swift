@@ -1,4 +1,4 @@
-internal import APITypes
+package import APITypes
 public import Documents
 public import Primitives
 
@@ -81,5 +81,15 @@ public enum Cells {
 
   public static func boolValue(_ value: Value?, or missing: Bool) -> ByteString {
     ByteString(value?.boolValue ?? missing)
+  }
+}
+
+extension Cells {
+  /// Formats the load balancer's ingress addresses, truncated to 16 characters unless the table is wide.
+  package static func balancers(_ status: LoadBalancerStatus, _ context: CellContext) -> ByteString
+  {
+    let addresses = Set(status.ingress.map { $0.ip.isEmpty ? $0.hostname : $0.ip })
+    let text = addresses.subtracting([""]).sorted().joined(separator: ",")
+    return !context.isWide && text.count > 16 ? text.prefix(13) + "..." : text
   }
 }

@@ -21,3 +21,21 @@ extension Cells {
   }
 
 }
+
+extension ResourceStrategy {
+  /// Adds the columns that describe the pod template.
+  package static func workloadCells(_ own: [ByteString: CellOf<Object>]) -> [ByteString: CellOf<
+    Object
+  >] {
+    Cells.joined(own) { (ReplicaSet($0.raw).spec.template, ReplicaSet($0.raw).spec.selector) }
+  }
+
+  /// The columns of a ReplicaSet and a ReplicationController.
+  package static var replicaCells: [ByteString: CellOf<Object>] {
+    workloadCells([
+      "Desired": { object, _ in ByteString(object.as(ReplicaSet.self).spec.replicas ?? 1) },
+      "Current": { object, _ in ByteString(object.as(ReplicaSet.self).status.replicas) },
+      "Ready": { object, _ in ByteString(object.as(ReplicaSet.self).status.readyReplicas) },
+    ])
+  }
+}

@@ -212,3 +212,7 @@ extension RuleChecker {
     }
   }
 }
+
+extension FieldRule {
+  package static let portProtocol = alwaysOneOf(["SCTP", "TCP", "UDP"])
+}

@@ -102,4 +102,17 @@ extension RuleChecker {
     if IPAddress(legacy: host) == nil { return }
     invalid(field, .string(host), "must be a DNS name, not an IP address")
   }
+
+  /// Validates the name of a controller, such as `acme.io/foo`.
+  package mutating func checkDomainPrefixedPath(_ name: ByteString, at field: any FieldName) {
+    if name.isEmpty { return required(field) }
+    let parts = name.parts(separatedBy: "/", maxSplits: 1)
+    guard parts.count == 2, !parts.contains("") else {
+      return invalid(field, name.raw, "must be a domain-prefixed path (such as \"acme.io/foo\")")
+    }
+    check(parts[0].raw, .subdomain, at: field.fieldPath)
+    let isPath = parts[1].allSatisfy { $0.isASCIIAlphanumeric || "/-._~%!$&'()*+,;=:".contains($0) }
+    let rule = #"Invalid path (regex used for validation is '[A-Za-z0-9/\-._~%!$&'()*+,;=:]+')"#
+    if !isPath { invalid(field, parts[1].raw, rule) }
+  }
 }

@@ -1,7 +1,7 @@
 // Other modules import only this one. Its parts are separate so that they compile in parallel.
 @_exported public import ClusterKinds
 @_exported public import KindRules
-@_exported public import PodKinds
+@_exported public import CoreKinds
 @_exported public import WorkloadKinds
 package import APIMachinery
 internal import APITypes
@@ -10,7 +10,7 @@ internal import Primitives
 
 enum Strategies {
   static let all: [any ResourceStrategy] =
-    ClusterStrategies.all + PodStrategies.all + WorkloadStrategies.all + [DefaultStrategy()]
+    ClusterStrategies.all + CoreStrategies.all + WorkloadStrategies.all + [DefaultStrategy()]
 
   private static let named = all.map { (kinds: type(of: $0).kinds, strategy: $0) }
 

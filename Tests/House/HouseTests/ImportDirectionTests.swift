@@ -17,8 +17,8 @@ struct ImportDirectionTests {
     "Engine": ["Environment", "Raft"],
     "Access": ["Environment"],
     "CEL": ["Environment", "Descriptors"],
-    "WorkloadKinds": ["PodKinds"],
-    "ClusterKinds": ["PodKinds", "WorkloadKinds"],
+    "WorkloadKinds": ["CoreKinds"],
+    "ClusterKinds": ["CoreKinds", "WorkloadKinds"],
     "MVCC": ["Raft", "WriteAheadLog", "Environment", "Telemetry", "Simulation"],
     "ReplicaCore": [
       "Telemetry", "HTTPTransport", "EtcdProtocol", "Kubernetes", "LinuxEnvironment",

@@ -26,7 +26,7 @@ struct KubernetesStructureTests {
   ]
 
   private static let kindModules = [
-    "Kinds", "KindRules", "PodKinds", "WorkloadKinds", "ClusterKinds",
+    "Kinds", "KindRules", "CoreKinds", "WorkloadKinds", "ClusterKinds",
   ]
 
   /// Modules whose job is about particular resources, as that of an admission plugin or a controller is. They may match a

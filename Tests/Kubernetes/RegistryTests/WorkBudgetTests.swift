@@ -3,10 +3,10 @@ import Testing
 
 @testable import APIMachinery
 @testable import Authorization
+@testable import CoreKinds
 @testable import Documents
 @testable import Encoding
 @testable import Kinds
-@testable import WorkloadKinds
 @testable import Registry
 @testable import Requests
 @testable import Serialization

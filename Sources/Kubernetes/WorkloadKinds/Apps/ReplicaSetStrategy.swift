@@ -23,7 +23,7 @@ struct ReplicaSetStrategy: SubresourceStrategy {
   static let typeRules: [TypeRule] = [
     .defaults(ReplicaSetSpec.self, values: [\.replicas: 1]),
     .fields(
-      ReplicaSetSpec.self, also: ReplicationControllerSpec.self,
+      ReplicaSetSpec.self,
       rules: [\.replicas: .nonNegative, \.minReadySeconds: .nonNegative]),
     .check(ReplicaSetSpec.self) { $0.checkReplicaSet($1) },
   ]

@@ -31,14 +31,6 @@ extension RuleChecker {
     if spec.selector == nil { required(\ReplicaSetSpec.selector) }
   }
 
-  /// Rejects a pod template whose pods would terminate by themselves.
-  mutating func checkPodsKeepRunning(_ spec: ReplicaSetSpec, of title: ByteString) {
-    allowChoice(\.template.spec.restartPolicy, of: spec, ["Always"])
-    forbid(
-      \.template.spec.activeDeadlineSeconds, of: spec,
-      "activeDeadlineSeconds in \(title) is not Supported")
-  }
-
   /// Returns a hint that lists the selector's labels that the pod template lacks.
   private static func difference(_ selector: MetaV1LabelSelector?, _ labels: MapView<ByteString>)
     -> ByteString
@@ -54,31 +46,6 @@ extension RuleChecker {
     return Int(text.hasSuffix("%") ? text.dropLast() : text[...]) ?? 0 == 0
   }
 
-  /// Rejects negative values of the fields.
-  mutating func checkCounters<View: ObjectView>(_ fields: PartialKeyPath<View>..., of object: View)
-  {
-    for field in fields { check(field, of: object, .nonNegative) }
-  }
-
-  /// Validates the status of a workload.
-  /// - Parameter fields: its replica counts, none of which may exceed `status.replicas`.
-  mutating func checkReplicaCounts<View: ObjectView>(
-    _ fields: PartialKeyPath<View>..., of object: View
-  ) {
-    let common = object.as(Deployment.self)
-    let (status, available) = (common.status, \Deployment.status.availableReplicas)
-    checkCounters(\.status.replicas, of: common)
-    for field in fields { checkCounters(field, of: object) }
-    checkCounters(\.status.unavailableReplicas, \.status.observedGeneration, of: common)
-    for field in fields where object.number(field) > status.replicas {
-      invalid(field, object.number(field).raw, "cannot be greater than status.replicas")
-    }
-    if status.availableReplicas > status.readyReplicas,
-      fields.contains(where: { $0.fieldPath == available.fieldPath })
-    {
-      invalid(available, status.availableReplicas.raw, "cannot be greater than readyReplicas")
-    }
-  }
 }
 
 /// A workload with revisions, whose names include `status.collisionCount`. That can only grow.
@@ -95,21 +62,5 @@ extension RolloutStrategy {
       checker.invalid(
         \Deployment.status.collisionCount, .integer(count ?? 0), "cannot be decremented")
     }
-  }
-}
-
-extension ResourceStrategy {
-  /// Adds the columns that describe the pod template.
-  static func workloadCells(_ own: [ByteString: CellOf<Object>]) -> [ByteString: CellOf<Object>] {
-    Cells.joined(own) { (ReplicaSet($0.raw).spec.template, ReplicaSet($0.raw).spec.selector) }
-  }
-
-  /// The columns of a ReplicaSet and a ReplicationController.
-  static var replicaCells: [ByteString: CellOf<Object>] {
-    workloadCells([
-      "Desired": { object, _ in ByteString(object.as(ReplicaSet.self).spec.replicas ?? 1) },
-      "Current": { object, _ in ByteString(object.as(ReplicaSet.self).status.replicas) },
-      "Ready": { object, _ in ByteString(object.as(ReplicaSet.self).status.readyReplicas) },
-    ])
   }
 }

@@ -21,19 +21,6 @@ struct IngressClassStrategy: ResourceStrategy {
 }
 
 extension RuleChecker {
-  /// Validates the name of a controller, such as `acme.io/foo`.
-  mutating func checkDomainPrefixedPath(_ name: ByteString, at field: any FieldName) {
-    if name.isEmpty { return required(field) }
-    let parts = name.parts(separatedBy: "/", maxSplits: 1)
-    guard parts.count == 2, !parts.contains("") else {
-      return invalid(field, name.raw, "must be a domain-prefixed path (such as \"acme.io/foo\")")
-    }
-    check(parts[0].raw, .subdomain, at: field.fieldPath)
-    let isPath = parts[1].allSatisfy { $0.isASCIIAlphanumeric || "/-._~%!$&'()*+,;=:".contains($0) }
-    let rule = #"Invalid path (regex used for validation is '[A-Za-z0-9/\-._~%!$&'()*+,;=:]+')"#
-    if !isPath { invalid(field, parts[1].raw, rule) }
-  }
-
   fileprivate mutating func checkClassParameters(_ parameters: IngressClassParametersReference) {
     checkIngressReference(parameters.as(TypedLocalObjectReference.self))
     check(\.scope, of: parameters, .alwaysOneOf(["Cluster", "Namespace"]))

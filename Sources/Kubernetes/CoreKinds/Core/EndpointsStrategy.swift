@@ -21,10 +21,6 @@ struct EndpointsStrategy: ResourceStrategy {
   ]
 }
 
-extension FieldRule {
-  static let portProtocol = alwaysOneOf(["SCTP", "TCP", "UDP"])
-}
-
 extension RuleChecker {
   fileprivate mutating func checkSubset(_ subset: EndpointSubset) {
     if subset.addresses.isEmpty, subset.notReadyAddresses.isEmpty {

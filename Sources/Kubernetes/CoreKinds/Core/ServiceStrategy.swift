@@ -151,12 +151,3 @@ extension ServiceStrategy: TableStrategy {
     "Selector": { service, _ in Cells.labels(service.spec.selector.raw) },
   ]
 }
-
-extension Cells {
-  /// Formats the load balancer's ingress addresses, truncated to 16 characters unless the table is wide.
-  static func balancers(_ status: LoadBalancerStatus, _ context: CellContext) -> ByteString {
-    let addresses = Set(status.ingress.map { $0.ip.isEmpty ? $0.hostname : $0.ip })
-    let text = addresses.subtracting([""]).sorted().joined(separator: ",")
-    return !context.isWide && text.count > 16 ? text.prefix(13) + "..." : text
-  }
-}

@@ -29,6 +29,9 @@ struct ReplicationControllerStrategy: SubresourceStrategy, SelectorStrategy {
       controller.spec.setDefaults([\.selector: labels])
       if controller.metadata.isPresent { controller.metadata.setDefaults([\.labels: labels]) }
     },
+    .fields(
+      ReplicationControllerSpec.self,
+      rules: [\.replicas: .nonNegative, \.minReadySeconds: .nonNegative]),
     .check(ReplicationControllerSpec.self) { $0.checkController($1) },
   ]
 }
