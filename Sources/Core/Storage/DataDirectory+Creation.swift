@@ -23,13 +23,19 @@ extension DataDirectory {
       ClusterTable.bootstrap(cluster, term: .zero, into: &batch)
       return (.zero, .zero)
     }
+    put(founding: cluster, at: revision, into: &batch)
+    return (ClusterTable.bootstrapEntry.index, ClusterTable.bootstrapEntry.term)
+  }
+
+  /// Writes the initial state of a cluster whose members wait for each other before they take part.
+  static func put(
+    founding cluster: ClusterState, at revision: Revision, into batch: inout EngineBatch
+  ) {
     // Start the log after index 1, as if that entry had been compacted. Members that join later then get the initial
     // state as a snapshot, while the initial members, which already have it, need only the log.
-    let begin = ClusterTable.bootstrapEntry
+    let index = ClusterTable.bootstrapEntry.index
     ClusterTable.bootstrap(founding: cluster, into: &batch)
-    batch.put(
-      .meta, key: StoreLayout.appliedKey, value: StoreLayout.encodeApplied(begin.index, revision))
-    return (begin.index, begin.term)
+    batch.put(.meta, key: StoreLayout.appliedKey, value: StoreLayout.encodeApplied(index, revision))
   }
 
   /// Initializes the directory to join a cluster to which this member has been added.

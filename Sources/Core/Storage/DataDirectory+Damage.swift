@@ -1,6 +1,7 @@
 internal import Engine
 internal import Environment
 package import Primitives
+internal import Raft
 public import ReplicaCore
 
 /// Recovering from a corrupt log or engine when other members have the data.
@@ -34,6 +35,13 @@ extension DataDirectory {
 
   /// Returns the saved member list, or nil if it is missing or unreadable.
   public func savedCluster() -> ClusterState? { try? read(Self.clusterName) }
+
+  /// The advice for damage that no start can repair.
+  var lostDataAdvice: JoinAdvice {
+    // The file `version` may be the damaged one, so the instance identifies the member.
+    let (list, instance) = (savedCluster(), try? readInstance())
+    return .lostData(of: list?.members.first { $0.instance == instance }?.id, in: list)
+  }
 
   // MARK: Reinitialization
 

@@ -26,7 +26,7 @@ extension DataDirectory {
     }
   }
 
-  private func readInstance() throws(StorageError) -> MemberInstance? {
+  func readInstance() throws(StorageError) -> MemberInstance? {
     let bytes: Bytes
     do throws(FileError) {
       bytes = try files.open(memberPath + "/" + Self.instanceName, .read).read(64, at: 0)

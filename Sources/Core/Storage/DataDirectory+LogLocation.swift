@@ -1,4 +1,5 @@
 internal import Environment
+internal import ReplicaCore
 internal import WriteAheadLog
 
 /// Distinguishes a wrong `--wal-dir` from a lost log.
@@ -26,12 +27,13 @@ extension DataDirectory {
     if try logNames().contains(where: { ScannedLog.isLogFile($0) || $0 == Self.damagedName }) {
       return
     }
-    throw .damaged(reason: "there is no log in \(logPath); \(Self.separateLogAdvice)")
+    throw .damaged(reason: "there is no log in \(logPath); \(separateLogAdvice)")
   }
 
   /// The operator advice for a separate log that is missing, or does not match the engine.
-  static let separateLogAdvice =
-    "check --wal-dir, and that its volume is mounted. If the log is lost: " + replacementAdvice
+  var separateLogAdvice: String {
+    "check --wal-dir, and that its volume is mounted. If the log is lost: \(lostDataAdvice)"
+  }
 
   /// Lists the log directory. Returns nothing if it does not exist.
   func logNames() throws(StorageError) -> [String] {

@@ -14,11 +14,6 @@ public struct DataDirectory: Sendable {
   /// A marker file in a separate log directory, present until the member is completely created.
   private static let incompleteName = "keelson-member-incomplete"
 
-  /// The operator advice for a member that cannot repair itself.
-  static let replacementAdvice =
-    "if the other members have a quorum, move this member's data aside and start it again; if not, restore it from a "
-    + "snapshot (keelsonctl snapshot restore)"
-
   /// The member that a directory belongs to, as stored in `member/version`.
   public struct Identity: Hashable, Sendable {
     public var cluster: ClusterID
@@ -98,13 +93,13 @@ public struct DataDirectory: Sendable {
     let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n")
     let format = lines.first.map { $0.split(separator: " ") } ?? []
     guard format.count == 2, format[0] == "keelson-member", let number = Int(format[1]) else {
-      throw .damaged(reason: "\(version) is not a version file; \(Self.replacementAdvice)")
+      throw .damaged(reason: "\(version) is not a version file; \(lostDataAdvice)")
     }
     if number > Self.formatVersion { throw .newerFormat(directory: path, version: number) }
     guard lines.count == 3, let cluster = UInt64(lines[1], radix: 16),
       let member = UInt64(lines[2], radix: 16)
     else {
-      throw .damaged(reason: "\(version) does not name a member; \(Self.replacementAdvice)")
+      throw .damaged(reason: "\(version) does not name a member; \(lostDataAdvice)")
     }
     return Identity(cluster: ClusterID(rawValue: cluster), member: MemberID(member))
   }
@@ -113,7 +108,7 @@ public struct DataDirectory: Sendable {
     let content = (try? files.list(memberPath)) ?? []
     if content.contains("snap") { return .ofEtcd(directory: path) }
     guard content.contains(Self.instanceName) else { return .notEmpty(directory: memberPath) }
-    return .damaged(reason: "\(memberPath)/version is missing; \(Self.replacementAdvice)")
+    return .damaged(reason: "\(memberPath)/version is missing; \(lostDataAdvice)")
   }
 
   /// Creates a member. `fill` writes the engine's initial contents, and returns the entry after which the log starts.

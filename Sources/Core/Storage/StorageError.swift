@@ -21,8 +21,7 @@ public enum StorageError: Error, Hashable, Sendable {
   public init(_ error: EngineError) {
     switch error {
     case .corrupt(let detail):
-      self = .damaged(
-        reason: "the engine's data is damaged: \(detail); restore this member from a snapshot")
+      self = .damaged(reason: "the engine's data is damaged: \(detail)")
     case .locked(let detail): self = .locked(directory: detail)
     case .noSpace(let detail):
       self = .file(

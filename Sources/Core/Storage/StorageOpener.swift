@@ -160,10 +160,8 @@ public struct StorageOpener {
     }
     // A missing log is an error. It must not be mistaken for a log without entries.
     throw Failure(
-      .damaged(
-        reason:
-          "there is no log in \(directory.logPath); give the --wal-dir with which this member "
-          + "was made, or restore it from a snapshot"), in: directory.logPath)
+      .damaged(reason: "there is no log in \(directory.logPath), and --wal-dir names no other"),
+      in: directory.logPath)
   }
 
   /// Checks that an intact log continues where the engine ends.
@@ -179,15 +177,13 @@ public struct StorageOpener {
       try log.checkReaches(applied)
       if firstIndex <= applied.next { return }
       failure = Failure(
-        .damaged(
-          reason: "\(mismatch): that starts at \(firstIndex); restore this member from a snapshot"),
-        in: engine.path)
+        .damaged(reason: "\(mismatch): that starts at \(firstIndex)"), in: engine.path)
     } catch {
       failure = Failure(error, directory: directory.path)
     }
     if directory.separateLog == nil { throw failure }
     // Do not repair: a separate log may belong to another member, and a repair would delete it.
-    throw Failure(.damaged(reason: "\(mismatch); \(DataDirectory.separateLogAdvice)"))
+    throw Failure(.damaged(reason: "\(mismatch); \(directory.separateLogAdvice)"))
   }
 
   private func enableWrites(
@@ -215,13 +211,13 @@ public struct StorageOpener {
   private func reinitialize(
     _ damage: Damage, _ refusal: StorageError, flushed: ClusterState?
   ) throws(StorageError) {
-    guard let joining, case .damaged(let reason) = refusal else { throw refusal }
+    guard case .damaged(let reason) = refusal else { throw refusal }
     let cluster: ClusterState
     do throws(JoinAdvice) {
+      guard let joining else { throw .noCopy }
       cluster = try joining.repair(member, saved: directory.savedCluster(), flushed: flushed)
     } catch {
-      // The reason already advises a restore.
-      throw error == .noCopy ? refusal : .damaged(reason: "\(reason); \(error)")
+      throw .damaged(reason: "\(reason); \(error)")
     }
     notify(.reinitializing(damage, kept: directory.damagedPath))
     try directory.reinitialize(cluster)

@@ -26,8 +26,7 @@ extension LogError: CustomStringConvertible {
   public var description: String {
     switch self {
     case .damaged(let file, let offset, let reason):
-      "the log is damaged: \(file) at offset \(offset): \(reason); nothing was changed. Check the "
-        + "disk, then restore this member from a snapshot"
+      "the log is damaged: \(file) at offset \(offset): \(reason)"
     case .newerFormat(let file, let version):
       "\(file) has log format \(version), which a later release wrote; run that release"
     case .locked(let directory):

@@ -34,6 +34,11 @@ public struct ScannedLog: Sendable {
   /// The index of the log's first entry, or one past the last if it is empty. Nil if the directory has no segment.
   public var firstIndex: LogIndex? { recovery.segments.isEmpty ? nil : recovery.contents.base.next }
 
+  /// The index of the log's last entry, or of the entry after which an empty log starts.
+  package var lastIndex: LogIndex { recovery.contents.lastIndex }
+
+  package var hardState: HardState { recovery.contents.hardState }
+
   /// Throws `damaged` if the log ends before its own commit index, or before an entry that is known to have been
   /// durable.
   public func checkReaches(_ durableMark: LogIndex) throws(LogError) {

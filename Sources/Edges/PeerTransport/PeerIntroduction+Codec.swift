@@ -14,6 +14,8 @@ extension ByteWriter {
     let instances = introduction.recordedInstances ?? []
     appendVarint(UInt64(instances.count))
     for instance in instances { appendVarint(instance.rawValue) }
+    appendVarint(UInt64(introduction.recordedMembers.count))
+    for member in introduction.recordedMembers { appendVarint(member.rawValue) }
   }
 }
 
@@ -26,6 +28,10 @@ extension ByteReader {
     for _ in 0..<(try readListCount()) { introduction.peerURLs.append(try readCountedString()) }
     for _ in 0..<(try readListCount()) {
       introduction.recordedInstances?.append(MemberInstance(rawValue: try readVarint()))
+    }
+    // The data of earlier releases ends here.
+    for _ in 0..<(isAtEnd ? 0 : try readListCount()) {
+      introduction.recordedMembers.append(MemberID(try readVarint()))
     }
     return introduction
   }

@@ -54,15 +54,13 @@ struct RunningServer: Sendable {
       _exit(0)
     }
     let discovery = ClusterDiscovery(settings: settings, logger: logger)
-    configuration.fetchMemberLists = { await discovery.memberLists(at: $0).lists }
+    configuration.fetchMemberLists = { await discovery.memberLists(at: $0).responses.map(\.list) }
     configuration.onRestart = { ProcessRestart.perform() }
     let record = settings.bootstrapRecord
     if record?.allowsBootstrap == false { configuration.allowsBootstrap = false }
-    if !Keelson.hasMember(configuration.dataDirectory) {
-      try await discovery.complete(&configuration)
-      // A cancelled probe may have missed a peer that would have reported this member's data as lost.
-      try Task.checkCancellation()
-    }
+    try await discovery.complete(&configuration)
+    // A cancelled probe may have missed a peer that would have reported this member's data as lost.
+    try Task.checkCancellation()
     let authenticator = try Authenticator(settings.authentication)
     let peers = PeerServer(settings.peers, log: configuration.log)
     configuration.sharesCAWithClients = TLSWarnings.sharesCAWithClients(settings)

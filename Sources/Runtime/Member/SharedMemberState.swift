@@ -71,6 +71,8 @@ final class SharedMemberState: Sendable {
   /// Whether the cluster has an outdated name, client URLs or feature level for this member.
   let needsPublication = Atomic<Bool>(false)
   let transfers = Mutex<[MembershipChanges.Transfer]>([])
+  /// When a peer with another history last connected, or refused this member.
+  let lastSplit = Mutex<MonotonicTime?>(nil)
   /// The messages of current problems, for the member's status.
   let problems = Mutex<[String]>([])
 
@@ -122,7 +124,7 @@ final class SharedMemberState: Sendable {
     self.cluster = Mutex(cluster)
     // Ignore the default peer URL. The flag is often omitted after the first start, and localhost would make peers
     // connect to themselves.
-    let isAdvertised = configuration.peerURLs != MemberConfiguration.defaultPeerURLs
+    let isAdvertised = joining.settings.advertisesPeerURLs
     var directory = PeerDirectory(
       member: id, instance: instance, advertisedURLs: isAdvertised ? configuration.peerURLs : [],
       cluster: cluster, timeline: history.timeline, contacts: contacts)

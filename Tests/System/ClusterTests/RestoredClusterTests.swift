@@ -97,7 +97,7 @@ struct RestoredClusterTests {
     if isFirst {
       try await start([restored])
       try await start(Array(empty))
-      let advice = isAlone ? "add this one first" : "from the same file with the same options"
+      let advice = "from the same file with the same options"
       for node in empty {
         #expect(try await node.process?.wait(seconds: 30) == 1)
         #expect(node.log.contains(advice), "\(node.log.suffix(1_000))")
@@ -115,18 +115,9 @@ struct RestoredClusterTests {
         }
         #expect(!node.isReady)
       }
-      #expect(isAlone || restored.log.contains(advice))
+      #expect(restored.log.contains(advice))
     }
-    guard isAlone else {
-      #expect(!restored.isReady)
-      return
-    }
-    try await waits("the restored one to serve", cluster) { restored.isReady }
-    let client = try await restored.client()
-    let response = try await client.range(
-      Etcdserverpb_RangeRequest.with { $0.key = Data("a".utf8) })
-    #expect(response.kvs.first?.value == Data("old".utf8))
-    await client.connection.close()
+    #expect(!restored.isReady)
   }
 
   @Test("conflicting flags are rejected, and nothing is created")

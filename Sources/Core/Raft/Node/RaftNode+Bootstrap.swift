@@ -93,6 +93,8 @@ extension RaftNode {
       // No leader is elected in the bootstrap term, so a vote in it records durably that the member was confirmed as
       // new.
       votedFor = id
+      // A sole initial member confirms itself, and need not wait for an election timeout.
+      if isAlone { campaign() }
     } else if !isNormal {
       // The message may be stale, from a member that has since bootstrapped. The leader's next heartbeat corrects it.
       send(isNew ? .bootstrap(isNormal: true) : .hasBegun, to: sender)

@@ -6,7 +6,7 @@ internal import Primitives
 /// It is stored in the engine's meta table and not under a key, because snapshot files must not copy it.
 struct Timeline: Hashable, Sendable {
   private static let idKey = Bytes("replica/timeline".utf8)
-  private static let forkKey = Bytes("replica/fork".utf8)
+  static let forkKey = Bytes("replica/fork".utf8)
 
   /// The random ID of the store's history, or nil until a leader has assigned one.
   var id: TimelineID?

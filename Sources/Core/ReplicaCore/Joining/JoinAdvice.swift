@@ -1,4 +1,4 @@
-internal import Primitives
+package import Primitives
 
 /// Why a member does not serve, and what its operator can do.
 ///
@@ -8,6 +8,10 @@ package struct JoinAdvice: Error, Hashable, Sendable, CustomStringConvertible {
     /// Move any data aside, add the member to the cluster, and start it.
     case addMember
     case correctFlags
+    /// Start the member again, after correcting what the advice names. The others have its data.
+    case restart
+    /// Stop the members of the old cluster, and restore the same data on the other initial members.
+    case completeRestore
     /// Bring a majority back, or if that is impossible, force a new cluster on the newest data.
     case recoverQuorum
     case restoreBackup
@@ -38,8 +42,8 @@ package struct JoinAdvice: Error, Hashable, Sendable, CustomStringConvertible {
     .chooseHistory,
     """
     two members have different histories under one cluster ID, and exchange no data. One side was \
-    started with --force-new-cluster, or has bootstrapped on new disks, and each may have writes \
-    that the other lacks. Stop the members of the unwanted history, and move their data aside \
+    restored, started with --force-new-cluster, or bootstrapped on new disks, and each may have \
+    writes that the other lacks. Stop the members of the unwanted history, and move their data aside \
     (docs/clusters.md, "Two histories")
     """)
 
@@ -61,6 +65,24 @@ package struct JoinAdvice: Error, Hashable, Sendable, CustomStringConvertible {
     snapshot restore)
     """)
 
+  static let moveAside = JoinAdvice(
+    .restart,
+    """
+    the other members are a majority, and have the data: move this member's data aside and start \
+    it again
+    """)
+
+  package static let damagedWhileRunning = JoinAdvice(
+    .restart, "start the member again: it then repairs itself, or says what to do")
+
+  package static let unstoredSnapshot = JoinAdvice(
+    .restart,
+    """
+    this member cannot catch up, because it cannot store the leader's snapshot. Its disk needs free \
+    space for a whole copy of the store. If it is full, enlarge the volume, or move the directory \
+    member/damaged, if there is one, to another disk
+    """)
+
   static let noMemberList = JoinAdvice(
     .addMember,
     """
@@ -80,9 +102,60 @@ package struct JoinAdvice: Error, Hashable, Sendable, CustomStringConvertible {
   static let nothingToForce = JoinAdvice(
     .recoverQuorum,
     """
-    --force-new-cluster continues with this member's data, but it has none; use the flag on the \
-    member with the newest data, and start this one without it
+    --force-new-cluster continues with this member's data, but it has none that is intact; use the \
+    flag on the member with the newest data, and start this one without it
     """)
+
+  package static let spentForce = JoinAdvice(
+    .correctFlags,
+    """
+    --force-new-cluster has no effect, because it acts only at the first start that has it. Remove \
+    the flag. To force a new cluster again, first start the member once without the flag
+    """)
+
+  package static let majorityRuns = JoinAdvice(
+    .correctFlags,
+    """
+    --force-new-cluster is refused, because a majority of the members is running without this one, \
+    and the store would split in two. Remove the flag. To force a new cluster nevertheless, stop \
+    the other members, start this one once without the flag, and then with it
+    """)
+
+  package static let restoreOthers = JoinAdvice(
+    .completeRestore,
+    """
+    Restore the same state on the other initial members, and start them: a majority must have it, \
+    and members without data do not count. To continue with this member alone, start it once with \
+    --force-new-cluster
+    """)
+
+  package static let awaitsMajority = JoinAdvice(
+    .completeRestore,
+    """
+    That takes a majority of the initial members. If they were restored from a backup, restore the \
+    same state on this member too
+    """)
+
+  static func oldClusterRuns(at urls: [String]) -> JoinAdvice {
+    JoinAdvice(
+      .completeRestore,
+      """
+      this member was restored, and does not begin a new cluster while the member at \
+      \(urls.joined(separator: ",")) runs with other data. To complete the restore, stop all members \
+      of the old cluster. To rejoin the old cluster instead, move this member's data aside, and \
+      start it again
+      """)
+  }
+
+  /// Returns the advice for a member that has lost data, and cannot repair itself.
+  /// - Parameter list: its saved member list.
+  package static func lostData(of member: MemberID?, in list: ClusterState?) -> JoinAdvice {
+    guard let member else { return .noMemberList }
+    do throws(JoinAdvice) { _ = try JoinStateMachine().repair(member, saved: list) } catch {
+      return error
+    }
+    return .moveAside
+  }
 
   static func notListed(_ urls: [String], in list: ClusterState) -> JoinAdvice {
     JoinAdvice(
@@ -119,6 +192,16 @@ package struct JoinAdvice: Error, Hashable, Sendable, CustomStringConvertible {
     JoinAdvice(
       .correctFlags,
       "this member does not begin the cluster, because its member \(member) belongs to another")
+  }
+
+  static func otherData(at member: MemberID) -> JoinAdvice {
+    JoinAdvice(
+      .completeRestore,
+      """
+      this member does not begin the cluster, because its member \(member) has other data, no \
+      data, or other --initial-cluster flags. Restore the same state on that member. To go on \
+      without it, stop it, and restart this one
+      """)
   }
 
   private static func urls(in list: ClusterState) -> String {

@@ -10,6 +10,20 @@ package enum JoinBug: CaseIterable, Hashable, Sendable {
   case foreignRemoval
   /// `--force-new-cluster` has no effect on a restored member whose cluster has never run.
   case unforcedRestore
+  /// Data that was restored for one member serves alone, whatever the flags of its start say.
+  case restoreIgnoresFlags
+  /// A restored member accepts the cluster of an earlier restore of the same data as its own.
+  case replacedRestore
+  /// A restored member gives up its proposal when it meets a member with data.
+  case withdrawnRestore
+  /// A restored member starts a cluster although other members with data expect it in theirs.
+  case restoreBesideLiveCluster
+  /// `--force-new-cluster` acts although a majority of the others is running.
+  case forceBesideMajority
+  /// `--force-new-cluster` acts at every start.
+  case repeatedForce
+  /// A damaged member advises a restore, although the others have its data.
+  case needlessRestoreAdvice
   /// A learner is promoted only if it is at most 16 entries behind the leader.
   case promotionByDistance
 }

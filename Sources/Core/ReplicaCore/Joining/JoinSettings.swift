@@ -3,6 +3,8 @@ package import Primitives
 /// The flags that decide how a member finds its cluster.
 package struct JoinSettings: Hashable, Sendable {
   package var peerURLs: [String] = []
+  /// False if `peerURLs` is only the flag's default, and so says nothing about this member.
+  package var advertisesPeerURLs = true
   /// The peer URLs of each member in `--initial-cluster`.
   package var initialMembers: [[String]] = []
   /// False if they come from DNS, whose records only locate the peers of an existing cluster.
@@ -13,6 +15,8 @@ package struct JoinSettings: Hashable, Sendable {
   /// Whether an empty store needs all initial members, instead of a majority.
   package var needsAllMembers = false
   package var forcesNewCluster = false
+  /// Whether an earlier start has had `forcesNewCluster`, and none has been without it since.
+  package var isForceSpent = false
   /// If clients could pose as peers, only the URLs in the flags are asked for a member list.
   package var sharesCAWithClients = false
   /// The minimum wait before a bootstrap. It must exceed the reconnect interval of a running member.

@@ -16,10 +16,44 @@ extension JoinStateMachine {
     case forceNewCluster
   }
 
+  /// The member list that a running peer has returned.
+  package struct PeerResponse: Hashable, Sendable {
+    package let url: String
+    package let list: ClusterState
+
+    package init(url: String, list: ClusterState) { (self.url, self.list) = (url, list) }
+  }
+
+  /// Whether `--force-new-cluster` applies to this start.
+  package var forces: Bool {
+    settings.forcesNewCluster && (!settings.isForceSpent || has(.repeatedForce))
+  }
+
+  /// Decides whether restored data, on which no cluster has run, takes its members from the flags.
+  /// - Parameters:
+  ///   - list: the members that it has now.
+  ///   - isFromFlags: whether an earlier start has chosen these, and not the restore.
+  package func takesMembersFromFlags(restoredWith list: ClusterState, isFromFlags: Bool) -> Bool {
+    if has(.restoreIgnoresFlags) { return false }
+    if list.members.count == 1 { return settings.advertisesPeerURLs || !settings.otherURLs.isEmpty }
+    // In etcd's recipe, the restore names the members, and the start need not.
+    return isFromFlags && !settings.initialMembers.isEmpty
+  }
+
+  /// Returns the URLs to ask for member lists before a forced start.
+  /// - Parameter saved: the member's own list, unless it has never started.
+  package func urlsToAskBeforeForcing(_ member: MemberID, saved: ClusterState?) -> [String] {
+    var listed = saved?.members.filter { $0.id != member }.flatMap(\.peerURLs) ?? []
+    // A copy of a data directory that runs at another address takes nothing from the original.
+    let ownURLs = saved?.member(member)?.peerURLs ?? []
+    if settings.advertisesPeerURLs, Set(ownURLs).isDisjoint(with: settings.peerURLs) { listed = [] }
+    return Set(listed + settings.otherURLs).sorted()
+  }
+
   /// Decides for a member without a data directory.
   /// - Parameter lists: the member lists of those peers at `otherURLs` that responded.
   package func create(lists: [ClusterState]) throws(JoinAdvice) -> Creation {
-    if settings.forcesNewCluster, !settings.otherURLs.isEmpty { throw .nothingToForce }
+    if forces, !settings.otherURLs.isEmpty { throw .nothingToForce }
     if let found = try membership(in: lists) { return .join(found) }
 
     let proposals = lists.filter { !$0.members.isEmpty }
@@ -38,18 +72,23 @@ extension JoinStateMachine {
   package func repair(_ member: MemberID, saved: ClusterState?, flushed: ClusterState? = nil)
     throws(JoinAdvice) -> ClusterState
   {
-    if settings.forcesNewCluster { throw .noCopy }
+    if has(.needlessRestoreAdvice) { throw .noCopy }
     let list = has(.flushedMemberList) ? flushed ?? saved : saved ?? flushed
     guard let list, list.member(member) != nil else { throw .noMemberList }
     let others = list.voters.count { $0 != member }
-    if 2 * others > list.voters.count { return list }
-    throw others == 0 ? .noCopy : .noMajority
+    if others == 0 { throw .noCopy }
+    if forces { throw .nothingToForce }
+    guard 2 * others > list.voters.count else { throw .noMajority }
+    return list
   }
 
   /// Decides for an intact data directory, and enters its state.
-  /// - Parameter contacts: the members of the cluster that a waiting member is joining.
+  /// - Parameters:
+  ///   - contacts: the members of the cluster that a waiting member is joining.
+  ///   - peers: the responses from `urlsToAskBeforeForcing`, if the start `forces`.
   package mutating func open(
-    _ identity: Identity, in state: State, holding content: Content, contacts: [ClusterMember] = []
+    _ identity: Identity, in state: State, holding content: Content, contacts: [ClusterMember] = [],
+    peers: [PeerResponse] = []
   ) throws(JoinAdvice) -> Opening {
     (self.identity, self.content) = (identity, content)
     // Without its contacts, a member between two histories would switch back and forth.
@@ -58,10 +97,26 @@ extension JoinStateMachine {
     followsCallers = contacts.isEmpty && !settings.sharesCAWithClients
     enter(state)
 
-    guard settings.forcesNewCluster, state == .member || !has(.unforcedRestore) else { return .run }
+    guard forces, state == .member || !has(.unforcedRestore) else { return .run }
     guard state == .member || content == .restoredData else { throw .nothingToForce }
+    if !has(.forceBesideMajority), peers.contains(where: { hasQuorum($0.list, among: peers) }) {
+      throw .majorityRuns
+    }
     enter(.member)
     return .forceNewCluster
+  }
+
+  /// Returns whether a cluster that this member was part of can serve without it.
+  private func hasQuorum(_ list: ClusterState, among peers: [PeerResponse]) -> Bool {
+    let knowsID = list.member(identity.member) != nil || list.removed.contains(identity.member)
+    let knowsURL = list.members.contains { Set($0.peerURLs) == Set(settings.peerURLs) }
+    guard knowsID || knowsURL else { return false }
+
+    let running = peers.filter { $0.list.cluster == list.cluster && $0.list.hasRun }.map(\.url)
+    let voters = list.members.count {
+      !$0.isLearner && $0.peerURLs.contains(where: running.contains)
+    }
+    return 2 * voters > list.voters.count
   }
 
   /// Finds this member in a cluster, and checks that the others can give it their data.
@@ -114,6 +169,9 @@ extension JoinStateMachine {
   /// Checks the flags at a member's first start, as etcd does. Later they may be out of date.
   private func checkFlags(against list: ClusterState, as own: ClusterMember) throws(JoinAdvice) {
     if own.hasRun || list.cluster == settings.proposedCluster { return }
+    // With a bootstrap record, the flags describe only the first cluster, and not one that a
+    // restore or a membership change has made of it.
+    if settings.needsAllMembers, list.hasRun { return }
     if settings.allowsBootstrap {
       throw .otherCluster(list.cluster, proposed: settings.proposedCluster)
     }
@@ -127,7 +185,11 @@ extension JoinStateMachine {
 extension JoinStateMachine.State {
   /// The state that a replica has read from its disk.
   package init(of replica: Replica) {
-    self = replica.awaited.map { $0.isEmpty ? .waiting : .proposing(to: $0) } ?? .member
+    guard let awaited = replica.awaited else {
+      self = .member
+      return
+    }
+    self = awaited.isEmpty && replica.hasPeers ? .waiting : .proposing(to: awaited)
   }
 }
 

@@ -8,7 +8,8 @@ package import Raft
 /// those of a running member.
 package struct JoinStateMachine: Hashable, Sendable {
   package enum State: Hashable, Sendable {
-    /// The member offers the other initial members to bootstrap a cluster with them.
+    /// The member offers the other initial members to bootstrap a cluster with them. A restored
+    /// member without any waits here too, for calls from its old cluster.
     case proposing(to: [MemberID])
     /// A cluster exists, and its leader has not admitted this data directory yet.
     case waiting
@@ -42,7 +43,8 @@ package struct JoinStateMachine: Hashable, Sendable {
   package enum Refusal: Hashable, Sendable { case otherCluster, removed, other }
 
   package enum Event: Sendable {
-    /// A peer has connected. `isMisaddressed` means that it expects another cluster or member here.
+    /// A peer has connected. `isMisaddressed` means that it expects another cluster, member or
+    /// history here.
     case handshake(PeerIntroduction, isMisaddressed: Bool)
     case refused(by: MemberID, Refusal)
     /// Raft messages have arrived. They may go directly to Raft unless the state is `proposing`.
@@ -80,6 +82,8 @@ package struct JoinStateMachine: Hashable, Sendable {
   private var quorumSince: MonotonicTime?
   /// The initial members that belong to another cluster.
   private var mismatched: Set<MemberID> = []
+  /// The members with other data that have called a restored member, and were reported.
+  private var oldMembers: Set<MemberID> = []
   /// The URLs of the latest peers that expected another member here.
   private var callerURLs: [String] = []
   private var isFetching = false
@@ -98,6 +102,8 @@ package struct JoinStateMachine: Hashable, Sendable {
     return others.filter { offers[$0] == nil }
   }
 
+  package var holdsRestoredData: Bool { content == .restoredData }
+
   /// Whether a majority is not enough to bootstrap.
   package var needsAllMembers: Bool { settings.needsAllMembers && content == .nothing }
 
@@ -107,16 +113,23 @@ package struct JoinStateMachine: Hashable, Sendable {
       enter(.member)
       return []
     case (.proposing(let others), .messages(let messages, let now)):
-      return [.deliver(holdOffers(in: messages, of: others) + releaseOffers(at: now))]
+      guard replacesCluster, messages.contains(where: { $0.content == .hasBegun }) else {
+        return [.deliver(holdOffers(in: messages, of: others) + releaseOffers(at: now))]
+      }
+      // If the sender's cluster came from this restore, its leader will admit this member.
+      quorumSince = nil
+      return [.deliver(holdOffers(in: messages.filter { $0.content != .hasBegun }, of: others))]
     case (_, .messages(let messages, _)): return [.deliver(messages)]
 
     case (.member, .refused(let peer, .removed)): return [.exit(removedBy: peer)]
     case (.member, _): return []
 
+    case (.proposing(let others), _) where replacesCluster: return restore(event, with: others)
+
     case (.proposing(let others), .handshake(let peer, isMisaddressed: false)):
       return peer.hasHistory || !others.contains(peer.member) ? withdraw() : []
     case (_, .handshake(let peer, let isMisaddressed)):
-      // A restore is meant to replace a cluster, whose members may still be running.
+      // Only a member without data may take the identity that the caller expects.
       guard isMisaddressed, content == .nothing, !has(.ignoredClusterID) else { return [] }
       remember(peer.peerURLs)
       // Release 0.1.0 does not say whether it has data.
@@ -140,12 +153,36 @@ package struct JoinStateMachine: Hashable, Sendable {
   }
 
   mutating func enter(_ new: State) {
-    (state, offers, quorumSince, mismatched) = (new, [:], nil, [])
+    (state, offers, quorumSince, mismatched, oldMembers) = (new, [:], nil, [], [])
     guard new == .member else { return }
     (content, knownURLs, callerURLs, followsCallers, lastReport) = (.nothing, [], [], false, nil)
   }
 
   // MARK: Bootstrapping
+
+  /// Whether the member proposes restored data. It is meant to replace a cluster, so the members
+  /// of that cluster only delay its proposal, and never end it.
+  private var replacesCluster: Bool { content == .restoredData && !has(.withdrawnRestore) }
+
+  /// Handles what peers say about themselves while restored data is proposed.
+  private mutating func restore(_ event: Event, with others: [MemberID]) -> [Action] {
+    switch event {
+    case .handshake(let peer, isMisaddressed: true)
+    where peer.hasHistory && !has(.restoreBesideLiveCluster):
+      // The peer calls every second, so the wait for a bootstrap does not end while it runs.
+      quorumSince = nil
+      guard oldMembers.count < ReplicaLimits.introducedPeers,
+        oldMembers.insert(peer.member).inserted
+      else { return [] }
+      return [
+        .report(.oldClusterRuns(at: Array(peer.peerURLs.prefix(ReplicaLimits.introducedURLs))))
+      ]
+    case .refused(let peer, let refusal) where refusal != .other && others.contains(peer):
+      offers[peer] = nil
+      return mismatched.insert(peer).inserted ? [.report(.otherData(at: peer))] : []
+    default: return []
+    }
+  }
 
   /// Ends a proposal for good. Raft records that on disk.
   private mutating func withdraw() -> [Action] {
@@ -182,6 +219,10 @@ package struct JoinStateMachine: Hashable, Sendable {
     let wait = max(settings.delay, areAll ? .zero : settings.missingMemberTimeout)
     guard mismatched.isEmpty, now >= since + wait else { return [] }
     defer { enter(.member) }
+    if others.isEmpty {
+      let own = identity.member
+      return [Message(from: own, to: own, term: .zero, content: .bootstrap(isNormal: false))]
+    }
     return offers.values.sorted { $0.from < $1.from }
   }
 

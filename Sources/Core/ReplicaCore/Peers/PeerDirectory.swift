@@ -17,6 +17,8 @@ public struct PeerDirectory: Hashable, Sendable {
 
   /// Whether client certificates come from the peers' CA. If so, a peer that is not listed must prove its membership.
   public var sharesCAWithClients = false
+  /// Whether the member has started with restored data, on which it has not run in a cluster.
+  package var isRestored = false
 
   private let advertisedURLs: [String]
   /// The members that a joining member contacts until it has a member list.
@@ -49,7 +51,9 @@ public struct PeerDirectory: Hashable, Sendable {
     self.cluster = cluster
     removed = Set(cluster.removed)
     introduction.timeline = timeline
-    introduction.recordedInstances = cluster.members.map(\.instance).filter { $0 != .unknown }
+    let recorded = cluster.members.filter { $0.instance != .unknown }
+    introduction.recordedInstances = recorded.map(\.instance)
+    introduction.recordedMembers = recorded.map(\.id)
     introduction.peerURLs = Self.merge(
       cluster.member(introduction.member)?.peerURLs ?? [], advertisedURLs)
     conflicts = conflicts.filter(isListed)
@@ -144,9 +148,22 @@ public struct PeerDirectory: Hashable, Sendable {
   /// Returns whether the peer's data has the same origin as this member's, so that the peer may act as its leader.
   private func sharesHistory(with peer: PeerIntroduction) -> Bool {
     if let timeline = introduction.timeline, let other = peer.timeline { return timeline == other }
-    if !introduction.hasHistory || sharesInstance(with: peer) { return true }
+    if sharesInstance(with: peer) { return true }
+    if !introduction.hasHistory { return !predatesRestore(peer) }
     // During a rolling upgrade, accept a peer of an earlier release, whose handshake has no IDs to compare.
     return peer.recordedInstances == nil && introduction.timeline == nil
+  }
+
+  /// Returns whether the peer's history is the one that this member's restored data is to replace.
+  ///
+  /// Restores of the same data have the same cluster ID, because members are restored independently. But only a cluster
+  /// from an earlier restore knows another data directory of this member, and a sole member has no peer in its own.
+  private func predatesRestore(_ peer: PeerIntroduction) -> Bool {
+    #if DEBUG || PLANTED_BUGS
+      if joinBug == .replacedRestore { return false }
+    #endif
+    guard isRestored, peer.hasHistory else { return false }
+    return cluster.members.count == 1 || peer.recordedMembers.contains(introduction.member)
   }
 
   private func sharesInstance(with peer: PeerIntroduction) -> Bool {

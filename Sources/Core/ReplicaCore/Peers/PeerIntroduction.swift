@@ -14,6 +14,8 @@ public struct PeerIntroduction: Hashable, Sendable {
   ///
   /// Clients never see these IDs, so knowing one proves membership. The timeline ID is public, and proves nothing.
   public var recordedInstances: [MemberInstance]?
+  /// The members that have a data directory ID in the sender's member list. Earlier releases send none.
+  package var recordedMembers: [MemberID] = []
 
   /// Creates handshake data. The default arguments match what an earlier release sends.
   public init(

@@ -32,6 +32,11 @@ public enum ClusterTable {
     batch.put(.meta, key: initialMemberKey, value: [])
   }
 
+  /// Whether a key of the meta table describes the cluster, and not the data that it starts with.
+  package static func describesCluster(_ key: Bytes) -> Bool {
+    [stateKey, termKey, initialMemberKey, Timeline.forkKey].contains(key)
+  }
+
   /// Deletes `initialMemberKey`, once the member has applied its first entry.
   static func forgetBootstrap(_ batch: inout EngineBatch) {
     batch.delete(.meta, key: initialMemberKey)

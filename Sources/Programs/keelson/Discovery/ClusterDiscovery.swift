@@ -5,8 +5,10 @@ internal import PeerTransport
 internal import Primitives
 internal import ReplicaCore
 
-/// Discovers the cluster before a member with an empty data directory starts.
+/// Asks DNS, the discovery store and the peers what a member must know before it starts.
 struct ClusterDiscovery: Sendable {
+  typealias Response = JoinStateMachine.PeerResponse
+
   let settings: ServerSettings
   let logger: Logger
 
@@ -14,8 +16,21 @@ struct ClusterDiscovery: Sendable {
   private static let timeout = Duration.seconds(2)
   private static let attempts = 20
 
-  /// Finds the cluster to join, or checks that a new cluster can be bootstrapped.
+  /// Adds to a configuration what the state of its data directory needs.
   func complete(_ configuration: inout MemberConfiguration) async throws {
+    if !Keelson.hasMember(configuration.dataDirectory) {
+      try await findInitialMembers(&configuration)
+      return try await prepareEmptyMember(&configuration)
+    }
+    if configuration.hasUnstartedRestore {
+      if let problem = settings.bootstrapProblem { throw problem }
+      try await findInitialMembers(&configuration)
+    }
+    configuration.runningPeers = await memberLists(at: configuration.urlsToAskBeforeForcing)
+      .responses
+  }
+
+  private func findInitialMembers(_ configuration: inout MemberConfiguration) async throws {
     if let records = settings.discovery.records { try await find(records, &configuration) }
     if let registry = settings.discovery.registry {
       let own = InitialMember(name: configuration.name, peerURLs: configuration.peerURLs)
@@ -23,6 +38,10 @@ struct ClusterDiscovery: Sendable {
         with: own, as: configuration.initialMember, logger)
     }
     configuration.listsAllMembers = settings.discovery.records == nil
+  }
+
+  /// Finds the cluster to join, or checks that a new cluster can be bootstrapped.
+  private func prepareEmptyMember(_ configuration: inout MemberConfiguration) async throws {
     if configuration.joinSettings.otherURLs.isEmpty, !settings.member.allowsBootstrap {
       throw FlagError(
         description:
@@ -85,14 +104,16 @@ struct ClusterDiscovery: Sendable {
     let urls = machine.settings.otherURLs
     var (refusals, waits) = (0, 0)
     while true {
-      let (lists, failures) = await memberLists(at: urls)
+      let (responses, failures) = await memberLists(at: urls)
+      let lists = responses.map(\.list)
       do throws(JoinAdvice) {
         switch try machine.create(lists: lists) {
         case .propose: return nil
         case .join(let membership): return membership.list
         case .wait:
           if waits.isMultiple(of: Self.attempts) {
-            logger.info("this member has no data, and waits for the others to begin the cluster")
+            let text = "this member has no data, and waits for the others to begin the cluster"
+            logger.warning("\(text). \(JoinAdvice.awaitsMajority)")
           }
           waits += 1
         }
@@ -112,14 +133,14 @@ struct ClusterDiscovery: Sendable {
   }
 
   /// Asks all peers at once.
-  func memberLists(at urls: [String]) async -> (lists: [ClusterState], failures: [String]) {
-    await withThrowingTaskGroup(of: ClusterState.self) { group in
-      for url in urls { group.addTask { try await memberList(at: url) } }
-      var (lists, failures): ([ClusterState], [String]) = ([], [])
+  func memberLists(at urls: [String]) async -> (responses: [Response], failures: [String]) {
+    await withThrowingTaskGroup(of: Response.self) { group in
+      for url in urls { group.addTask { Response(url: url, list: try await memberList(at: url)) } }
+      var (responses, failures): ([Response], [String]) = ([], [])
       while let result = await group.nextResult() {
-        do { lists.append(try result.get()) } catch { failures.append("\(error)") }
+        do { responses.append(try result.get()) } catch { failures.append("\(error)") }
       }
-      return (lists, failures)
+      return (responses, failures)
     }
   }
 

@@ -161,7 +161,7 @@ extension FlagDefinition {
     works("max-learners", .number, "1", .clustering, "Maximum number of learners in the cluster."),
     works(
       "force-new-cluster", .boolean, "false", .clustering,
-      "Forces a new single-member cluster from this member's data. Use it only after a permanent loss of quorum."
+      "Forces a new single-member cluster from this member's data. Use it only after a permanent loss of quorum. It acts once, until a start without it."
     ),
     works(
       "compact-hash-check-time", .duration, "1m", .clustering,

@@ -27,7 +27,8 @@ struct RestoredMemberOptions: ParsableArguments {
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp(
-      "The members of the new cluster (default: only this one).", valueName: "name=url,…")
+      "The members of the new cluster (default: those in the flags of its first start).",
+      valueName: "name=url,…")
   )
   var initialCluster: String?
 
@@ -73,6 +74,11 @@ struct RestoredMemberOptions: ParsableArguments {
 
   /// Prints what the user must know before starting the member.
   func printNotes(_ options: RestoreOptions) {
+    if options.initialMembers.count < 2 {
+      Output.writeError(
+        "note: the first start takes the members of the new cluster, and so its IDs, from the server's flags\n"
+      )
+    }
     if options.jumpsAtStart {
       Output.writeError(
         "note: the cluster raises the revision at its first start, above all that clients have seen\n"

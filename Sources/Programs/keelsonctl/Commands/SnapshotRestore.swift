@@ -17,9 +17,9 @@ struct SnapshotRestore: AsyncParsableCommand {
       directory, the command also reads etcd's log, so every acknowledged write is there. If etcd \
       had several members, use the directory of the last leader.
 
-      The new directory belongs to a new cluster. To restore a cluster of several members, run \
-      this command for each of them with the same file and the same --initial-cluster, and then \
-      start them together.
+      The new directory belongs to a new cluster. To restore a cluster of several members, stop \
+      all of them, run this command for each with the same file, and then start them with their \
+      usual flags. If those lack --initial-cluster, give it to this command.
 
       The command raises the revision, and marks the history before it as compacted. So clients \
       notice that the store has changed, and read everything again. If no client has seen data \

@@ -291,7 +291,7 @@ final class EngineThread: @unchecked Sendable {
         "the engine cannot go on: \(detail); everything acknowledged is in the log, start the member again when the "
           + "disk works")
     case .corrupt(let detail):
-      shared.fail("the engine's data is damaged: \(detail); restore this member from a snapshot")
+      shared.fail("the engine's data is damaged: \(detail); \(JoinAdvice.damagedWhileRunning)")
     default:
       shared.fail("writing to the engine failed: \(error)")
     }

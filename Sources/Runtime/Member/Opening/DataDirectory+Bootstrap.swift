@@ -28,15 +28,36 @@ extension DataDirectory {
   /// All initial members derive the same cluster state independently.
   private func propose(_ configuration: MemberConfiguration) throws(MemberError) -> Identity {
     try checkNoInterruptedRestore()
-    let initial = try InitialCluster(
-      InitialMember(name: configuration.name, peerURLs: configuration.peerURLs),
-      among: configuration.initialMembers, token: configuration.clusterToken,
-      clientURLs: configuration.clientURLs)
+    let initial = try InitialCluster(configuration, clientURLs: configuration.clientURLs)
     let identity = initial.identity()
     do throws(StorageError) {
       try begin(initial.state(identity.cluster), as: identity.member)
     } catch { throw MemberError(error) }
     return identity
+  }
+
+  /// Gives restored data the members that the flags name, if `machine` decides so.
+  /// - Returns: the new identity, or nil if the directory keeps its own.
+  func foundCluster(_ configuration: MemberConfiguration, _ machine: JoinStateMachine)
+    throws(MemberError) -> Identity?
+  {
+    guard configuration.connect != nil, let restore = unstartedRestore(),
+      restore.isIncomplete
+        || machine.takesMembersFromFlags(
+          restoredWith: restore.list, isFromFlags: restore.isFromFlags)
+    else { return nil }
+
+    let initial = try InitialCluster(configuration)
+    // A sole member at the URL that the restore was given keeps the IDs that the restore printed.
+    let keepsIDs =
+      initial.isAlone && restore.list.members.map(\.peerURLs) == [configuration.peerURLs.sorted()]
+    do throws(StorageError) {
+      return try found(
+        as: keepsIDs ? restore.list.members[0].id : initial.own, digest: Self.digest(of:)
+      ) { digest in
+        keepsIDs ? restore.list : initial.state(initial.identity(content: digest).cluster)
+      }
+    } catch { throw MemberError(error) }
   }
 
   /// Returns what the directory holds, if its member has not been admitted.
@@ -47,6 +68,6 @@ extension DataDirectory {
     let isEmpty =
       list.cluster == DerivedIdentifiers.cluster(members: list.members.map(\.id))
       && replica.store.currentRevision <= Revision(1)
-    return isEmpty ? .nothing : .restoredData
+    return isEmpty && !wasFounded ? .nothing : .restoredData
   }
 }

@@ -97,7 +97,8 @@ extension DataDirectory {
   /// Creates the data directory of a member of a new cluster from a snapshot. The directory must not hold a member yet.
   ///
   /// In a multi-member cluster each member is restored this way. The cluster ID is derived from the restored data, so a
-  /// member restored from different data cannot join.
+  /// member restored from different data cannot join. Data that is restored for one member takes its members from the
+  /// flags of its first start.
   ///
   /// Alarms are not restored, because they refer to members of the old cluster. Memory: a few megabytes, plus the
   /// leases.
@@ -157,11 +158,12 @@ extension DataDirectory {
     )
   }
 
-  /// Returns the SHA-256 of the engine's contents, in hexadecimal.
-  private static func digest(of engine: any Engine) throws(EngineError) -> String {
+  /// Returns the SHA-256 of the engine's data, in hexadecimal.
+  static func digest(of engine: any Engine) throws(EngineError) -> String {
     let hash = SHA256Stream()
     for table in Table.allCases {
       try engine.scan(table, from: [], to: nil) { key, value in
+        if table == .meta, ClusterTable.describesCluster(Bytes(key)) { return true }
         hash.update(key)
         hash.update(value)
         return true

@@ -38,6 +38,14 @@ struct InitialCluster {
     }
   }
 
+  /// Creates the list that a member's flags describe.
+  init(_ configuration: MemberConfiguration, clientURLs: [String] = []) throws(MemberError) {
+    try self.init(
+      InitialMember(name: configuration.name, peerURLs: configuration.peerURLs),
+      among: configuration.initialMembers, token: configuration.clusterToken,
+      clientURLs: clientURLs)
+  }
+
   var isAlone: Bool { members.count == 1 }
 
   /// Returns the member ID and the cluster ID.

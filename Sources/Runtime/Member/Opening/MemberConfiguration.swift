@@ -68,6 +68,8 @@ public struct MemberConfiguration: Sendable {
   public var joining: ClusterState?
   /// Restarts as a single-member cluster with the existing data (`--force-new-cluster`).
   public var forcesNewCluster = false
+  /// The responses from `urlsToAskBeforeForcing`.
+  package var runningPeers: [JoinStateMachine.PeerResponse] = []
   /// Rejects membership changes that would cause a loss of quorum (`--strict-reconfig-check`).
   public var checksReconfiguration = true
   /// The maximum number of learners in the cluster (`--max-learners`).

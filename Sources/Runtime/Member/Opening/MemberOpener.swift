@@ -35,18 +35,26 @@ struct MemberOpener {
     do throws(StorageError) {
       lock = try directory.lock()
       known = try directory.identity()
+      if !configuration.forcesNewCluster { try directory.setForceSpent(false) }
     } catch {
       throw MemberError(error)
     }
     var joining = JoinStateMachine(configuration.joinSettings)
-    identity = if let known { known } else { try directory.create(configuration, joining) }
+    if joining.settings.isForceSpent {
+      configuration.log(MemberNotice(.warning, JoinAdvice.spentForce.description))
+    }
+    if let known {
+      identity = try directory.foundCluster(configuration, joining) ?? known
+    } else {
+      identity = try directory.create(configuration, joining)
+    }
 
     let stored: OpenedStorage
     let trimming = HeapTrimming(clock)
     do throws(StorageError) {
       stored = try Self.opening(
         directory, configuration, durations: logSyncs, clock: clock, member: identity.member,
-        trimming: trimming
+        joining: joining, trimming: trimming
       ).open()
     } catch {
       throw MemberError(error)
@@ -72,12 +80,17 @@ struct MemberOpener {
       contacts = found.cluster.members.isEmpty ? try ClusterTable.contacts(store.engine) : []
     } catch { throw Self.explain(error, directory) }
 
+    let content = directory.content(of: found)
     let opening: JoinStateMachine.Opening
     do throws(JoinAdvice) {
       opening = try joining.open(
         .init(cluster: identity.cluster, member: identity.member), in: .init(of: found),
-        holding: directory.content(of: found), contacts: contacts)
-    } catch { throw .file(reason: error.description) }
+        holding: content, contacts: contacts, peers: configuration.runningPeers)
+    } catch {
+      // Otherwise a supervisor's restarts would force as soon as the others are down for a moment.
+      if error == .majorityRuns { try Self.spendForce(in: directory) }
+      throw .file(reason: error.description)
+    }
 
     do throws(ReplicaError) {
       switch opening {
@@ -88,6 +101,10 @@ struct MemberOpener {
       }
     } catch {
       throw Self.explain(error, directory)
+    }
+    if opening == .forceNewCluster {
+      try Self.spendForce(in: directory)
+      configuration.log(MemberNotice(forcing: found.cluster, by: identity.member))
     }
     if configuration.connect == nil, replica.hasPeers || !contacts.isEmpty {
       throw .damaged(
@@ -103,6 +120,12 @@ struct MemberOpener {
       watches: watches,
       cluster: replica.cluster, contacts: contacts, access: replica.access,
       history: replica.history, trimming: trimming, joining: joining)
+    let isRestored = content == .restoredData && replica.isInitialMember
+    shared.peerDirectory.withLock { $0.isRestored = isRestored }
+  }
+
+  private static func spendForce(in directory: DataDirectory) throws(MemberError) {
+    do throws(StorageError) { try directory.setForceSpent(true) } catch { throw MemberError(error) }
   }
 
   /// Converts an error from creating the replica to one for the operator.
@@ -134,11 +157,10 @@ struct MemberOpener {
 
   private static func opening(
     _ directory: DataDirectory, _ configuration: MemberConfiguration, durations: SyncDurations,
-    clock: any Clock, member: MemberID, trimming: HeapTrimming
+    clock: any Clock, member: MemberID, joining: JoinStateMachine, trimming: HeapTrimming
   ) -> StorageOpener {
     var opening = StorageOpener(directory, member: member)
-    opening.joining =
-      configuration.connect == nil ? nil : JoinStateMachine(configuration.joinSettings)
+    opening.joining = configuration.connect == nil ? nil : joining
     opening.logFiles = TimedLogFileSystem(
       directory.files, clock: clock, durations: durations, syncs: configuration.syncsLog)
     opening.storeConfiguration = { engine in
@@ -160,6 +182,15 @@ struct MemberOpener {
 }
 
 extension MemberNotice {
+  fileprivate init(forcing former: ClusterState, by member: MemberID) {
+    let removed = former.members.filter { $0.id != member }.flatMap(\.peerURLs)
+    self.init(
+      .warning,
+      "--force-new-cluster: this member continues alone, in a new history. Remove the flag, and "
+        + "move the data of the other members aside before they start again",
+      [.init("removed-members", removed.joined(separator: ","))])
+  }
+
   fileprivate init(_ notice: StorageOpener.Notice) {
     switch notice {
     case .tornTail(let tail):

@@ -13,6 +13,9 @@ final class MemberPeerHandler: PeerHandler {
   private let directory: DataDirectory
   private let clock: any Clock
   private let membership: MembershipChanges
+  private let nextSnapshotReport = Mutex<MonotonicTime?>(nil)
+
+  private static let snapshotReportInterval = Duration.seconds(30)
 
   init(shared: SharedMemberState, directory: DataDirectory, clock: any Clock) {
     self.shared = shared
@@ -35,7 +38,10 @@ final class MemberPeerHandler: PeerHandler {
   func unreachable(_ member: MemberID) { shared.queue.add(.unreachable(member)) }
 
   func refused(by member: MemberID, _ refusal: PeerRefusal) {
-    if refusal.code == .otherHistory { changeDirectory { $0.noteConflict(with: member) } }
+    if refusal.code == .otherHistory {
+      changeDirectory { $0.noteConflict(with: member) }
+      noteSplit()
+    }
     let kind: JoinStateMachine.Refusal =
       switch refusal.code {
       case .clusterMismatch: .otherCluster
@@ -57,13 +63,20 @@ final class MemberPeerHandler: PeerHandler {
   var introduction: PeerIntroduction { shared.peerDirectory.withLock { $0.introduction } }
 
   func admit(_ peer: PeerIntroduction) -> PeerVerdict {
-    if isClosed { return verdict(on: peer) }
-    let verdict = changeDirectory { $0.admit(peer, hasLeader: hasLeader) }
-    shared.stepJoining(.handshake(peer, isMisaddressed: false))
+    let verdict =
+      isClosed ? verdict(on: peer) : changeDirectory { $0.admit(peer, hasLeader: hasLeader) }
+    if verdict == .otherHistory { noteSplit() }
+    shared.stepJoining(.handshake(peer, isMisaddressed: verdict == .otherHistory))
     return verdict
   }
 
+  private func noteSplit() {
+    if !isClosed { shared.lastSplit.withLock { $0 = clock.now() } }
+  }
+
   func noteMisaddressed(_ peer: PeerIntroduction) {
+    // Another cluster counts on a member at this URL, such as the one that this member was restored from.
+    if let own = introduction.timeline, let other = peer.timeline, own != other { noteSplit() }
     shared.stepJoining(.handshake(peer, isMisaddressed: true))
   }
 
@@ -109,10 +122,24 @@ final class MemberPeerHandler: PeerHandler {
     do throws(StorageError) {
       return RaftSnapshotReceiver(
         try IncomingRaftSnapshot(from: member, metadata: metadata, in: directory),
-        queue: shared.queue)
+        queue: shared.queue, onFailure: { [self] in reportFailedSnapshot($0) })
     } catch {
+      reportFailedSnapshot("\(MemberError(error))")
       throw PeerRefusal(.failed, "no room for the snapshot: \(MemberError(error))")
     }
+  }
+
+  /// Logs why a snapshot cannot be stored. The leader tries again at once, so the lines are spaced.
+  private func reportFailedSnapshot(_ reason: String) {
+    let now = clock.now()
+    let isDue = nextSnapshotReport.withLock { next in
+      if let next, now < next { return false }
+      next = now + Self.snapshotReportInterval
+      return true
+    }
+    guard isDue else { return }
+    shared.configuration.log(
+      MemberNotice(.error, JoinAdvice.unstoredSnapshot.description, [.init("error", reason)]))
   }
 
   func serve(

@@ -5,14 +5,21 @@ internal import Storage
 final class RaftSnapshotReceiver: RaftSnapshotSink {
   private let incomingSnapshot: IncomingRaftSnapshot
   private let queue: SubmissionQueue
+  private let onFailure: @Sendable (String) -> Void
 
-  init(_ incomingSnapshot: IncomingRaftSnapshot, queue: SubmissionQueue) {
+  /// - Parameter onFailure: is told why the engine has rejected a chunk.
+  init(
+    _ incomingSnapshot: IncomingRaftSnapshot, queue: SubmissionQueue,
+    onFailure: @escaping @Sendable (String) -> Void
+  ) {
     self.incomingSnapshot = incomingSnapshot
     self.queue = queue
+    self.onFailure = onFailure
   }
 
   func append(_ chunk: RaftSnapshotChunk) throws(PeerRefusal) {
     do throws(IncomingRaftSnapshot.Refusal) { try incomingSnapshot.append(chunk) } catch {
+      if case .transfer(.engine(let reason)) = error { onFailure("\(MemberError(reason))") }
       throw PeerRefusal(error)
     }
   }

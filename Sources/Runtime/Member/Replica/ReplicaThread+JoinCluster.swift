@@ -28,6 +28,8 @@ extension ReplicaThread {
   func continueJoining(_ now: MonotonicTime) {
     if shared.hasJoined.load(ordering: .relaxed) { return }
     noteAdmission()
+    // A restored member without peers gets no offers that would tell it the time.
+    if !replica.hasPeers, replica.isRecovering { shared.stepJoining(.messages([], at: now)) }
     if replica.servesReadsLocally { return noteJoined() }
     if replica.canServe, !awaitsVote, !shared.queue.hasReads, !replica.awaitsReads {
       if shared.queue.add(read: { _ in }) == nil { shared.queue.signal() }
@@ -88,10 +90,15 @@ extension ReplicaThread {
     let prefix = "this member does not serve yet: it waits for "
     let joining = shared.joining.withLock { $0 }
     if let initialMembers = joining.awaited {
+      if joining.holdsRestoredData, initialMembers.isEmpty {
+        return MemberNotice(.warning, prefix + "the members of its old cluster to stop")
+      }
       let needed = joining.needsAllMembers ? "all" : "a majority"
-      return MemberNotice(
-        .information, prefix + "\(needed) of those that begin the cluster",
-        [.init("not-heard", describe(initialMembers))])
+      let text = prefix + "\(needed) of those that begin the cluster"
+      let details = [MemberNotice.Detail("not-heard", describe(initialMembers))]
+      return joining.holdsRestoredData
+        ? MemberNotice(.warning, "\(text). \(JoinAdvice.restoreOthers)", details)
+        : MemberNotice(.information, text, details)
     }
     if replica.leader != .none {
       return MemberNotice(

@@ -222,7 +222,7 @@ extension ReplicaThread {
       shared.configuration.log(
         MemberNotice(
           .warning,
-          "\(who) has lost data: it gets a snapshot from the leader\(vote). You need not do anything",
+          "\(who) has lost data: it gets a snapshot from the leader\(vote)",
           [.init("member", "\(member.id)"), .init("name", member.name)]))
     }
   }

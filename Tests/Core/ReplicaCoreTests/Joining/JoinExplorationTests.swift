@@ -8,7 +8,7 @@ struct JoinExplorationTests {
   @Test(
     "keep the invariants", arguments: 1...JoinModel.machinesMax, JoinModel.Installation.allCases)
   func invariants(founders: Int, installation: JoinModel.Installation) {
-    let depth = TestSettings.size(founders <= 3 ? 3 : 2, long: 5)
+    let depth = TestSettings.size(founders <= 3 ? 3 : 2, long: 4)
     let result = JoinExploration(from: JoinModel(founders: founders, installation), depth: depth)
     if TestSettings.isLong {
       print("\(founders) founders, \(installation): \(result.states) states")
@@ -16,15 +16,40 @@ struct JoinExplorationTests {
     #expect(result.violation == nil, "\(result.trace)")
   }
 
+  /// All kinds of events together would take hours at this depth.
+  @Test(
+    "keep them for five events around membership, or around restores",
+    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason)),
+    arguments: 1...JoinModel.machinesMax,
+    [
+      [.restore, .restoreOne, .force, .add, .remove, .readd, .damage],
+      [.restoreWithoutFlags, .restoreInTurn, .restoreOne, .restartWithForceFlag, .add],
+    ] as [[JoinModel.Event.Kind]])
+  func deeper(founders: Int, kinds: [JoinModel.Event.Kind]) {
+    for installation in JoinModel.Installation.allCases {
+      let result = JoinExploration(
+        from: JoinModel(founders: founders, installation), depth: 5,
+        kinds: kinds + [.start, .stop, .wipe, .partition, .heal, .followAdvice])
+      #expect(result.violation == nil, "\(result.trace)")
+    }
+  }
+
   /// A quick run searches only among the kinds of events that the bug needs.
   @Test(
     "reveal each planted bug",
     arguments: [
-      (.ignoredClusterID, 2, [.restore, .add, .wipe, .start]),
-      (.keptProposal, 3, [.restore, .stop, .wipe, .start]),
+      (.ignoredClusterID, 2, [.restore, .restoreOne, .add, .wipe, .start]),
+      (.keptProposal, 3, [.restore, .restoreOne, .stop, .wipe, .start]),
       (.flushedMemberList, 2, [.start, .add, .damage]),
-      (.foreignRemoval, 3, [.start, .force]),
-      (.unforcedRestore, 3, [.restore, .force]),
+      (.foreignRemoval, 3, [.start, .stop, .force]),
+      (.unforcedRestore, 3, [.restoreOne, .force]),
+      (.restoreIgnoresFlags, 3, [.restoreWithoutFlags]),
+      (.replacedRestore, 3, [.restore, .restoreInTurn]),
+      (.withdrawnRestore, 3, [.restore, .restoreOne]),
+      (.restoreBesideLiveCluster, 1, [.start, .add, .restoreOne]),
+      (.forceBesideMajority, 3, [.start, .restartWithForceFlag]),
+      (.repeatedForce, 3, [.start, .stop, .restartWithForceFlag]),
+      (.needlessRestoreAdvice, 3, [.start, .damage]),
     ] as [(JoinBug, Int, [JoinModel.Event.Kind])])
   func planted(bug: JoinBug, founders: Int, kinds: [JoinModel.Event.Kind]) throws {
     let result = JoinExploration(

@@ -10,7 +10,18 @@ extension JoinModel {
     enum Kind: CaseIterable {
       /// The first start of the founders is the bootstrap.
       case start
-      case restore, force, add, remove, readd, wipe, damage, stop, partition, heal, followAdvice
+      /// Restores the usual snapshot on all founders at once, with member flags.
+      case restore
+      case restoreWithoutFlags
+      /// Restores the usual snapshot on one founder after the other, while the rest keep running.
+      case restoreInTurn
+      /// Restores the usual or the other snapshot on one founder, while the rest keep running.
+      case restoreOne, restoreOneDifferently
+      /// Restarts a member with the flag, and leaves the flag in its settings.
+      case restartWithForceFlag
+      /// Starts a member once with the flag.
+      case force
+      case add, remove, readd, wipe, damage, stop, partition, heal, followAdvice
     }
 
     var kind: Kind
@@ -28,8 +39,15 @@ extension JoinModel {
     }
 
     var events = [Event(kind: .start, machines: all), Event(kind: .stop, machines: all)]
+    // A founder that was added again has the flags of a later member.
+    let restorable = (0..<founders).filter { machines[$0].settings.allowsBootstrap }
     events.append(Event(kind: .restore, machines: Array(0..<founders)))
-    events += each(.restore).filter { $0.machines[0] < founders }
+    events.append(Event(kind: .restoreWithoutFlags, machines: restorable))
+    if !groups.isEmpty { events.append(Event(kind: .restoreInTurn, machines: Array(0..<founders))) }
+    events += (each(.restoreOne) + each(.restoreOneDifferently)).filter {
+      $0.machines[0] < founders
+    }
+    events += each(.restartWithForceFlag) { $0.disk != nil }
     events += each(.start) { $0.process == nil } + each(.stop, where: \.isEnabled) + each(.force)
     events += each(.wipe) { $0.disk != nil } + each(.damage) { $0.disk?.timeline != nil }
     events += each(.followAdvice) { $0.advice != nil }
@@ -58,9 +76,11 @@ extension JoinModel {
       switch event.kind {
       case .start: enable(index)
       case .stop: stop(index)
-      case .restore:
-        wipe(index)
-        createFounderDisk(index, isRestored: true)
+      case .restore, .restoreOne, .restoreOneDifferently, .restoreInTurn, .restoreWithoutFlags:
+        try restore(index, event.kind)
+      case .restartWithForceFlag:
+        machines[index].settings.forcesNewCluster = true
+        stop(index)
         enable(index)
       case .force: try force(index)
       case .add: add(index, withNewFlags: true)
@@ -68,6 +88,7 @@ extension JoinModel {
       case .readd: try readd(index, withNewFlags: false)
       case .wipe:
         wipe(index)
+        machines[index].isForceSpent = false
         if installation == .recordOnDataDisk { machines[index].hasRecord = false }
       case .damage:
         stop(index)
@@ -98,14 +119,29 @@ extension JoinModel {
     machines[index].disk = nil
   }
 
+  private mutating func restore(_ index: Int, _ kind: Event.Kind) throws(Violation) {
+    wipe(index)
+    if kind == .restoreWithoutFlags {
+      createLoneDisk(index, from: .usual)
+    } else {
+      createFounderDisk(index, from: kind == .restoreOneDifferently ? .other : .usual)
+    }
+    enable(index)
+    if kind == .restoreInTurn { try settle() }
+  }
+
   private mutating func force(_ index: Int) throws(Violation) {
     stop(index)
     enable(index)
     let disk = machines[index].disk
-    start(index, isForced: true)
+    let areOthersStopped = !machines.indices.contains { reaches(index, $0) }
+    (machines[index].settings.forcesNewCluster, machines[index].isForceSpent) = (true, false)
+    try start(index)
+    machines[index].settings.forcesNewCluster = false
+    let mustServe = areOthersStopped || machines[index].process != nil
     try settle()
 
-    guard let disk, !disk.isDamaged, disk.list.member(disk.identity.member) != nil,
+    guard mustServe, let disk, !disk.isDamaged, disk.list.member(disk.identity.member) != nil,
       disk.timeline != nil || disk.content == .restoredData
     else { return }
     if !groups.contains([index]) { throw Violation(.majorityServes, "\(index) is not alone") }
@@ -180,6 +216,9 @@ extension JoinModel {
       else { return }
       for other in machines.indices { stop(other) }
       try force(newest)
+    case .completeRestore:
+      for other in machines.indices { stop(other) }
+      try perform(Event(kind: .restore, machines: Array(0..<founders)))
     case .restoreBackup where groups.isEmpty:
       try perform(Event(kind: .restore, machines: Array(0..<founders)))
     default: break

@@ -65,6 +65,11 @@ extension JoinModel {
     if replaceWrites(of: follower, by: leader), !isExcused {
       throw Violation(.lastCopy, "\(leader) overwrites \(follower)")
     }
+    let disk = self[disk: follower]
+    let recorded = self[disk: leader].list.member(disk.identity.member)?.instance ?? .unknown
+    if disk.snapshot != nil, ![.unknown, disk.instance].contains(recorded) {
+      throw Violation(.restoreTakesEffect, "\(leader) undoes the restore of \(follower)")
+    }
     if self[disk: follower].state != .member {
       self[disk: follower].flushedList = self[disk: leader].list
     }
@@ -80,6 +85,7 @@ extension JoinModel {
       var disk = self[disk: index]
       (disk.list, disk.timeline, disk.state) = (list, timeline, .member)
       (disk.content, disk.contacts, disk.wasWarned) = (.nothing, [], false)
+      (disk.snapshot, disk.isFromFlags) = (nil, false)
       machines[index].hasRecord = installation != .flags
       if machines[index].advice != .chooseHistory { machines[index].advice = nil }
       if disk == self[disk: index] { continue }
@@ -98,10 +104,28 @@ extension JoinModel {
 
   /// An empty store starts beside an earlier history only if an assumption of ADR 15 is broken.
   private func checkBootstrap(by voters: [Int]) throws(Violation) {
-    if histories.isEmpty || self[disk: voters[0]].content == .restoredData { return }
+    if self[disk: voters[0]].snapshot != nil { return try checkRestore(by: voters) }
+    if histories.isEmpty { return }
     let wasUnnoticed = !voters.contains { self[disk: $0].wasWarned }
     let isUnrecorded = !machines.prefix(founders).contains(where: \.hasRecord)
     if !wasUnnoticed || !isUnrecorded { throw Violation(.oneHistory, "\(voters) bootstrap again") }
+  }
+
+  /// Restored data starts a cluster only among the members in the flags, and not beside the old one.
+  private func checkRestore(by voters: [Int]) throws(Violation) {
+    if self[disk: voters[0]].list.members.count < founders {
+      throw Violation(.oneHistory, "\(voters) ignores the other initial members")
+    }
+    for old in machines.indices where machines[old].disk?.timeline != nil {
+      let listed = self[disk: old].list.members.map { Self.index($0.peerURLs) }
+      // A member that has agreed to the new cluster earlier cannot take that back.
+      let warned = voters.filter {
+        listed.contains($0) && reaches($0, old) && machines[$0].hasJustAgreed
+      }
+      if warned.count == voters.count {
+        throw Violation(.oneHistory, "\(voters) start beside \(old)")
+      }
+    }
   }
 
   private func checkElection(of leader: Int) throws(Violation) {
@@ -127,13 +151,20 @@ extension JoinModel {
         if 2 * intact > list.voters.count { throw Violation(.majorityServes, "no leader") }
       }
       guard let group else { continue }
+      for (member, machine) in enabled where machine.advice == .restoreBackup && member.hasRun {
+        guard machine.disk?.timeline == timeline else { continue }
+        throw Violation(.soundAdvice, "\(member.peerURLs[0]) advises a restore beside \(group)")
+      }
       for (member, _) in enabled where isOwedAdmission(member, by: group) {
         throw Violation(.memberJoins, "\(member.peerURLs[0]) does not join \(group)")
       }
     }
-    if histories.isEmpty, machines.allSatisfy({ $0.isEnabled && !$0.isCutOff }),
-      Set(machines.map { $0.disk?.content == .restoredData }).count == 1
-    {
+    let initial = machines.prefix(founders)
+    guard initial.allSatisfy({ $0.isEnabled && !$0.isCutOff && !$0.isForceArmed }),
+      machines.dropFirst(founders).allSatisfy({ $0.process == nil }),
+      Set(initial.map { $0.disk?.snapshot }).count == 1
+    else { return }
+    if histories.isEmpty || initial[0].disk?.snapshot != nil {
       throw Violation(.majorityServes, "the founders do not bootstrap")
     }
   }
@@ -143,6 +174,8 @@ extension JoinModel {
     let (index, leader) = (Self.index(member.peerURLs), self[disk: group[0]])
     let machine = machines[index]
     if group.contains(index) || !reaches(index, group[0]) { return false }
+    // It exits until the flag is removed.
+    if machine.isForceArmed { return false }
     // A new member's flags must describe the cluster.
     if machine.advice == .correctFlags, !member.hasRun { return false }
     guard let disk = machine.disk else {
@@ -151,6 +184,8 @@ extension JoinModel {
     if disk.timeline != nil {
       return disk.timeline == leader.timeline && disk.identity.member == member.id
     }
+    // Restored data is meant to replace the cluster in which the member has run.
+    if disk.snapshot != nil, member.hasRun { return false }
     if disk.identity == .init(cluster: leader.list.cluster, member: member.id) { return true }
     // After a cluster has given it an identity, it asks only the peers that it knows.
     let known = machine.settings.otherURLs + disk.contacts.flatMap(\.peerURLs)

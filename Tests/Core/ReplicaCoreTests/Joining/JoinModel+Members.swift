@@ -10,31 +10,61 @@ extension JoinModel {
   mutating func settle() throws(Violation) {
     for _ in 0..<12 {
       let before = self
-      for index in machines.indices { start(index) }
+      for index in machines.indices { try start(index) }
       for index in machines.indices { try dial(from: index) }
       for seconds in [0, 10] {
         try exchangeOffers(at: MonotonicTime(nanoseconds: 0) + .seconds(seconds))
+        // Refused members call again every second, which matters only to a restored member.
+        guard machines.contains(where: { $0.process?.joining.holdsRestoredData == true }) else {
+          continue
+        }
+        for index in machines.indices { try dial(from: index) }
       }
       try replicate()
+      for index in machines.indices { machines[index].hasJustAgreed = false }
       if self == before { return }
     }
     throw Violation(.memberJoins, "the members never come to rest")
   }
 
-  mutating func start(_ index: Int, isForced: Bool = false) {
+  mutating func start(_ index: Int) throws(Violation) {
     let machine = machines[index]
     guard machine.isEnabled, machine.process == nil, !machine.hasRetired else { return }
     var settings = machine.settings
-    settings.forcesNewCluster = isForced
+    settings.isForceSpent = machine.isForceSpent && settings.forcesNewCluster
+    machines[index].isForceSpent = settings.isForceSpent
     if machine.hasRecord { settings.allowsBootstrap = false }
     var joining = JoinStateMachine(settings)
     joining.plantedBug = bug
 
     machines[index].advice = nil
+    let opening: JoinStateMachine.Opening
     do throws(JoinAdvice) {
       guard try prepareDisk(index, joining) else { return }
-      try open(index, joining)
-    } catch { machines[index].advice = error.remedy }
+      opening = try open(index, joining)
+    } catch {
+      if error == .majorityRuns { machines[index].isForceSpent = true }
+      machines[index].advice = error.remedy
+      return
+    }
+
+    guard opening == .forceNewCluster else { return }
+    if settings.isForceSpent { throw Violation(.oneHistory, "\(index) is forced again") }
+    if isInLiveCluster(index, knownTo: machine) {
+      throw Violation(.oneHistory, "\(index) is forced beside a quorum")
+    }
+    machines[index].isForceSpent = true
+  }
+
+  /// Returns whether a cluster lists a machine, and has a quorum among the peers that it can ask.
+  private func isInLiveCluster(_ index: Int, knownTo machine: Machine) -> Bool {
+    let known = machine.settings.otherURLs + (machine.disk?.list.members.flatMap(\.peerURLs) ?? [])
+    return groups.contains { group in
+      let asked = group.filter { reaches(index, $0) && known.contains(Self.urls($0)[0]) }
+      guard let list = asked.first.map({ self[disk: $0].list }) else { return false }
+      return list.members.contains { $0.peerURLs == Self.urls(index) }
+        && 2 * asked.count > list.voters.count
+    }
   }
 
   /// Creates or repairs the disk if necessary. Returns false if the member waits without one.
@@ -44,7 +74,7 @@ extension JoinModel {
     guard let disk = machines[index].disk else {
       switch try joining.create(lists: lists(at: joining.settings.otherURLs, for: index)) {
       case .wait: return false
-      case .propose: createFounderDisk(index, isRestored: false)
+      case .propose: createFounderDisk(index)
       case .join(let place): createJoiningDisk(index, as: place.identity.member, in: place.list)
       }
       return true
@@ -54,19 +84,31 @@ extension JoinModel {
       let list = try joining.repair(member, saved: disk.list, flushed: disk.flushedList)
       createJoiningDisk(index, as: member, in: list)
       self[disk: index].content = .damagedData
+    } else if let snapshot = disk.snapshot, disk.list.members.count == 1, !disk.isFromFlags,
+      joining.takesMembersFromFlags(restoredWith: disk.list, isFromFlags: false)
+    {
+      createFounderDisk(index, from: snapshot)
+      self[disk: index].isFromFlags = true
+      if founders == 1 { self[disk: index].state = .proposing(to: []) }
     }
     return true
   }
 
-  private mutating func open(_ index: Int, _ joining: JoinStateMachine) throws(JoinAdvice) {
+  private mutating func open(_ index: Int, _ joining: JoinStateMachine) throws(JoinAdvice)
+    -> JoinStateMachine.Opening
+  {
     var (joining, disk) = (joining, self[disk: index])
     let id = disk.identity.member
     if !disk.list.members.isEmpty, disk.list.member(id) == nil { throw .removed }
+    let asked = joining.forces ? joining.urlsToAskBeforeForcing(id, saved: disk.list) : []
+    let peers = asked.flatMap { url in
+      lists(at: [url], for: index).map { JoinStateMachine.PeerResponse(url: url, list: $0) }
+    }
     let opening = try joining.open(
-      disk.identity, in: disk.state, holding: disk.content, contacts: disk.contacts)
+      disk.identity, in: disk.state, holding: disk.content, contacts: disk.contacts, peers: peers)
     if opening == .forceNewCluster {
       disk.list = disk.list.reduced(to: id, instance: disk.instance)!
-      (disk.state, disk.flushedList) = (.member, disk.list)
+      (disk.state, disk.flushedList, disk.snapshot) = (.member, disk.list, nil)
       disk.timeline = TimelineID(rawValue: draw(index))
       self[disk: index] = disk
     }
@@ -75,7 +117,9 @@ extension JoinModel {
       member: id, instance: disk.instance, advertisedURLs: Self.urls(index), cluster: disk.list,
       timeline: disk.timeline, contacts: disk.contacts)
     directory.joinBug = bug
+    directory.isRestored = disk.snapshot != nil
     machines[index].process = Process(joining: joining, directory: directory)
+    return opening
   }
 
   private func lists(at urls: [String], for index: Int) -> [ClusterState] {
@@ -102,7 +146,7 @@ extension JoinModel {
       }
       let hasLeader = groups.contains { $0.contains(other) }
       let verdict = machines[other].process!.directory.admit(hello, hasLeader: hasLeader)
-      try step(other, .handshake(hello, isMisaddressed: false))
+      try step(other, .handshake(hello, isMisaddressed: verdict == .otherHistory))
       guard verdict.isRefusal else { continue }
       if verdict == .otherHistory {
         for side in [index, other] { machines[side].advice = JoinAdvice.twoHistories.remedy }
@@ -146,8 +190,9 @@ extension JoinModel {
         guard case .proposing(let others) = self[disk: index].state else { break }
         if messages.contains(where: { $0.content == .hasBegun }) {
           self[disk: index].state = .waiting
-        } else if 2 * (messages.count + 1) > others.count + 1 {
+        } else if !messages.isEmpty, 2 * (messages.count + 1) > others.count + 1 {
           self[disk: index].state = .member
+          machines[index].hasJustAgreed = true
         }
       case .fetchMemberLists(let urls): try step(index, .memberLists(lists(at: urls, for: index)))
       case .rejoin(let place):

@@ -18,6 +18,12 @@ struct JoinModel: Hashable {
     case recordOnDataDisk
   }
 
+  /// The value is the ID of the cluster that the founders make of the snapshot.
+  enum Snapshot: UInt64 {
+    case usual = 2
+    case other = 3
+  }
+
   struct Disk: Hashable {
     var identity: JoinStateMachine.Identity
     var instance: MemberInstance
@@ -30,6 +36,10 @@ struct JoinModel: Hashable {
     var flushedList: ClusterState?
     var timeline: TimelineID?
     var isDamaged = false
+    /// The snapshot that it was restored from, until a cluster has run on it.
+    var snapshot: Snapshot?
+    /// Whether a start, and not the restore, has chosen its members.
+    var isFromFlags = false
     /// Whether the member was in contact with one that has data, whatever it made of that.
     var wasWarned = false
   }
@@ -48,10 +58,16 @@ struct JoinModel: Hashable {
     /// Whether it has exited with 0 as a removed member.
     var hasRetired = false
     var hasRecord = false
+    /// Whether the file `forced` exists.
+    var isForceSpent = false
     var isCutOff = false
     var advice: JoinAdvice.Remedy?
     /// The number of IDs that were drawn for this machine.
     var draws: UInt64 = 0
+    /// Whether it has agreed to a bootstrap in this round of messages.
+    var hasJustAgreed = false
+
+    var isForceArmed: Bool { settings.forcesNewCluster && !isForceSpent }
   }
 
   /// An acknowledged write. Writes with the same holders behave alike, so one stands for all.
@@ -61,7 +77,9 @@ struct JoinModel: Hashable {
   }
 
   struct Violation: Error, Equatable {
-    enum Invariant { case oneHistory, lastCopy, majorityServes, memberJoins }
+    enum Invariant {
+      case oneHistory, lastCopy, majorityServes, memberJoins, restoreTakesEffect, soundAdvice
+    }
     var invariant: Invariant
     var detail: String
 
@@ -72,7 +90,7 @@ struct JoinModel: Hashable {
 
   static let machinesMax = 5
   static let proposedCluster = ClusterID(rawValue: 1)
-  static let restoredCluster = ClusterID(rawValue: 2)
+  static let loneCluster = ClusterID(rawValue: 4)
 
   let founders: Int
   let installation: Installation
@@ -124,20 +142,32 @@ struct JoinModel: Hashable {
 
   // MARK: Disks
 
-  mutating func createFounderDisk(_ index: Int, isRestored: Bool) {
+  mutating func createFounderDisk(_ index: Int, from snapshot: Snapshot? = nil) {
     let members = (0..<founders).map {
       ClusterMember(
         id: MemberID(UInt64($0 + 1)), name: "", peerURLs: Self.urls($0), clientURLs: [],
         isLearner: false)
     }
-    let cluster = isRestored ? Self.restoredCluster : Self.proposedCluster
+    let cluster = snapshot.map { ClusterID(rawValue: $0.rawValue) } ?? Self.proposedCluster
     let list = ClusterState(cluster: cluster, members: members, level: .newest)
     let others = members.map(\.id).filter { $0 != members[index].id }
     self[disk: index] = Disk(
       identity: .init(cluster: cluster, member: members[index].id),
       instance: MemberInstance(rawValue: draw(index)),
       state: others.isEmpty ? .member : .proposing(to: others),
-      content: isRestored ? .restoredData : .nothing, list: list, flushedList: list)
+      content: snapshot == nil ? .nothing : .restoredData, list: list, flushedList: list,
+      snapshot: snapshot)
+  }
+
+  /// Creates what a restore without member flags writes: a cluster of one.
+  mutating func createLoneDisk(_ index: Int, from snapshot: Snapshot) {
+    let member = ClusterMember(
+      id: MemberID(9), name: "", peerURLs: Self.urls(index), clientURLs: [], isLearner: false)
+    let list = ClusterState(cluster: Self.loneCluster, members: [member], level: .newest)
+    self[disk: index] = Disk(
+      identity: .init(cluster: list.cluster, member: member.id),
+      instance: MemberInstance(rawValue: draw(index)), state: .member, content: .restoredData,
+      list: list, flushedList: list, snapshot: snapshot)
   }
 
   mutating func createJoiningDisk(_ index: Int, as member: MemberID, in list: ClusterState) {
