@@ -316,7 +316,7 @@ let package = Package(
       nio + [
         "Primitives", "MVCC", "ReplicaCore", "Member", "HTTPTransport", "EtcdProtocol",
         "SnapshotFile", "Telemetry", "Access", "Identity", "CWebPage", "Environment",
-        protobuf,
+        "LinuxEnvironment", protobuf,
       ]),
     module(
       "Edges/Encryption",

@@ -123,6 +123,10 @@ tests:
       - {series: 'keelson_problem{job="keelson", instance="authentication_not_applied", problem="authentication_not_applied"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="kms_down", problem="kms_down"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="manifests_differ", problem="manifests_differ"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="two_histories", problem="two_histories"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="peer_unreachable", problem="peer_unreachable"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="learner_behind", problem="learner_behind"}', values: '1x30'}
+      - {series: 'keelson_problem{job="keelson", instance="disk_nearly_full", problem="disk_nearly_full"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="reads_fail", problem="reads_fail"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="data_corruption", problem="data_corruption"}', values: '1x30'}
       - {series: 'keelson_problem{job="keelson", instance="well", problem="kubernetes_unavailable"}', values: '0x28 1 1'}
@@ -159,6 +163,10 @@ tests:
           - {labels: '{alertname="KeelsonAuthenticationNotApplied", instance="authentication_not_applied"}', value: 1}
           - {labels: '{alertname="KeelsonKMSPluginDown", instance="kms_down"}', value: 1}
           - {labels: '{alertname="KeelsonManifestsOutOfSync", instance="manifests_differ"}', value: 1}
+          - {labels: '{alertname="KeelsonTwoHistories", instance="two_histories"}', value: 1}
+          - {labels: '{alertname="KeelsonMemberUnreachable", instance="peer_unreachable"}', value: 1}
+          - {labels: '{alertname="KeelsonLearnerBehind", instance="learner_behind"}', value: 1}
+          - {labels: '{alertname="KeelsonDiskNearlyFull", instance="disk_nearly_full"}', value: 1}
           - {labels: '{alertname="KeelsonReadsFail", instance="reads_fail"}', value: 1}
           - {labels: '{alertname="KeelsonDataCorruption", instance="data_corruption"}', value: 1}
           - {labels: '{alertname="KeelsonKubernetesRequestsFail", instance="errors"}', value: 1}

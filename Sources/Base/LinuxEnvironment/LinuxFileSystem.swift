@@ -14,6 +14,13 @@ public final class LinuxFileSystem: FileSystem {
 
   public init() {}
 
+  /// Returns the free bytes of the file system that holds a path, or nil with the reason in `errno`.
+  package static func freeBytes(at path: String) -> Int64? {
+    var system = statvfs()
+    guard unsafe statvfs(path, &system) == 0 else { return nil }
+    return Int64(clamping: UInt64(system.f_bavail) * UInt64(system.f_frsize))
+  }
+
   public func open(_ path: String, _ access: FileAccess) throws(FileError) -> any File {
     let flags: Int32 =
       switch access {

@@ -94,6 +94,21 @@ extension Member {
   /// Whether the replica hangs. The member then has no leader.
   package var isHung: Bool { shared.watchdog.isHung }
 
+  /// Whether a running peer has another history. Such a peer connects, or refuses, every second.
+  package var isSplit: Bool {
+    shared.lastSplit.withLock { $0.map { clock.now() - $0 < .seconds(10) } ?? false }
+  }
+
+  /// The last log entry that each learner has acknowledged. Empty unless this member is the leader.
+  package var learnerProgress: [MemberID: LogIndex] {
+    guard isLeader else { return [:] }
+    let followers = shared.followers.withLock { $0 }
+    let progress = members.filter(\.isLearner).map { learner in
+      (learner.id, followers.first { $0.member == learner.id }?.matchIndex ?? .zero)
+    }
+    return Dictionary(uniqueKeysWithValues: progress)
+  }
+
   /// Whether the member considers itself the leader. Cost: one atomic load.
   public var isLeader: Bool { shared.isLeading }
 

@@ -1,4 +1,5 @@
 import Member
+import Primitives
 import Synchronization
 import Testing
 
@@ -6,6 +7,18 @@ import Testing
 
 @Suite("A member's problems")
 struct MemberHealthTests {
+  @Test("a learner is behind if it lacks what was committed a minute ago, and not if it trails")
+  func learners() {
+    let (trailing, stuck) = (MemberID(1), MemberID(2))
+    var lag = LearnerLag()
+    for sample in 1...2 * UInt64(LearnerLag.missedSamplesMax) {
+      let progress = [trailing: LogIndex(100 * sample - 50), stuck: LogIndex(7)]
+      let problem = lag.problem(with: progress, committed: LogIndex(100 * sample))
+      #expect(problem?.details.first?.value == (sample > LearnerLag.missedSamplesMax ? "2" : nil))
+    }
+    #expect(lag.problem(with: [stuck: LogIndex(9_000)], committed: LogIndex(9_000)) == nil)
+  }
+
   @Test("a problem is logged when it appears, changes and ends")
   func logging() {
     let lines = Mutex<[String]>([])

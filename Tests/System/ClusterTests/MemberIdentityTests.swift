@@ -105,7 +105,7 @@ struct MemberIdentityTests {
     try await cluster.servesData([cluster.nodes[0]])
   }
 
-  @Test("a grown cluster repairs a founder, and keeps serving beside a forced member")
+  @Test("a grown cluster repairs a founder, and reports a split beside a forced member")
   func grown() async throws {
     let cluster = try await TestCluster.withData(2, spares: 1)
     let (first, others) = (cluster.nodes[0], cluster.nodes.dropFirst())
@@ -117,9 +117,11 @@ struct MemberIdentityTests {
     try cluster.start(first)
     try await cluster.servesData()
 
-    first.process?.kill()
+    for node in cluster.nodes { node.process?.kill() }
     try cluster.start(first, extra: ["--force-new-cluster"])
     try await cluster.servesData([first])
+    for node in others { try cluster.start(node) }
+    for node in cluster.nodes { try await node.awaitProblem("two_histories") }
     for node in others {
       try await waits("the conflict", cluster) { node.log.contains("have different histories") }
       try await node.control("put", "later", node.name)

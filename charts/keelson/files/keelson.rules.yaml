@@ -24,6 +24,38 @@ groups:
           severity: critical
         annotations:
           summary: Keelson at {{ $labels.instance }} has no leader.
+      - alert: KeelsonTwoHistories
+        expr: keelson_problem{job=~".*keelson.*", problem="two_histories"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Keelson at {{ $labels.instance }} has met a member with a different history.
+          description: Both sides may accept writes that the other lacks. Stop the members of the unwanted history.
+      - alert: KeelsonMemberUnreachable
+        expr: keelson_problem{job=~".*keelson.*", problem="peer_unreachable"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Keelson at {{ $labels.instance }} cannot reach another member.
+          description: The member's log names it, and says whether it is down or refuses the connection.
+      - alert: KeelsonLearnerBehind
+        expr: keelson_problem{job=~".*keelson.*", problem="learner_behind"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A learner does not catch up with the leader at {{ $labels.instance }}.
+          description: It does not count towards the quorum. The leader's log names it, and its own log says why.
+      - alert: KeelsonDiskNearlyFull
+        expr: keelson_problem{job=~".*keelson.*", problem="disk_nearly_full"} == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The disk of Keelson at {{ $labels.instance }} is nearly full.
+          description: It has no room for a repair, and the member stops when it cannot write its log. Enlarge the volume.
       - alert: KeelsonUnhealthy
         expr: increase(etcd_server_health_failures{job=~".*keelson.*"}[5m]) > 0
         for: 5m

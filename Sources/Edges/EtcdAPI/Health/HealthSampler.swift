@@ -1,3 +1,4 @@
+internal import LinuxEnvironment
 internal import Member
 internal import ReplicaCore
 internal import Synchronization
@@ -19,13 +20,34 @@ final class HealthSampler: Sendable {
 
   /// Samples until the member shuts down.
   func run() async throws {
-    var thresholds = MetricThresholds()
+    var (thresholds, learners) = (MetricThresholds(), LearnerLag())
     while !health.isReported(.shuttingDown) {
       let (values, seconds) = recent.takeSample()
       health.report(thresholds.problems(in: values, at: seconds), from: .metrics)
+      let status = member.status
+      let lag = learners.problem(with: member.learnerProgress, committed: status.commitIndex)
+      health.report([lag, checkDisks(storeBytes: status.sizeOnDiskBytes)], from: .resources)
       try await Task.sleep(for: .seconds(EtcdLimits.recentSampleSeconds))
       health.report([checkReads()], from: .reads)
     }
+  }
+
+  /// The log may grow by what is kept for followers, and a snapshot from the leader is a second copy of the store.
+  private func checkDisks(storeBytes: Int64) -> Problem? {
+    let (configuration, logBytes) = (
+      member.configuration, Int64(ReplicaLimits.logBytesForFollowers)
+    )
+    let needs = [
+      (configuration.dataDirectory, storeBytes + logBytes), (configuration.logDirectory, logBytes),
+    ]
+    for case (let path?, let bytes) in needs {
+      guard let free = LinuxFileSystem.freeBytes(at: path), free < bytes else { continue }
+      return Problem(
+        .diskNearlyFull, .warning, "the disk has little free space",
+        advice: "A member with a full disk cannot be repaired, and stops. Enlarge the volume.",
+        details: [.init("directory", path)])
+    }
+    return nil
   }
 
   private func checkReads() -> Problem? {

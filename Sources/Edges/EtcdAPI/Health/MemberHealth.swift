@@ -8,7 +8,7 @@ internal import Telemetry
 package final class MemberHealth: Sendable {
   /// The parts of the server that report problems.
   package enum Source: Sendable {
-    case lifecycle, metrics, reads, etcdPort, certificates, authentication
+    case lifecycle, metrics, reads, resources, etcdPort, certificates, authentication
     case kubernetes, encryption, renewal, controllers, manifests, crashes, backups
   }
 
@@ -62,6 +62,12 @@ package final class MemberHealth: Sendable {
         ? "This member hangs. Check its disk."
         : "Writes and most reads wait until a majority of the members is connected."
       found.append(Problem(.noLeader, .error, "there is no leader", advice: advice))
+    }
+    if member.isSplit {
+      let advice =
+        "Both sides may accept writes. Stop the members of the unwanted history. See docs/clusters.md."
+      found.append(
+        Problem(.twoHistories, .error, "another member has a different history", advice: advice))
     }
     if alarms.contains(.corrupt) {
       let advice = "A member’s data differs. It serves nothing until it agrees with the others."

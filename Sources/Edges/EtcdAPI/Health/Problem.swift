@@ -6,6 +6,7 @@ package struct Problem: Hashable, Sendable {
   /// The label of `keelson_problem`, in the order in which the web page lists problems.
   package enum Kind: String, CaseIterable, Sendable {
     case noLeader = "no_leader"
+    case twoHistories = "two_histories"
     case dataCorruption = "data_corruption"
     case readsFail = "reads_fail"
     case storeFull = "store_full"
@@ -26,6 +27,8 @@ package struct Problem: Hashable, Sendable {
     case manifestsNotApplied = "manifests_not_applied"
     case shuttingDown = "shutting_down"
     case peerUnreachable = "peer_unreachable"
+    case learnerBehind = "learner_behind"
+    case diskNearlyFull = "disk_nearly_full"
     case storeNearlyFull = "store_nearly_full"
     case leaderUnstable = "leader_unstable"
     case backupOverdue = "backup_overdue"
