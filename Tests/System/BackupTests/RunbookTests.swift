@@ -3,124 +3,145 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Runs the commands of docs/backups.md, with the machine's paths below a temporary root and a stand-in for systemctl.
+/// Runs the commands of the manual on the installation that it recommends: three members from
+/// `cluster bootstrap`, with TLS, encryption at rest and an S3 target.
+///
+/// Each machine is a folder below which its paths lie, and a script stands in for systemctl.
 @Suite("The runbooks", .enabled(if: ObjectStorage.isInstalled, ObjectStorage.reason))
 struct RunbookTests {
-  private struct Machine {
-    let root: TemporaryDirectory
-    let storage: ObjectStorage
-    let port = LoopbackPorts.next()
+  /// Defines a shell function for each block of commands under a heading: `NAME1`, `NAME2` and so on.
+  private func recipes(_ name: String, _ page: String, _ heading: String) throws -> String {
+    let text = try String(contentsOfFile: Programs.packageRoot + "/docs/" + page, encoding: .utf8)
+    let rest = text[try #require(text.range(of: "\n## \(heading)\n")).upperBound...]
+    let section = rest[..<(rest.range(of: "\n## ")?.lowerBound ?? rest.endIndex)]
+    return section.matches(of: /(?s)```sh\n(.*?)```/).enumerated().map { number, block in
+      #expect(block.1.split(separator: "\n").filter { $0.contains(/\S/) }.count <= 5)
+      let commands = block.1.replacing(/\ (\/etc\/|\/var\/)/) { " $ROOT\($0.1)" }
+        .replacing("https://10.0.0.2:2380", with: "$PEER_URL").replacing(" m2 ", with: " $NAME ")
+      return "\(name)\(number + 1)() {\n\(commands)\n}\n"
+    }.joined()
+  }
 
-    init(_ settings: [String] = []) async throws {
-      (root, storage) = (try TemporaryDirectory(), try await ObjectStorage())
-      for path in ["etc/keelson", "etc/default", "var/lib/keelson"] {
-        try FileManager.default.createDirectory(
-          atPath: "\(root.path)/\(path)", withIntermediateDirectories: true)
-      }
-      let lines =
-        settings + [
-          "DATA_DIR=\(root.path)/var/lib/keelson", "LISTEN_CLIENT_URLS=http://127.0.0.1:\(port)",
-          "ADVERTISE_CLIENT_URLS=http://127.0.0.1:\(port)",
-          "LISTEN_KUBE_URLS=https://127.0.0.1:\(LoopbackPorts.next())",
-          "BACKUP_TARGET=\"\(storage.target())\"", "BACKUP_KEY_FILE=\(storage.keyFile)",
-          "BACKUP_UPLOAD_INTERVAL=100ms",
-        ]
-      try lines.map { "KEELSON_\($0)\n" }.joined().write(
-        toFile: root.path + "/etc/keelson/keelson.env", atomically: true, encoding: .utf8)
-      try Data().write(to: URL(filePath: root.path + "/etc/default/keelson"))
+  /// Runs a script after the cluster has started and archived the namespace `shop`.
+  /// - Parameter setup: runs before the members start.
+  private func run(_ script: String, setup: String = "", wrapper: [String] = []) async throws {
+    let (folder, storage) = (try TemporaryDirectory(), try await ObjectStorage())
+    let members = (1...4).map { number in
+      "m\(number)=127.0.0.1,"
+        + (0..<3).map { _ in "\(LoopbackPorts.next())" }.joined(separator: ",")
     }
-
-    /// Runs a script that ends the member when it exits, and returns its output.
-    /// - Parameter script: `RUNBOOK` stands for the first block under the heading.
-    func run(_ heading: String, in script: String, wrapper: [String] = []) async throws -> String {
-      let page = try String(
-        contentsOfFile: Programs.packageRoot + "/docs/backups.md", encoding: .utf8)
-      let section = try #require(page.range(of: "\n## \(heading)\n")).upperBound
-      let runbook = try #require(page[section...].firstMatch(of: /(?s)```sh\n(.*?)```/)).1
-      let text = script.replacing("RUNBOOK", with: "(\n\(runbook))").replacing(
-        /\ (\/etc\/|\/var\/)/
-      ) { " \(root.path)\($0.1)" }
-      let prelude = """
-        chown() { :; }
-        await() { for _ in $(seq 4000); do if grep -q "$1" "$ROOT/log"; then return; fi; sleep 0.1; done; cat "$ROOT/log"; false; }
-        trap 'kill -9 "$(cat "$ROOT/pid")"' EXIT
-
-        """
-      let folders = try [Programs.ours("keelson"), Programs.peer("bin/kubectl")].map {
-        URL(filePath: $0).deletingLastPathComponent().path
+    let prelude = """
+      trap 'status=$?; kill -9 $(cat */pid) || true; [ $status = 0 ] || tail -n 15 */log' EXIT
+      chown() { :; }
+      on() { local root=$PWD/$1; shift; (export ROOT=$root; "$@"); }
+      each() { for machine in m1 m2 m3; do on $machine "$@"; done; }
+      await() { for _ in $(seq 1200); do if grep -qs "$@"; then return; fi; sleep 0.1; done; false; }
+      ready() { await 'ready to serve client requests' "$ROOT/log"; }
+      kube() { kubectl --kubeconfig "$ROOT/var/lib/keelson/kube/admin.kubeconfig" "$@"; }
+      control() { set -a; . "$ROOT/etc/keelson/keelson.env"; set +a; keelsonctl "$@"; }
+      has_shop() { ready; [ "$(kube get secret prices -n shop -o jsonpath='{.data.tea}')" = Mw== ]; }
+      install() {
+        mkdir -p "$ROOT/etc/default" "$ROOT/var/lib/keelson"
+        touch "$ROOT/etc/default/keelson"
+        cp -r "new/${ROOT##*/}" "$ROOT/etc/keelson"
+        sed -i "s|=\\"/|=\\"$ROOT/|" "$ROOT/etc/keelson/keelson.env"
+        printf 'KEELSON_BACKUP_%s\\n' 'TARGET="\(storage.target())"' KEY_FILE=\(storage.keyFile) \\
+          UPLOAD_INTERVAL=100ms >> "$ROOT/etc/keelson/keelson.env"
       }
-      let variables = [
-        "ROOT": root.path, "HOME": root.path, "KEELSONCTL_ENDPOINTS": "127.0.0.1:\(port)",
-        "KUBECONFIG": root.path + "/var/lib/keelson/kube/admin.kubeconfig",
-        "PATH":
-          ([Programs.packageRoot + "/Tests/Support/Scripts"] + folders + ["/usr/bin", "/bin"])
-          .joined(separator: ":"),
-      ]
-      let command = wrapper + ["/bin/bash", "-euc", prelude + text]
-      let result = try await ProcessHarness.run(
-        command[0], Array(command.dropFirst()),
-        environment: ObjectStorage.environment.merging(variables) { $1 }, seconds: 840)
-      #expect(result.code == 0, "\(result.output)\(result.errors)")
-      return result.output
-    }
-  }
+      ADDED=\(members[3])
+      keelsonctl cluster bootstrap \(members.prefix(3).joined(separator: " ")) --dir new --install /etc/keelson --encrypt
+      each install
+      \(setup)
+      each systemctl enable --now --no-block keelson
+      each ready
+      on m1 kube create namespace shop
+      on m1 kube create secret generic prices -n shop --from-literal=tea=3
+      await 'a restore drill passed' m1/log m2/log m3/log
 
-  private static let shop = """
-    systemctl start keelson
-    await 'a restore drill passed'
-    kubectl create namespace shop
-    kubectl create configmap prices -n shop --from-literal=tea=three
-    """
-  private static let check = "kubectl get configmap prices -n shop -o jsonpath='tea is {.data.tea}'"
-
-  @Test("bring a deleted namespace back")
-  func namespace() async throws {
-    let script = "\(Self.shop)\nkubectl delete namespace shop\nRUNBOOK\n\(Self.check)"
-    #expect(try await Machine().run("I deleted something", in: script).hasSuffix("tea is three"))
-  }
-
-  @Test("restore a lost cluster")
-  func cluster() async throws {
-    let script =
-      "\(Self.shop)\nsystemctl stop keelson\nrm -r /var/lib/keelson\nRUNBOOK\n\(Self.check)"
-    #expect(try await Machine().run("I lost the cluster", in: script).hasSuffix("tea is three"))
-  }
-
-  @Test("continue with one member of two")
-  func quorum() async throws {
-    let url = "http://127.0.0.1:\(LoopbackPorts.next())"
-    let machine = try await Machine([
-      "LISTEN_PEER_URLS=\(url)", "INITIAL_ADVERTISE_PEER_URLS=\(url)",
-      "STRICT_RECONFIG_CHECK=false",
-    ])
-    let script = """
-      \(Self.shop)
-      keelsonctl member add lost --peer-urls http://127.0.0.1:\(LoopbackPorts.next())
-      if keelsonctl --command-timeout 1s put key value; then exit 1; fi
-      RUNBOOK
-      await 'a restore drill passed'
-      \(Self.check)
       """
-    #expect(try await machine.run("I lost the quorum", in: script).hasSuffix("tea is three"))
-    #expect(try await ListedTimeline.all(machine.storage.flags).count == 2)
+    let functions =
+      try recipes("deleted", "backups.md", "I deleted something")
+      + recipes("lost", "backups.md", "I lost the cluster")
+      + recipes("quorum", "backups.md", "I lost the quorum")
+      + recipes("full", "backups.md", "The disk is full")
+
+    let folders = try [Programs.ours("keelson"), Programs.peer("bin/kubectl")].map {
+      URL(filePath: $0).deletingLastPathComponent().path
+    }
+    let path = [Programs.packageRoot + "/Tests/Support/Scripts"] + folders + ["/usr/bin", "/bin"]
+    let variables = ["HOME": folder.path, "PATH": path.joined(separator: ":")]
+    let command = wrapper + ["/bin/bash", "-euc", "cd \"$HOME\"\n" + functions + prelude + script]
+    let result = try await ProcessHarness.run(
+      command[0], Array(command.dropFirst()),
+      environment: ObjectStorage.environment.merging(variables) { $1 }, seconds: 840)
+    #expect(result.code == 0, "\(result.errors)\(result.output)")
+    withExtendedLifetime((folder, storage)) {}
+  }
+
+  @Test("bring a deleted namespace back, restore a lost cluster, and add a member to it")
+  func cluster() async throws {
+    try await run(
+      """
+      on m1 kube delete namespace shop
+      on m2 deleted1
+      each has_shop
+
+      revision=$(on m2 control endpoint status -w fields | sed -n 's/^"Revision" : //p')
+      is_archived() { on m2 control backup export --to-revision $revision state.db 2> /dev/null; }
+      for _ in $(seq 600); do if is_archived; then break; fi; sleep 0.1; done
+      each lost1
+      rm -r m1/etc m1/var m2/var/lib/keelson/*
+      on m1 install
+      each lost2
+      each lost3
+      each has_shop
+      on m3 lost4
+
+      keelsonctl cluster add $ADDED --dir new > instructions
+      on m4 install
+      eval "$(grep ' member add ' instructions)" > added
+      if grep localhost added; then exit 1; fi
+      on m4 systemctl enable --now --no-block keelson
+      on m4 has_shop
+      """)
+  }
+
+  @Test("continue with one member of three, and add the others again")
+  func quorum() async throws {
+    try await run(
+      """
+      on m2 systemctl stop keelson
+      on m3 systemctl stop keelson
+      rm -r m3/var/lib/keelson/*
+      on m1 quorum1
+      on m1 has_shop
+      for NAME in m2 m3; do
+        PEER_URL=$(. $NAME/etc/keelson/keelson.env; echo $KEELSON_INITIAL_ADVERTISE_PEER_URLS)
+        on m1 quorum2
+        on $NAME quorum3
+        on $NAME has_shop
+      done
+      await 'a restore drill passed' m1/log
+      [ "$(on m1 control backup list | grep -c '^Timeline')" -ge 2 ]
+      """)
   }
 
   @Test(
     "start again after the disk was full", .enabled(if: getuid() == 0, "needs the right to mount"))
   func disk() async throws {
-    let script = """
-      mount -t tmpfs -o size=400m tmpfs /var/lib/keelson
-      \(Self.shop)
-      cat /dev/zero > /var/lib/keelson/other || true
-      for _ in $(seq 400); do head -c 1000000 /dev/urandom | keelsonctl put large || break; done
-      await '"level":"\\(fatal\\|critical\\)"'
-      mount -o remount,size=900m /var/lib/keelson
-      RUNBOOK
-      \(Self.check)
+    try await run(
       """
-    let output = try await Machine().run(
-      "The disk is full", in: script,
+      cat /dev/zero > m3/var/lib/keelson/other || true
+      for _ in $(seq 400); do
+        if grep -q '"level":"\\(fatal\\|critical\\)"' m3/log; then break; fi
+        head -c 1000000 /dev/urandom | on m3 control put large || break
+      done
+      await '"level":"\\(fatal\\|critical\\)"' m3/log
+      mount -o remount,size=900m m3/var/lib/keelson
+      on m3 full1
+      on m3 has_shop
+      """,
+      setup: "mount -t tmpfs -o size=400m tmpfs m3/var/lib/keelson",
       wrapper: ["/usr/bin/unshare", "--mount", "--propagation", "private"])
-    #expect(output.hasSuffix("tea is three"))
   }
 }

@@ -7,9 +7,10 @@ struct ClusterCommand: AsyncParsableCommand {
     discussion: """
       Example:
         keelsonctl cluster bootstrap m1=10.0.0.1 m2=10.0.0.2 m3=10.0.0.3
+        keelsonctl cluster add m4=10.0.0.4
         keelsonctl cluster renew
       """,
-    subcommands: [ClusterBootstrap.self, ClusterRenew.self])
+    subcommands: [ClusterBootstrap.self, ClusterAdd.self, ClusterRenew.self])
 }
 
 struct ClusterBootstrap: AsyncParsableCommand {
@@ -79,6 +80,42 @@ struct ClusterBootstrap: AsyncParsableCommand {
   }
 }
 
+struct ClusterAdd: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "add",
+    abstract: "Generates the configuration and certificates for a further member.",
+    usage: "keelsonctl cluster add <name=host[,client-port,peer-port[,kube-port]]> [options]",
+    discussion: """
+      The command writes the folder <dir>/<name>, like those of the other members. It does not \
+      connect to the cluster: it prints the command that adds the member there.
+
+      Example:
+        keelsonctl cluster add m4=10.0.0.4 --dir new
+      """)
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The folder that cluster bootstrap has written.", valueName: "dir"),
+    completion: .directory)
+  var dir = "cluster"
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("How many days the certificates are valid.", valueName: "days"))
+  var days = 365
+
+  @Argument(help: ArgumentHelp("The new member.", valueName: "name=host"))
+  var words: [String] = []
+
+  func run() async throws {
+    guard words.count == 1 else {
+      throw Failure.badArguments("cluster add command requires one member as name=host")
+    }
+    let existing = try ClusterFolder(dir, days: days)
+    Output.write(try ClusterPlan(adding: words[0], to: existing).write(into: existing))
+  }
+}
+
 struct ClusterRenew: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "renew",
@@ -103,6 +140,6 @@ struct ClusterRenew: AsyncParsableCommand {
   var days = 365
 
   func run() async throws {
-    Output.write(try ClusterRenewal(self).write())
+    Output.write(try ClusterFolder(dir, days: days).renew())
   }
 }

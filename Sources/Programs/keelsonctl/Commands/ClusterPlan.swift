@@ -29,6 +29,8 @@ struct ClusterPlan {
   private let token: String
   private let validSeconds: Int64
   private let encrypts: Bool
+  /// The entries of `--initial-cluster` for the members that the cluster already has.
+  private var existingMembers: [String] = []
 
   private static let membersMax = 9
   private static let days = 1...36_500
@@ -68,6 +70,31 @@ struct ClusterPlan {
     dataDirectory = options.dataDir
     token = options.initialClusterToken ?? Self.randomToken()
     validSeconds = Int64(options.days) * 86_400
+  }
+
+  /// Plans one more member, with the choices that `cluster bootstrap` made for the others.
+  init(adding word: String, to existing: ClusterFolder) throws(Failure) {
+    let (member, names) = (try Self.member(word), try existing.members())
+    for name in names {
+      let url = existing.setting("INITIAL_ADVERTISE_PEER_URLS", of: name) ?? ""
+      if name == member.name || url == member.peerURL {
+        throw .badArguments(
+          "\(existing.folder)/\(name) already describes the member \(name) at \(url); if that one is gone"
+            + " for good, move its folder elsewhere")
+      }
+      existingMembers.append("\(name)=\(url)")
+    }
+
+    let model = names[0]
+    members = [member]
+    folder = try Self.absolute(existing.folder)
+    install = existing.place(of: model)
+    encrypts = existing.setting("ENCRYPTION_PROVIDER_CONFIG", of: model) != nil
+    // A directory inside the other member's folder is the default, and not a choice.
+    let data = existing.setting("DATA_DIR", of: model)
+    dataDirectory = data?.hasSuffix("/\(model)/data") == true ? nil : data
+    token = existing.setting("INITIAL_CLUSTER_TOKEN", of: model) ?? Self.randomToken()
+    validSeconds = existing.validSeconds
   }
 
   private static func member(_ word: String) throws(Failure) -> Member {
@@ -119,19 +146,7 @@ struct ClusterPlan {
     }
     let clients = try authority("clients")
     let peers = try authority("peers")
-    for member in members {
-      let own = CertificateDirectory("\(folder)/\(member.name)")
-      let names = [member.host] + (member.host == "127.0.0.1" ? [] : ["127.0.0.1"]) + ["localhost"]
-      try own.write(
-        try issue(member.host, names, [.server, .client], clients), "server.crt", "server.key")
-      try own.write(
-        try issue(member.name, [member.host], [.server, .client], peers), "peer.crt", "peer.key")
-      try write(clients.certificate, to: "\(member.name)/ca.crt", 0o644)
-      try write(peers.certificate, to: "\(member.name)/peer-ca.crt", 0o644)
-      try write(Bytes(settings(of: member).utf8), to: "\(member.name)/keelson.env", 0o644)
-      try write([], to: "\(member.name)/bootstrap-record", 0o644)
-      try write(Bytes(Self.script.utf8), to: "\(member.name)/start", 0o755)
-    }
+    for member in members { try write(member, clients: clients, peers: peers) }
     try CertificateDirectory("\(folder)/client").write(
       try issue("root", [], [.client], clients), "root.crt", "root.key")
     try write(clients.certificate, to: "client/ca.crt", 0o644)
@@ -142,6 +157,41 @@ struct ClusterPlan {
       }
     }
     return advice
+  }
+
+  /// Writes the folder of an added member, and returns instructions for the operator.
+  func write(into existing: ClusterFolder) throws -> String {
+    let member = members[0]
+    let keyFile = "\(folder)/pki/encryption.yaml"
+    let keys = encrypts ? Descriptor.contents(of: keyFile) : nil
+    if encrypts, keys == nil { throw Failure.ofSystem(keyFile) }
+    try write(member, clients: existing.clients, peers: existing.peers)
+    if let keys { try write(keys, to: "\(member.name)/encryption.yaml", 0o600) }
+
+    let endpoints = try existing.members().filter { $0 != member.name }
+      .compactMap { existing.setting("ADVERTISE_CLIENT_URLS", of: $0) }
+    let lines = [
+      "Add to \(folder)/\(member.name) what you have changed on the other machines, such as backup settings and keys.",
+      "Then add the member to the cluster:",
+      "  \(command(at: endpoints)) member add \(member.name) --peer-urls \(member.peerURL)"
+        + " --learner --promote-when-ready",
+      "",
+    ]
+    return (lines + startInstructions).joined(separator: "\n") + "\n"
+  }
+
+  private func write(_ member: Member, clients: CertifiedKey, peers: CertifiedKey) throws {
+    let own = CertificateDirectory("\(folder)/\(member.name)")
+    let names = [member.host] + (member.host == "127.0.0.1" ? [] : ["127.0.0.1"]) + ["localhost"]
+    try own.write(
+      try issue(member.host, names, [.server, .client], clients), "server.crt", "server.key")
+    try own.write(
+      try issue(member.name, [member.host], [.server, .client], peers), "peer.crt", "peer.key")
+    try write(clients.certificate, to: "\(member.name)/ca.crt", 0o644)
+    try write(peers.certificate, to: "\(member.name)/peer-ca.crt", 0o644)
+    try write(Bytes(settings(of: member).utf8), to: "\(member.name)/keelson.env", 0o644)
+    try write([], to: "\(member.name)/bootstrap-record", 0o644)
+    try write(Bytes(Self.script.utf8), to: "\(member.name)/start", 0o755)
   }
 
   private static func encryptionConfiguration() -> String {
@@ -194,13 +244,14 @@ struct ClusterPlan {
 
   private func settings(of member: Member) -> String {
     let place = place(of: member)
+    let entries = existingMembers + members.map { "\($0.name)=\($0.peerURL)" }
     var pairs = [
       ("NAME", member.name), ("DATA_DIR", data(of: member)),
       ("LISTEN_CLIENT_URLS", member.clientURL), ("ADVERTISE_CLIENT_URLS", member.clientURL),
       ("LISTEN_KUBE_URLS", member.kubeURL), ("LISTEN_PEER_URLS", member.peerURL),
       ("INITIAL_ADVERTISE_PEER_URLS", member.peerURL),
-      ("INITIAL_CLUSTER", members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ",")),
-      ("INITIAL_CLUSTER_TOKEN", token), ("INITIAL_CLUSTER_STATE", "new"),
+      ("INITIAL_CLUSTER", entries.joined(separator: ",")), ("INITIAL_CLUSTER_TOKEN", token),
+      ("INITIAL_CLUSTER_STATE", existingMembers.isEmpty ? "new" : "existing"),
       ("BOOTSTRAP_RECORD", "\(place)/bootstrap-record"),
       ("CERT_FILE", "\(place)/server.crt"), ("KEY_FILE", "\(place)/server.key"),
       ("TRUSTED_CA_FILE", "\(place)/ca.crt"), ("CLIENT_CERT_AUTH", "true"),
@@ -210,7 +261,13 @@ struct ClusterPlan {
       ("WATCH_PROGRESS_NOTIFY_INTERVAL", "5s"),
     ]
     if encrypts { pairs.append(("ENCRYPTION_PROVIDER_CONFIG", "\(place)/encryption.yaml")) }
+    let client = [
+      ("ENDPOINTS", member.clientURL), ("CACERT", "\(place)/ca.crt"),
+      ("CERT", "\(place)/server.crt"), ("KEY", "\(place)/server.key"),
+    ]
     return pairs.map { "KEELSON_\($0)=\"\($1)\"\n" }.joined()
+      + "# How keelsonctl connects to this member, in a shell that has read this file.\n"
+      + client.map { "KEELSONCTL_\($0)=\"\($1)\"\n" }.joined()
   }
 
   private static let script = """
@@ -238,7 +295,13 @@ struct ClusterPlan {
     guard Descriptor.write(bytes, to: descriptor), fsync(descriptor) == 0 else { throw failure() }
   }
 
-  private var advice: String {
+  /// The start of a keelsonctl command that connects as root.
+  private func command(at endpoints: [String]) -> String {
+    "keelsonctl --endpoints \(endpoints.joined(separator: ",")) --cacert \(folder)/client/ca.crt"
+      + " --cert \(folder)/client/root.crt --key \(folder)/client/root.key"
+  }
+
+  private var startInstructions: [String] {
     var lines: [String] = []
     for member in members {
       let copy = install.map {
@@ -252,12 +315,15 @@ struct ClusterPlan {
         "  chown -R keelson \(Self.serviceSettings) && systemctl enable --now --no-block keelson",
       ]
     }
-    let endpoints = members.map(\.clientURL).joined(separator: ",")
+    return lines
+  }
+
+  private var advice: String {
+    var lines = startInstructions
     lines += [
       "",
       "To check the cluster:",
-      "  keelsonctl --endpoints \(endpoints) --cacert \(folder)/client/ca.crt"
-        + " --cert \(folder)/client/root.crt --key \(folder)/client/root.key endpoint status -w table",
+      "  \(command(at: members.map(\.clientURL))) endpoint status -w table",
       "On \(members[0].host), you can also use kubectl:",
       "  kubectl --kubeconfig \(data(of: members[0]))/kube/admin.kubeconfig get namespaces",
       "",

@@ -1,0 +1,79 @@
+internal import Certificates
+internal import Descriptors
+internal import Glibc
+internal import Primitives
+
+/// Reads the folder that `cluster bootstrap` wrote.
+struct ClusterFolder {
+  let folder: String
+  /// How long new certificates are valid. They expire before their CAs.
+  let validSeconds: Int64
+  let clients: CertifiedKey
+  let peers: CertifiedKey
+
+  /// The minimum remaining validity of a CA for issuing certificates, which would otherwise expire almost at once.
+  private static let leastSecondsLeft: Int64 = 3_600
+
+  init(_ folder: String, days: Int) throws {
+    guard (1...36_500).contains(days) else {
+      throw Failure.badArguments("--days is \(days); a number from 1 to 36500 is expected")
+    }
+    self.folder = folder
+    clients = try CertificateFiles(directory: folder + "/pki", name: "clients").read()
+    peers = try CertificateFiles(directory: folder + "/pki", name: "peers").read()
+    let left = min(
+      try CertificateIssuer.secondsLeft(of: clients.certificate),
+      try CertificateIssuer.secondsLeft(of: peers.certificate))
+    guard left >= Self.leastSecondsLeft else {
+      throw Failure(
+        .error,
+        "the CAs in \(folder)/pki have expired, or are about to: create new ones with keelsonctl pki ca, and let"
+          + " members and clients trust both for as long as certificates of the old ones are in use"
+      )
+    }
+    validSeconds = min(Int64(days) * 86_400, left - 60)
+  }
+
+  /// Returns the sorted names of the members' directories.
+  func members() throws(Failure) -> [String] {
+    guard let stream = unsafe opendir(folder) else { throw .ofSystem(folder) }
+    defer { unsafe _ = closedir(stream) }
+    var names: [String] = []
+    while let entry = unsafe readdir(stream) {
+      let name = unsafe withUnsafeBytes(of: &entry.pointee.d_name) {
+        unsafe String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
+      }
+      if unsafe access("\(folder)/\(name)/keelson.env", F_OK) == 0 { names.append(name) }
+    }
+    if names.isEmpty {
+      throw Failure(.inputOutput, "\(folder) holds no member that cluster bootstrap has written")
+    }
+    return names.sorted()
+  }
+
+  /// Returns one of a member's settings, by its name without `KEELSON_`.
+  func setting(_ name: String, of member: String) -> String? {
+    let label = "KEELSON_\(name)="
+    let text = Descriptor.contents(of: "\(folder)/\(member)/keelson.env") ?? []
+    let lines = String(decoding: text, as: UTF8.self).split(whereSeparator: \.isNewline)
+    return lines.last { $0.hasPrefix(label) }.map {
+      String($0.dropFirst(label.count).filter { $0 != "\"" })
+    }
+  }
+
+  /// Returns the member's configuration directory on its machine; nil if that is the one in this folder.
+  func place(of member: String) -> String? {
+    guard let file = setting("CERT_FILE", of: member), let end = file.lastIndex(of: "/") else {
+      return nil
+    }
+    let place = String(file[..<end])
+    return isSame(place, "\(folder)/\(member)") ? nil : place
+  }
+
+  /// Returns whether two paths refer to the same directory.
+  private func isSame(_ one: String, _ other: String) -> Bool {
+    var (first, second) = (stat(), stat())
+    return unsafe stat(one, &first) == 0 && stat(other, &second) == 0
+      && first.st_ino == second.st_ino && first.st_dev == second.st_dev
+  }
+}
