@@ -403,7 +403,7 @@ let package = Package(
     program(
       "Programs/keelson-bench",
       nio + [
-        "Primitives", "HTTPTransport", "EtcdProtocol", "Certificates",
+        "Primitives", "Descriptors", "HTTPTransport", "EtcdProtocol", "Certificates",
         .product(name: "NIOSSL", package: "swift-nio-ssl"),
         protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
@@ -570,7 +570,7 @@ let package = Package(
       "Programs/keelson-bench",
       nio + [
         "keelson-bench", "EtcdProtocol", "Primitives", "Documents",
-        protobuf,
+        protobuf, .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ]),
     .target(
       name: "FuzzEntries",

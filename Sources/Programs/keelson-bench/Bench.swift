@@ -1,18 +1,18 @@
+internal import Descriptors
 internal import Glibc
 internal import HTTPTransport
 internal import NIOCore
 internal import NIOPosix
+internal import Primitives
 
 /// The state that all workloads share: the server programs, the measurement durations, and the report.
 final class Bench {
   /// The server programs: Keelson first, then the baseline.
   let programs: [ServerProgram]
-  /// Whether to finish in two minutes, with imprecise results.
+  /// Whether to use short windows and few keys, with imprecise results.
   let isQuick: Bool
   let group: MultiThreadedEventLoopGroup
   var report = Report()
-  /// A correctness failure of a server, which fails the run after the report is written.
-  var failure: String?
   /// The working directory of servers and workloads.
   let folder: String
   /// The path of keelsonctl, if given.
@@ -22,7 +22,7 @@ final class Bench {
   private let only: [String]
   private let firstPort: Int
   private let deadline: Double
-  private var pairs = 0
+  private var folders = 0
 
   init(
     programs: [ServerProgram], control: String? = nil, apiServer: String? = nil, folder: String,
@@ -63,69 +63,82 @@ final class Bench {
 
   /// Prints a progress line to standard error.
   func log(_ line: String) {
-    let bytes = Array((line + "\n").utf8)
-    _ = unsafe bytes.withUnsafeBytes { unsafe write(STDERR_FILENO, $0.baseAddress, $0.count) }
+    _ = Descriptor.write(Bytes((line + "\n").utf8), to: STDERR_FILENO)
   }
 
   // MARK: Servers
 
-  /// Starts all servers with empty data directories, and kills and removes them after `body`.
+  /// Starts a server of each program with an empty data directory, and kills and removes them after `body`.
   func withServers<Result>(
     _ programs: [ServerProgram]? = nil, _ body: ([RunningServer]) async throws -> Result
   ) async throws -> Result {
-    pairs += 1
-    var servers: [RunningServer] = []
-    for (index, program) in (programs ?? self.programs).enumerated() {
-      let own = "\(folder)/\(pairs)-\(program.name)"
-      try SystemFile.makeFolder(own)
-      servers.append(
-        RunningServer(
-          program, folder: own, port: firstPort + 4 * (pairs % 100) + 2 * index, group: group))
-    }
-    func end() async {
-      for server in servers { try? await server.stop(SIGKILL) }
-      for program in programs ?? self.programs {
-        SystemFile.removeFolder("\(folder)/\(pairs)-\(program.name)")
+    try await withFolder { folder in
+      let servers = try (programs ?? self.programs).enumerated().map { index, program in
+        let own = "\(folder)/\(program.name)"
+        try SystemFile.makeFolder(own)
+        return RunningServer(
+          program, folder: own, port: firstPort + 4 * (folders % 100) + 2 * index, group: group)
+      }
+      return try await killing(servers) {
+        for server in servers { try await server.start() }
+        return try await body(servers)
       }
     }
-    do {
-      for server in servers { try await server.start() }
-      let result = try await body(servers)
-      await end()
-      return result
-    } catch {
-      await end()
-      throw error
+  }
+
+  /// Like `withServers`, with three members of each program.
+  func withClusters<Result>(
+    _ programs: [ServerProgram]? = nil, _ body: ([RunningCluster]) async throws -> Result
+  ) async throws -> Result {
+    try await withFolder { folder in
+      let clusters = try (programs ?? self.programs).enumerated().map { index, program in
+        try RunningCluster(program, folder: folder, port: clusterPort + 10 * index, group: group)
+      }
+      return try await killing(clusters.flatMap(\.members)) {
+        for cluster in clusters { try await cluster.start() }
+        return try await body(clusters)
+      }
     }
+  }
+
+  /// Runs `body`, and then kills those of the servers that run, even if it has failed.
+  func killing<Result>(
+    _ servers: [RunningServer], after body: () async throws -> Result
+  ) async throws -> Result {
+    let outcome: Swift.Result<Result, any Error>
+    do { outcome = .success(try await body()) } catch { outcome = .failure(error) }
+    for server in servers.reversed() { try? await server.stop(SIGKILL) }
+    return try outcome.get()
   }
 
   /// The first port for clusters, above the ports of standalone servers.
   var clusterPort: Int { firstPort + 500 }
 
-  /// Creates a new directory for server data.
-  func nextFolder() throws -> String {
-    pairs += 1
-    let own = "\(folder)/\(pairs)"
+  /// Creates a directory for server data, and removes it after `body`.
+  func withFolder<Result>(_ body: (String) async throws -> Result) async throws -> Result {
+    folders += 1
+    let own = "\(folder)/\(folders)"
     try SystemFile.makeFolder(own)
-    return own
+    defer { SystemFile.removeFolder(own) }
+    return try await body(own)
   }
-
-  /// The device that the servers write to.
-  var device: BlockDevice? { BlockDevice(below: folder) }
 
   // MARK: Loads
 
-  /// Puts the keys of a key space, starting at key number `first`.
-  func fill(_ server: some MeasuredTarget, _ keys: KeySpace, from first: Int = 0) async throws {
+  /// Puts each key of a key space once.
+  func fill(_ server: some MeasuredTarget, _ keys: KeySpace) async throws {
+    try await send(keys.count, of: PutTraffic(keys, isSequential: true), to: server)
+  }
+
+  /// Sends a number of writes as fast as the server takes them.
+  func send(_ count: Int, of writes: any Traffic, to server: some MeasuredTarget) async throws {
     let before = try await server.revision()
     let connections = try await server.connect(8)
-    let run = LoadRun(
-      connections: connections, loop: loop, clients: 256, headers: server.headers,
-      traffic: FillTraffic(keys, from: first))
-    try await run.start(requests: keys.count - first)
+    let run = LoadRun(connections: connections, loop: loop, clients: 256, traffic: writes)
+    try await run.start(requests: count)
     try await run.drain(seconds: 600)
     for connection in connections { await connection.close() }
-    try await expectGrowth(server, before, by: keys.count - first)
+    try await expectGrowth(server, before, by: count)
   }
 
   /// Checks that the revision has grown by the number of acknowledged writes.
@@ -142,7 +155,7 @@ final class Bench {
   /// - Throws: `BenchError` if a call fails, a response is wrong, or the revision does not match the writes.
   func alternate<Target: MeasuredTarget>(
     _ servers: [Target], _ shape: LoadShape, _ pace: Pace = .closed, windows: Int? = nil,
-    seconds: Double? = nil, streamMethod: String? = nil,
+    seconds: Double? = nil,
     _ traffic: (Target) async throws -> any Traffic
   ) async throws -> [Windows] {
     var loads: [Load] = []
@@ -150,9 +163,8 @@ final class Bench {
       for server in servers {
         let connections = try await server.connect(shape.connections)
         let run = LoadRun(
-          connections: connections, loop: loop, clients: shape.connections * shape.depth,
+          connections: connections, loop: loop, clients: shape.clients,
           pace: pace,
-          streamMethod: streamMethod, headers: server.headers,
           traffic: try await traffic(server))
         loads.append(Load(server: server, connections: connections, run: run))
       }
@@ -205,13 +217,12 @@ final class Bench {
     _ run: LoadRun, _ server: any MeasuredTarget, seconds: Double
   ) async throws -> Window {
     _ = try await run.take()
-    let begin = (ProcessClock.now, try server.cpuSeconds(), ProcessClock.own.seconds ?? 0)
+    let (begin, cpuBefore) = (ProcessClock.now, try server.cpuSeconds())
     try await Task.sleep(for: .seconds(seconds))
     let counts = try await run.take()
     let window = Window(
-      seconds: ProcessClock.now - begin.0, responses: counts.responses,
-      serverSeconds: try server.cpuSeconds() - begin.1,
-      ownSeconds: (ProcessClock.own.seconds ?? 0) - begin.2, latencies: counts.latencies,
+      seconds: ProcessClock.now - begin, responses: counts.responses,
+      serverSeconds: try server.cpuSeconds() - cpuBefore, latencies: counts.latencies,
       memory: server.memory)
     try await run.check()
     guard window.responses > 0 else { throw BenchError("\(server.name): no responses") }

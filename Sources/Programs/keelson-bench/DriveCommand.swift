@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import HTTPTransport
 internal import NIOCore
 internal import NIOPosix
+internal import Primitives
 
 /// Sends a fixed number of requests to a running server, for external profiling such as instruction counts.
 struct DriveCommand: AsyncParsableCommand {
@@ -48,10 +49,9 @@ struct DriveCommand: AsyncParsableCommand {
   }
 
   private func endpoint() throws -> Endpoint {
-    guard let colon = server.lastIndex(of: ":"),
-      let port = UInt16(server[server.index(after: colon)...])
-    else { throw ValidationError("--server: HOST:PORT") }
-    return .tcp(host: String(server[..<colon]), port: Int(port))
+    let url = SplitURL(ByteString(server))
+    guard let port = url.portNumber else { throw ValidationError("--server: HOST:PORT") }
+    return .tcp(host: String(url.host), port: port)
   }
 
   func run() async throws {
@@ -60,7 +60,7 @@ struct DriveCommand: AsyncParsableCommand {
     for _ in 0..<load.connections {
       connections.append(try await ClientConnection.connect(to: endpoint(), group: group))
     }
-    let clients = load.connections * load.depth
+    let clients = load.clients
     if kind == .watch { return try await follow(connections, clients: clients) }
     let run = LoadRun(
       connections: connections, loop: group.next(), clients: clients,
@@ -89,7 +89,7 @@ struct DriveCommand: AsyncParsableCommand {
     let keys = KeySpace("drive", count: 100, valueBytes: valueBytes)
     switch kind {
     case .put: return PutTraffic(keys)
-    case .update: return ObjectTraffic("drive", .update, clients: clients, keys: 1_000)
+    case .update: return UpdateTraffic(clients: clients, keys: 1_000)
     case .renew: return try await RenewalTraffic.granted(on: connection, clients: clients)
     case .watch: throw BenchError("watches have no requests of their own")
     case .get:

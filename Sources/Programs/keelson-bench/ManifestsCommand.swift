@@ -1,6 +1,6 @@
 internal import ArgumentParser
 
-/// Writes the manifests of the import workload to a file, for profiling an import on its own.
+/// Writes manifests to a file, for measuring or profiling `keelsonctl apply`.
 struct ManifestsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "manifests",

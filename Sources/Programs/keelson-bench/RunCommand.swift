@@ -9,12 +9,10 @@ struct RunCommand: AsyncParsableCommand {
     abstract: "Compares the speed of Keelson and etcd, and writes the results as Markdown.",
     discussion: """
       The command starts both servers with empty folders, sends requests to them in turn, and \
-      checks every response. Then it deletes their data. A full run takes about an hour, and \
-      with --quick less than two.
+      checks every response. Then it deletes their data. A full run takes less than an hour.
 
-      Groups of rows: \(Bench.workloads.map(\.id).joined(separator: ", ")). The last three take up to a quarter of an \
-      hour each, and are measured only if you name them: --only backup, --only stress --alone, --only growth --alone. With --output \
-      FILE --keep, their tables are added to a document that is already there.
+      Groups of rows: \(Bench.workloads.map(\.id).joined(separator: ", ")). The last one is measured only if you \
+      name it. With --output FILE --keep, the tables are added to a document that is already there.
 
       The command fails if the server does not survive the group stress, or leaves a small request unanswered there.
       """)
@@ -25,13 +23,13 @@ struct RunCommand: AsyncParsableCommand {
   @Option(help: "The path of the etcd to compare with. kube-apiserver uses it too.")
   var etcd: String
 
-  @Option(help: "The keelsonctl program, for the group import.")
+  @Option(help: "The keelsonctl program, for the group backup.")
   var keelsonctl: String?
 
   @Option(
     name: .customLong("kube-apiserver"),
     help:
-      "The kube-apiserver program, for the groups kubernetes and cluster. Without it, the first compares with older figures."
+      "The kube-apiserver program, for the groups kubernetes and cluster. Without it, they measure only Keelson."
   )
   var apiServer: String?
 
@@ -42,18 +40,15 @@ struct RunCommand: AsyncParsableCommand {
   var only: [String] = []
 
   @Flag(
-    help: "A test of two minutes, with short windows and few keys. Its figures are not exact.")
+    help: "A short test, with short windows and few keys. Its figures are not exact.")
   var quick = false
 
-  @Flag(
-    help:
-      "Measure only Keelson, in a third of the time. Only with --only growth, neighbours or stress."
-  )
+  @Flag(help: "Measure only Keelson.")
   var alone = false
 
   @Option(
     help:
-      "The page to write, with all tables and plots in a folder beside it. By default, all tables are printed."
+      "The page to write, with its data and plot in a folder beside it. By default, it is printed."
   )
   var output: String?
 
@@ -77,17 +72,16 @@ struct RunCommand: AsyncParsableCommand {
   func validate() throws {
     guard (1_024...64_000).contains(port) else { throw ValidationError("--port: 1024 to 64000") }
     guard minutes > 0, minutes <= 1_440 else { throw ValidationError("--minutes: above 0") }
-    let withoutPeer = ["growth", "neighbours", "stress"]
-    let isAlonePossible =
-      !only.isEmpty && only.allSatisfy { name in withoutPeer.contains { name.hasPrefix($0) } }
-    guard !alone || isAlonePossible else {
-      throw ValidationError("--alone: with --only growth, neighbours or stress")
-    }
     guard !keep || output != nil && !only.isEmpty else {
       throw ValidationError("--keep: with --output and --only")
     }
-    for name in selection where !Bench.workloads.contains(where: { name.hasPrefix($0.id) }) {
-      throw ValidationError("--only: there is no \(name)")
+    for name in selection {
+      if let gone = Bench.replacements.first(where: { name.hasPrefix($0.key) }) {
+        throw ValidationError("--only: \(gone.key) is no longer measured; use \(gone.value)")
+      }
+      guard Bench.workloads.contains(where: { name.hasPrefix($0.id) }) else {
+        throw ValidationError("--only: there is no \(name)")
+      }
     }
   }
 
@@ -97,7 +91,7 @@ struct RunCommand: AsyncParsableCommand {
     let folder = "\(directory)/keelson-bench-\(getpid())"
     try SystemFile.makeFolder(folder)
     defer { SystemFile.removeFolder(folder) }
-    try Leftovers.remove(folder, groups: MemoryLimit.folders)
+    try Leftovers.remove(folder)
     var programs = [ServerProgram(name: "keelson", path: keelson)]
     if !alone { programs.append(ServerProgram(name: "etcd", path: etcd)) }
     let bench = Bench(
@@ -111,23 +105,20 @@ struct RunCommand: AsyncParsableCommand {
     where only.isEmpty
       ? workload.runsByDefault : selection.contains(where: { $0.hasPrefix(workload.id) })
     {
-      bench.report.workload = workload.id
       do {
         guard bench.hasTime else { throw BenchError("out of time") }
         bench.log("– \(workload.id)")
         try await workload.run(bench)
       } catch {
         bench.log("\(workload.id): \(error)")
-        bench.report.addMissing(because: "\(error)")
+        bench.report.failures[workload.id] = "\(error)"
       }
     }
-    bench.log(bench.report.bars)
     try write(bench, machine, keeping: earlier)
     try await bench.group.shutdownGracefully()
-    if let failure = bench.failure { throw BenchError(failure) }
   }
 
-  /// Returns the folder for the data file and the plots of a page.
+  /// Returns the folder for the data file and the plot of a page.
   private static func folder(of page: String) -> String {
     page.hasSuffix(".md") ? String(page.dropLast(3)) : page + "-plots"
   }
@@ -148,17 +139,18 @@ struct RunCommand: AsyncParsableCommand {
       machine.describeRun(command: only.isEmpty ? command : ownCommand)
       + (quick ? " It was a quick run, so the figures are not exact." : "")
     var results = earlier
-    let plots = results.add(bench.report, run: run)
-    guard let output else {
-      print(Page(results: results, folder: nil).markdown, terminator: "")
-      return
-    }
+    results.add(bench.report, run: run)
+    var page = Page(results: results, failures: bench.report.failures)
+    guard let output else { return print(page.markdown, terminator: "") }
 
     let folder = Self.folder(of: output)
     try SystemFile.makeFolder(folder)
-    let page = Page(results: results, folder: folder.split(separator: "/").last.map { String($0) })
-    var files = [("\(folder)/\(Results.fileName)", results.tsv), (output, page.markdown)]
-    files += plots.map { ("\(folder)/\($0.name).svg", $0.svg) }
+    page.plot = "\(folder.split(separator: "/").last ?? "")/summary.svg"
+    let summary = results.tables.first { $0.title == Summary.title }?.rows ?? []
+    let files = [
+      (output, page.markdown), ("\(folder)/\(Results.fileName)", results.tsv),
+      ("\(folder)/summary.svg", Summary.plot(summary)),
+    ]
     for (path, text) in files {
       guard SystemFile.write(text, to: path) else { throw BenchError("cannot write \(path)") }
     }

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Manifests to import")
 struct ManifestSetTests {
-  @Test("they are the same in every run, 1 KiB on average, of many kinds, and YAML")
+  @Test("they are the same in every run, 1 KiB on average, of several kinds, and YAML")
   func documents() throws {
     var texts: [String] = []
     ManifestSet(count: 2_000).forEach { texts.append($0) }
@@ -25,8 +25,8 @@ struct ManifestSetTests {
       kinds[String(kind), default: 0] += 1
       #expect(names.insert("\(kind)/\(name)").inserted)
     }
-    #expect(kinds.count == 12)
+    #expect(kinds.count == 4)
     #expect(kinds["Namespace"] == ManifestSet.namespaces)
-    #expect(kinds.values.allSatisfy { $0 == 1 || $0 >= 50 })
+    #expect(kinds.values.allSatisfy { $0 >= 50 })
   }
 }

@@ -1,3 +1,4 @@
+import ArgumentParser
 import Primitives
 import Testing
 
@@ -9,10 +10,10 @@ struct ReportTests {
   func partial() {
     var results = Results()
     for (run, isPartial) in [("first", true), ("second", false), ("third", true)] {
-      var (report, section) = (Report(), Report.Section(title: "Puts", text: ""))
-      section.isPartial = isPartial
-      report.add(section)
-      _ = results.add(report, run: run)
+      var (report, table) = (Report(), Table(title: "Puts"))
+      table.isPartial = isPartial
+      report.add(table)
+      results.add(report, run: run)
       #expect(results.tables.last?.run == (run == "third" ? "second" : run))
     }
   }
@@ -29,8 +30,6 @@ struct ReportTests {
     for value: Int64 in [-5, 0, 1, 63, 64, 65, .max] { other.add(value) }
     #expect(other.count == 7 && other.quantile(0.5) == 0.063)
     #expect(other.quantile(1) > 9e15)
-    histogram.add(other)
-    #expect(histogram.count == 100_007)
   }
 
   @Test("a call that never gets a response counts as slower than all others")
@@ -41,71 +40,31 @@ struct ReportTests {
     #expect(histogram.quantile(0.98) < 1.1 && histogram.quantile(0.99) == .infinity)
   }
 
-  @Test("each target reports whether it was reached, by its own measure")
-  func bars() throws {
-    var report = Report()
-    report.note("cpu-put-10x10", ours: 10, theirs: 50, unit: "µs")
-    report.note("rate-put", ours: 29, theirs: 10, unit: "/s")
-    report.note("compaction-ratio", ours: 1.3, theirs: 4, unit: "×")
-    let lines = report.bars.split(separator: "\n")
-    #expect(lines.contains { $0.hasPrefix("| server CPU per put") && $0.contains("1/5.00 | met") })
-    #expect(lines.contains { $0.contains("2.90×") && $0.contains("not met") })
-    #expect(lines.count == 5 && lines.count { $0.hasSuffix("| not met |") } == 2)
-    #expect(Set(PerformanceTarget.all.map(\.id)).count == PerformanceTarget.all.count)
-  }
-
-  @Test("the short page links to the tables and plots that it leaves out")
-  func document() {
-    var report = Report()
-    let plot = Plot(
-      name: "p", title: "a < b & c", shape: .lines, labels: ["1", "2"],
-      series: [.init(name: "keelson", values: [1, .nan]), .init(name: "etcd", values: [2, 3])])
-    report.add(
-      .init(
-        title: "First", text: "Words.", columns: ["a", "b"], rows: [["1", "2"]], plots: [plot]))
-    report.add(.init(title: "Failover", text: "Kills.", columns: ["c"], rows: [["3"]]))
-    var results = Results()
-    _ = results.add(report, run: "Monday")
-    let short = Page(results: results, folder: "b").markdown
-    #expect(short.contains("Kills.\n\nFrom [run 1](#runs).\n\n| c |\n| --- |\n| 3 |\n"))
-    #expect(short.contains("\n- First; [a < b & c](b/p.svg)\n"))
-    #expect(!short.contains("| 1 | 2 |"))
-    #expect(short.hasSuffix("## Runs\n\n1. Monday\n"))
-    #expect(Page(results: results, folder: nil).markdown.contains("| 1 | 2 |"))
-    #expect(plot.svg.contains("a &lt; b &amp; c") && plot.svg.hasSuffix("</svg>\n"))
-    #expect(!plot.svg.contains("nan"))
-  }
-
   @Test("a run that measures a part replaces this part of an earlier document, and nothing else")
   func replacement() throws {
     var first = Report()
-    first.note("cpu-get-10x10", ours: 1, theirs: 5, unit: "µs")
-    first.note("cpu-put-10x10", ours: 2, theirs: 6, unit: "µs")
-    first.add(.init(title: "Puts", text: "Old puts."))
-    first.workload = "neighbours"
-    first.addMissing(because: "requests get no response")
-    first.workload = "idle"
-    first.add(.init(title: "Idle", text: "Old words.", columns: ["a"], rows: [["1"]]))
+    first.findings["get-linearizable-10x10"] = Finding(values: [1, 5], unit: "µs")
+    first.findings["put-1k-10x10"] = Finding(values: [2, 6], unit: "µs")
+    first.add(Table(title: "Puts", text: "Old puts."))
+    first.add(Table(title: "Gets", text: "Old gets.", columns: ["a"], rows: [["1"]]))
     var old = Results()
-    _ = old.add(first, run: "Monday")
-    #expect(old.tables.map(\.title) == ["Summary", "Puts", "Not measured: neighbours", "Idle"])
+    old.add(first, run: "Monday")
 
     var second = Report()
-    second.note("cpu-put-10x10", ours: 2, theirs: 8, unit: "µs")
-    second.workload = "neighbours"
-    second.add(.init(title: "Large requests", text: "New.", columns: ["a"], rows: [["2"]]))
-    second.workload = "growth"
-    second.add(.init(title: "Growth", text: "New."))
-    second.workload = "idle"
-    second.addMissing(because: "out of time")
+    second.findings["put-1k-10x10"] = Finding(values: [2, 8], unit: "µs")
+    // Without a peer, there is nothing for the summary to compare.
+    second.findings["get-linearizable-10x10"] = Finding(values: [3], unit: "µs")
+    second.add(Table(title: "Failover", text: "New."))
+    second.add(Table(title: "Puts", text: "New.", columns: ["a"], rows: [["2"]]))
     var new = try Results(tsv: old.tsv)
     #expect(new == old)
-    let plots = new.add(second, run: "Friday")
+    new.add(second, run: "Friday")
 
-    #expect(new.tables.map(\.title) == ["Summary", "Puts", "Large requests", "Idle", "Growth"])
-    #expect(new.tables.map(\.run) == ["", "Monday", "Friday", "Monday", "Friday"])
-    #expect(new.tables[0].rows.compactMap(\.last) == ["Monday", "Friday"])
-    #expect(plots.first?.series.first?.values == [5, 4])
+    #expect(new.tables.map(\.title) == ["Summary", "Puts", "Gets", "Failover"])
+    #expect(new.tables.map(\.run) == ["", "Friday", "Monday", "Friday"])
+    #expect(new.tables[0].rows.map { $0.suffix(2) } == [["5.0", "Monday"], ["4.0", "Friday"]])
+    let page = Page(results: new, failures: ["get": "out of time"]).markdown
+    #expect(page.contains("## Not measured: get\n\nThis part of the run has failed: out of time."))
   }
 
   @Test("separators in a cell do not damage the data file, and a damaged file is refused")
@@ -113,7 +72,7 @@ struct ReportTests {
     var report = Report()
     report.add(.init(title: "Puts", text: "", columns: ["", "a"], rows: [["x\ty\nz", ""]]))
     var results = Results()
-    _ = results.add(report, run: "Monday")
+    results.add(report, run: "Monday")
     #expect(try Results(tsv: results.tsv).tables[1].rows == [["x y z", ""]])
     #expect(throws: BenchError.self) { try Results(tsv: "row\t1\n") }
   }
@@ -123,8 +82,10 @@ struct ReportTests {
     let file: String = #filePath
     let root: String = file.split(separator: "/").dropLast(4).joined(separator: "/")
     let results = try Results(tsv: SystemFile.read("/\(root)/docs/benchmarks/results.tsv"))
-    let page = Page(results: results, folder: "benchmarks")
+    let page = Page(results: results, plot: "benchmarks/summary.svg")
     #expect(page.markdown == SystemFile.read("/\(root)/docs/benchmarks.md"))
+    let plot = Summary.plot(results.tables[0].rows)
+    #expect(plot == SystemFile.read("/\(root)/docs/benchmarks/summary.svg"))
   }
 
   @Test("numbers are written with their significant digits")
@@ -141,5 +102,12 @@ struct ReportTests {
     #expect(bench.wants("put-1k-10x10") && bench.wants("put-1k"))
     #expect(!bench.wants("put-256-10x10") && !bench.wants("get-linearizable-1x1"))
     #expect(!bench.hasTime)
+  }
+
+  @Test("a name that is no longer measured is answered with its replacement")
+  func replacedName() {
+    let arguments = ["--keelson", "k", "--etcd", "e", "--only", "txn-update-1x1"]
+    let error = #expect(throws: (any Error).self) { try RunCommand.parse(arguments) }
+    #expect(error.map(RunCommand.message)?.contains("drive --kind update") == true)
   }
 }

@@ -22,23 +22,20 @@ struct RequestTests {
 
   @Test("hand-encoded requests decode as the generated messages")
   func equalToGenerated() throws {
-    let put = try Etcdserverpb_PutRequest(serializedBytes: Requests.put(key, value, lease: 7))
-    #expect(put.key == Data(key) && put.value == Data(value) && put.lease == 7)
+    let put = try Etcdserverpb_PutRequest(serializedBytes: Requests.put(key, value))
+    #expect(put.key == Data(key) && put.value == Data(value))
     let range = try Etcdserverpb_RangeRequest(
       serializedBytes: Requests.range(
-        key, end: [1], limit: 500, revision: 9, isSerializable: true, countOnly: true))
-    #expect(range.key == Data(key) && range.rangeEnd == Data([1]) && range.limit == 500)
-    #expect(range.revision == 9 && range.serializable && range.countOnly)
+        key, end: [1], isSerializable: true, countOnly: true))
+    #expect(range.key == Data(key) && range.rangeEnd == Data([1]))
+    #expect(range.serializable && range.countOnly)
     let update = try Etcdserverpb_TxnRequest(
-      serializedBytes: Requests.update(key, value, at: 12))
+      serializedBytes: Requests.write(key, value, at: 12))
     #expect(update.compare == [compare(at: 12)])
     #expect(update.success.map(\.requestPut.value) == [Data(value)])
     #expect(update.failure.map(\.requestRange.key) == [Data(key)])
-    let create = try Etcdserverpb_TxnRequest(serializedBytes: Requests.create(key, value))
+    let create = try Etcdserverpb_TxnRequest(serializedBytes: Requests.write(key, value, at: 0))
     #expect(create.compare == [compare(at: 0)] && create.failure.isEmpty)
-    let delete = try Etcdserverpb_TxnRequest(serializedBytes: Requests.delete(key, at: 3))
-    #expect(delete.compare == [compare(at: 3)])
-    #expect(delete.success.map(\.requestDeleteRange.key) == [Data(key)])
     let watch = try Etcdserverpb_WatchRequest(serializedBytes: Requests.watch(key, end: [2]))
     #expect(watch.createRequest.key == Data(key) && watch.createRequest.rangeEnd == Data([2]))
     let lease = try Etcdserverpb_LeaseGrantRequest(
@@ -69,10 +66,7 @@ struct RequestTests {
     #expect(Responses.revision(bytes) == 41)
     #expect(Responses.number(4, bytes) == 2)
     #expect(Responses.occurrences(of: 2, bytes) == 2)
-    #expect(Responses.contains(value, bytes) && !Responses.contains(Bytes("nothing".utf8), bytes))
     #expect(Responses.revision([]) == nil && Responses.number(4, [1, 2, 3]) == nil)
-    let part = Etcdserverpb_RangeStreamResponse.with { $0.rangeResponse = response }
-    #expect(Responses.streamedRecords(try part.serializedBytes()) == 2)
   }
 }
 
@@ -87,7 +81,7 @@ struct TrafficTests {
 
   @Test("an object is created first, and guarded by the revision of its last write from then on")
   func guardedUpdates() throws {
-    let traffic = ObjectTraffic("t", .update, clients: 1, keys: 1)
+    let traffic = UpdateTraffic(clients: 1, keys: 1)
     for revision: Int64 in [0, 5, 9] {
       let request = try Etcdserverpb_TxnRequest(serializedBytes: traffic.request(0).message)
       #expect(request.compare.map(\.modRevision) == [revision])
@@ -97,20 +91,6 @@ struct TrafficTests {
     _ = traffic.request(0)
     #expect(!traffic.isCorrect(try response(revision: 10, succeeded: false), 0))
     #expect(traffic.writes == 3)
-  }
-
-  @Test("a created object is deleted next, at its revision")
-  func creationAndDeletion() throws {
-    let traffic = ObjectTraffic("t", .createAndDelete, clients: 1, keys: 1)
-    var keys: [Data] = []
-    for turn in 0..<4 {
-      let request = try Etcdserverpb_TxnRequest(serializedBytes: traffic.request(0).message)
-      #expect(request.success.map { $0.requestDeleteRange.key.isEmpty } == [turn % 2 == 0])
-      #expect(request.compare.map(\.modRevision) == [turn % 2 == 0 ? 0 : Int64(turn) + 10])
-      keys += request.compare.map(\.key)
-      #expect(traffic.isCorrect(try response(revision: Int64(turn) + 11), 0))
-    }
-    #expect(keys[0] == keys[1] && keys[2] == keys[3] && keys[0] != keys[2])
   }
 
   @Test("a read must get the bytes that it got before")

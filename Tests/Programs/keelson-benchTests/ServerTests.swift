@@ -26,16 +26,14 @@ struct ServerTests {
   @Test("Folders are removed once the process that created them has exited")
   func leftovers() async throws {
     let root = FileManager.default.temporaryDirectory.appending(path: "bench-\(UUID())").path
-    let (data, group) = (root + "/data", root + "/group")
-    for folder in [data + "/member", group] {
-      try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-    }
+    try FileManager.default.createDirectory(
+      atPath: root + "/data/member", withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: root) }
     // The returned handle stands for the process, whose exit would close it.
-    let held = try Leftovers.remove(data, groups: [group, root + "/none"])
+    let held = try Leftovers.remove(root + "/data")
     // A premature removal would happen during this time.
     try await Task.sleep(for: .milliseconds(300))
-    #expect(try FileManager.default.contentsOfDirectory(atPath: root).count == 2)
+    #expect(try FileManager.default.contentsOfDirectory(atPath: root) == ["data"])
     close(held)
     try await waitUntil("the removal of the folders") {
       try FileManager.default.contentsOfDirectory(atPath: root).isEmpty

@@ -14,11 +14,6 @@ struct Histogram: Sendable {
     count += 1
   }
 
-  mutating func add(_ other: Histogram) {
-    for index in counts.indices { counts[index] += other.counts[index] }
-    count += other.count
-  }
-
   /// Adds calls that never completed, as infinite latencies.
   mutating func addIncomplete(_ number: Int) {
     counts[counts.count - 1] += UInt32(clamping: number)

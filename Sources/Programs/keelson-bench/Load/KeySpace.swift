@@ -19,7 +19,7 @@ struct KeySpace: Sendable {
   }
 
   /// The end of the range of all keys.
-  var end: Bytes { Requests.end(ofPrefix: prefix) }
+  var end: Bytes { KeyRange.prefix(prefix).end }
 
   func key(_ number: Int) -> Bytes {
     var key = prefix + Bytes(repeating: 0, count: Self.digits)

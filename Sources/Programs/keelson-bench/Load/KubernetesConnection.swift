@@ -10,17 +10,13 @@ struct KubernetesRequest: Sendable {
   private let start: Bytes
   private let rest: Bytes
 
-  /// Encodes a request. `missingBytes` inflates its content-length, so that the body appears incomplete.
   init(
     _ method: String, _ path: String, accept: String = "application/json",
-    acceptsGzip: Bool = false, contentType: String = "application/json", body: String = "",
-    missingBytes: Int = 0
+    contentType: String = "application/json", body: String = ""
   ) {
-    let coding = acceptsGzip ? "accept-encoding: gzip\r\n" : ""
     start = Bytes(
       ("\(method) \(path) HTTP/1.1\r\nhost: kubernetes\r\naccept: \(accept)\r\n"
-        + "\(coding)content-type: \(contentType)\r\n"
-        + "content-length: \(body.utf8.count + missingBytes)").utf8)
+        + "content-type: \(contentType)\r\ncontent-length: \(body.utf8.count)").utf8)
     rest = Bytes(("\r\n\r\n" + body).utf8)
   }
 
@@ -91,9 +87,6 @@ final class KubernetesConnection: ChannelInboundHandler, @unchecked Sendable {
     guard let response else { throw BenchError("the Kubernetes API has closed a connection") }
     return response
   }
-
-  /// Stops reading from the socket. Callable from any thread.
-  func stopReading() { _ = channel.setOption(.autoRead, value: false) }
 
   /// Closes the connection. Callable from any thread.
   func close() { channel.close(promise: nil) }

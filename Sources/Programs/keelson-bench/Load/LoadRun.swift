@@ -3,18 +3,11 @@ internal import NIOCore
 internal import Primitives
 
 /// How a load sends its requests.
-enum Pace: Sendable, Hashable, CustomStringConvertible {
+enum Pace: Sendable, Hashable {
   /// Closed loop: each response triggers the client's next request.
   case closed
   /// Open loop: requests are sent at a fixed rate, and latency counts from when each was due.
   case open(perSecond: Int)
-
-  var description: String {
-    switch self {
-    case .closed: "closed"
-    case .open(let rate): "open, \(rate)/s"
-    }
-  }
 }
 
 /// A load on one server: clients that share connections, each with one call in flight.
@@ -25,23 +18,16 @@ final class LoadRun: @unchecked Sendable {
   /// The results since the last `take()`.
   struct Counts: Sendable {
     var responses = 0
-    /// Calls that were rejected or got no response.
-    var failures = 0
     var latencies = Histogram()
-    /// For each successful call slower than `slowCall`, the interval from its due time to its response.
-    var slow: [Range<NIODeadline>] = []
   }
 
   private let loop: any EventLoop
   private let connections: [ClientConnection]
   private let traffic: any Traffic
   private let pace: Pace
-  private let slowCall: TimeAmount
   private let clients: Int
   /// The streaming method, if each client uses its own stream instead of unary calls.
   private let streamMethod: String?
-  /// The headers of each unary call. Streams send none.
-  private let headers: Headers
   private var streams: [ClientCallbackStream] = []
   private var dueTimes: [NIODeadline]
   private var counts = Counts()
@@ -61,19 +47,15 @@ final class LoadRun: @unchecked Sendable {
   private static let tick = TimeAmount.milliseconds(1)
 
   /// Prepares a load without sending anything.
-  /// - Parameter slowCall: the latency above which calls are recorded individually.
   init(
     connections: [ClientConnection], loop: any EventLoop, clients: Int, pace: Pace = .closed,
-    streamMethod: String? = nil, headers: Headers = [],
-    slowCall: TimeAmount = .nanoseconds(.max), traffic: any Traffic
+    streamMethod: String? = nil, traffic: any Traffic
   ) {
-    self.slowCall = slowCall
     self.connections = connections
     self.loop = loop
     self.clients = clients
     self.pace = pace
     self.streamMethod = streamMethod
-    self.headers = headers
     self.traffic = traffic
     dueTimes = [NIODeadline](repeating: .now(), count: clients)
   }
@@ -192,9 +174,7 @@ final class LoadRun: @unchecked Sendable {
     if streamMethod != nil {
       streams[client].send(message)
     } else {
-      connections[client % connections.count].call(
-        method, headers: headers, message: message
-      ) { result in
+      connections[client % connections.count].call(method, message: message) { result in
         self.finish(client, result)
       }
     }
@@ -206,16 +186,13 @@ final class LoadRun: @unchecked Sendable {
     case .success(let response):
       if traffic.isCorrect(response, client) {
         counts.responses += 1
-        let (due, now) = (dueTimes[client], NIODeadline.now())
-        counts.latencies.add((now - due).nanoseconds)
-        if now - due > slowCall { counts.slow.append(due..<now) }
+        counts.latencies.add((NIODeadline.now() - dueTimes[client]).nanoseconds)
       } else {
         wrong += 1
       }
       if pace == .closed { sendNext(client) } else { idleClients.append(client) }
     case .failure(let status):
       errors += 1
-      counts.failures += 1
       if firstError == nil { firstError = status }
     }
   }

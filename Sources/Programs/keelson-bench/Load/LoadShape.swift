@@ -19,5 +19,6 @@ struct LoadShape: ExpressibleByArgument, Sendable, CustomStringConvertible {
     self.init(connections: connections, depth: depth)
   }
 
+  var clients: Int { connections * depth }
   var description: String { "\(connections) × \(depth)" }
 }

@@ -8,7 +8,6 @@ struct SteadyClient: Sendable {
     /// The latency of each request, including retries.
     var waits = Histogram()
     var failures = 0
-    var problem: String?
 
     /// The highest latency in seconds; infinite if no request succeeded.
     var longest: Double { waits.count == 0 ? .infinity : waits.quantile(1) / 1e6 }
@@ -38,7 +37,6 @@ struct SteadyClient: Sendable {
         } catch {
           attempts += 1
           finding.failures += 1
-          finding.problem = "\(error)"
           if ProcessClock.now - begin > Self.timeout {
             finding.waits.addIncomplete(1)
             return finding

@@ -1,17 +1,16 @@
+internal import Primitives
+
 /// The measurements of one server in one time window.
 struct Window: Sendable {
   var seconds: Double
   var responses: Int
   /// CPU seconds of the server.
   var serverSeconds: Double
-  /// CPU seconds of the load generator.
-  var ownSeconds: Double
   var latencies = Histogram()
   /// The server's memory at the window's end.
   var memory = Memory()
 
   var serverMicroseconds: Double { serverSeconds / Double(responses) * 1e6 }
-  var ownMicroseconds: Double { ownSeconds / Double(responses) * 1e6 }
   /// Calls per second.
   var rate: Double { Double(responses) / seconds }
   /// Returns a latency quantile, in microseconds.
@@ -26,7 +25,6 @@ struct Windows: Sendable {
   func median(_ value: (Window) -> Double) -> Double { list.map(value).median }
 
   var serverMicroseconds: Double { median(\.serverMicroseconds) }
-  var ownMicroseconds: Double { median(\.ownMicroseconds) }
   var rate: Double { median(\.rate) }
 }
 
@@ -45,12 +43,10 @@ extension Double {
     guard isFinite else { return "–" }
     var scale = 1.0
     for _ in 0..<decimals { scale *= 10 }
-    let units = Int64((magnitude * scale).rounded())
+    let units = Int((magnitude * scale).rounded())
     let sign = self < 0 && units != 0 ? "-" : ""
     guard decimals > 0 else { return sign + String(units) }
-    let fraction = String(units % Int64(scale))
-    return sign + "\(units / Int64(scale))."
-      + String(repeating: "0", count: decimals - fraction.utf8.count) + fraction
+    return sign + "\(units / Int(scale))." + zeroPadded(units % Int(scale), to: decimals)
   }
 
   /// The number formatted with about three significant digits.

@@ -40,7 +40,7 @@ struct AppliedDatabases: Sendable {
     let response = try await client.call(
       "PATCH", "\(Self.path)/\(name)?fieldManager=operator&force=true", body,
       accept: KubernetesClient.json, patch: "apply-patch+yaml")
-    guard Responses.contains(Array("\"\(image)\"".utf8), response.start) else {
+    guard response.start.contains(Array("\"\(image)\"".utf8)) else {
       throw BenchError("\(name): the response lacks the applied image")
     }
   }

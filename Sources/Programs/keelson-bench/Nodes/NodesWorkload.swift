@@ -1,9 +1,9 @@
 internal import Glibc
 internal import Synchronization
 
-/// Measures the requests of kubelets in clusters of three sizes, and beside a kube-apiserver in the middle one.
+/// Measures the requests of kubelets beside a kube-apiserver, and then a larger cluster at the kubelets' real rates.
 struct NodesWorkload {
-  /// The CPU time per request in microseconds, and the memory in MiB, by target ID.
+  /// The CPU time per request in microseconds, and the memory in MiB, by row ID.
   private typealias Figures = [String: Double]
 
   private static let rows = [
@@ -26,12 +26,18 @@ struct NodesWorkload {
       limit.rlim_cur = limit.rlim_max
       unsafe setrlimit(resource, &limit)
     }
-    let sizes = bench.isQuick ? [10, 20, 50] : [500, 1_000, 5_000]
-    let middle = try await measure(bench, nodes: sizes[1])
-    let theirs =
-      bench.apiServer == nil ? [:] : try await measure(bench, nodes: sizes[1], isPeer: true)
-    var section = Report.Section(
-      title: "Kubelets in a cluster of \(sizes[1]) nodes",
+    let nodes = bench.isQuick ? 20 : 1_000
+    var results = [try await measure(bench, nodes: nodes)]
+    if bench.apiServer != nil, bench.etcd != nil {
+      results.append(try await measure(bench, nodes: nodes, isPeer: true))
+    }
+    let rows = Self.rows.map { id, title in
+      let unit = id == "kube-nodes-memory" ? "MiB" : "µs"
+      return ComparedRow(
+        id: id, title: title, finding: Finding(values: results.compactMap { $0[id] }, unit: unit))
+    }
+    bench.report.addComparison(
+      title: "Kubelets in a cluster of \(nodes) nodes",
       text: """
         Each node has 30 small pods, its own client certificate, and one HTTP/2 connection with three watches: its pods, its \
         Node and a ConfigMap. The Node authorizer and NodeRestriction apply. Requests are JSON, and responses are protobuf, \
@@ -40,42 +46,13 @@ struct NodesWorkload {
         The lists by label are consistent reads, for which kube-apiserver scans all pods: in its cache, or in etcd if that is \
         older than 3.5.13.
         """,
-      columns: ["", "keelson", "kube-apiserver and etcd", "ratio"])
-    for (id, title) in Self.rows {
-      var ratio = "–"
-      if let ours = middle[id], let theirs = theirs[id] {
-        ratio = "1/\((theirs / ours).rounded(to: 1))"
-        bench.report.note(id, ours: ours, theirs: theirs, unit: Self.unit(id))
-      }
-      section.rows.append([title] + Self.cells(id, [middle, theirs]) + [ratio])
-    }
-    bench.report.add(section)
-    if bench.wants("cluster-nodes-sizes") { try await compare(sizes, bench, middle: middle) }
-  }
+      rows: rows)
 
-  private static func unit(_ id: String) -> String { id == "kube-nodes-memory" ? "MiB" : "µs" }
-
-  private static func cells(_ id: String, _ columns: [Figures]) -> [String] {
-    columns.map { "\($0[id, default: .nan].brief) \(unit(id))" }
-  }
-
-  private func compare(_ sizes: [Int], _ bench: Bench, middle: Figures) async throws {
-    let small = try await measure(bench, nodes: sizes[0])
-    var steady: Report.Section?
-    let large = try await measure(bench, nodes: sizes[2]) {
-      steady = try await SteadyNodes($0, $1).run(bench)
+    guard bench.wants("cluster-nodes-sizes") else { return }
+    _ = try await measure(bench, nodes: bench.isQuick ? 50 : 5_000) {
+      let table = try await SteadyNodes($0, $1).run(bench)
+      bench.report.add(table)
     }
-    let section = Report.Section(
-      title: "Kubelets in clusters of three sizes",
-      text: "The load is that of \"Kubelets in a cluster of \(sizes[1]) nodes\".",
-      columns: [""] + sizes.map { "keelson, \($0) nodes" },
-      rows: Self.rows.map { [$1] + Self.cells($0, [small, middle, large]) })
-    let growth = Self.rows.dropLast().map {
-      large[$0.0, default: .nan] / small[$0.0, default: .nan]
-    }
-    bench.report.note("nodes-growth", ours: growth.max() ?? .nan, theirs: .nan, unit: "×")
-    bench.report.add(section)
-    if let steady { bench.report.add(steady) }
   }
 
   /// Starts a server, fills it, and measures all rows. `rest` runs afterwards, with the kubelets still connected.
@@ -83,20 +60,17 @@ struct NodesWorkload {
     _ bench: Bench, nodes: Int, isPeer: Bool = false,
     then rest: (NodeFleet, KubernetesServer) async throws -> Void = { _, _ in }
   ) async throws -> Figures {
-    let folder = try bench.nextFolder()
-    defer { SystemFile.removeFolder(folder) }
-    let server = try await KubernetesWorkload().servers(bench, folder)[isPeer ? 1 : 0]
-    let fleet = try NodeFleet(count: nodes, of: server, folder: folder, on: bench.loop)
-    let outcome: Result<Figures, any Error>
-    do {
-      _ = try await server.start(on: bench.loop)
-      let figures = try await measure(bench, fleet, server)
-      try await rest(fleet, server)
-      outcome = .success(figures)
-    } catch { outcome = .failure(error) }
-    try await server.stop(SIGKILL)
-    await fleet.disconnect()
-    return try outcome.get()
+    try await bench.withFolder { folder in
+      let server = try await KubernetesWorkload().servers(bench, folder)[isPeer ? 1 : 0]
+      let fleet = try NodeFleet(count: nodes, of: server, folder: folder, on: bench.loop)
+      return try await bench.killing(server.processes) {
+        _ = try await server.start(on: bench.loop)
+        let figures = try await measure(bench, fleet, server)
+        try await rest(fleet, server)
+        await fleet.disconnect()
+        return figures
+      }
+    }
   }
 
   private func measure(_ bench: Bench, _ fleet: NodeFleet, _ server: KubernetesServer) async throws

@@ -18,22 +18,21 @@ final class SteadyNodes: Sendable {
     (self.fleet, self.server) = (fleet, server)
   }
 
-  func run(_ bench: Bench) async throws -> Report.Section {
+  func run(_ bench: Bench) async throws -> Table {
     let seconds = bench.isQuick ? 1.0 : 300
     var rows: [[String]] = []
-    func add(_ title: String, _ figure: Double, _ unit: String, target: String? = nil) {
+    func add(_ title: String, _ figure: Double, _ unit: String) {
       rows.append([title, "\(figure.brief) \(unit)"])
       bench.log("cluster: \(title): \(figure.brief) \(unit)")
-      if let target { bench.report.note(target, ours: figure, theirs: .nan, unit: unit) }
     }
     let administrator = try await fleet.connect()
     try await startInformers(administrator)
     let before = try server.cpuSeconds()
     let steady = try await load(seconds: seconds)
-    add("CPU", (try server.cpuSeconds() - before) / seconds, "cores", target: "nodes-cpu")
-    add("resident memory at the end", server.residentMebibytes, "MiB", target: "nodes-memory")
-    add("p99 of writes", steady.writes.quantile(0.99) / 1_000, "ms", target: "nodes-writes")
-    add("p99 of gets", steady.reads.quantile(0.99) / 1_000, "ms", target: "nodes-reads")
+    add("CPU", (try server.cpuSeconds() - before) / seconds, "cores")
+    add("resident memory at the end", server.residentMebibytes, "MiB")
+    add("p99 of writes", steady.writes.quantile(0.99) / 1_000, "ms")
+    add("p99 of gets", steady.reads.quantile(0.99) / 1_000, "ms")
 
     let revision = try await administrator.resourceVersion("GET", "/api/v1/pods?limit=1")
     async let rejected = flood(seconds: seconds / 10, by: administrator)
@@ -47,10 +46,9 @@ final class SteadyNodes: Sendable {
     add("from a restart until all watches have resumed", resumed.all, "s")
     let relisted = try await restart(bench, resumingAfter: nil)
     add(
-      "from a restart until all nodes have listed, and watch again", relisted.all, "s",
-      target: "nodes-restart")
+      "from a restart until all nodes have listed, and watch again", relisted.all, "s")
     add("from a restart until all Leases are renewed", max(resumed.leases, relisted.leases), "s")
-    return Report.Section(
+    return Table(
       title: "A cluster of \(fleet.count) nodes",
       text: """
         One member serves \(fleet.count) kubelets with \(fleet.podCount) pods for \(Int(seconds)) s, in an open loop. Each \

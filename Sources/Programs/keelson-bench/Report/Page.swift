@@ -1,15 +1,10 @@
 /// Renders results as Markdown.
 struct Page {
-  /// The beginnings of the titles of the tables that the short page shows.
-  private static let featured = [
-    Summary.title, "Failover", "Planned restarts", "Kubelets in a", "A cluster of",
-    Results.missing(""),
-  ]
-
   let results: Results
-  /// The folder of the data file and the plots, relative to the page. Without one, the page shows
-  /// every table.
-  let folder: String?
+  /// The path of the summary's plot, relative to the page.
+  var plot: String?
+  /// Why workloads of this run have no results, by their ID.
+  var failures: [String: String] = [:]
 
   var markdown: String {
     var runs: [String] = []
@@ -20,45 +15,38 @@ struct Page {
     }
 
     var blocks = ["# Benchmarks"]
-    var others: [String] = []
     for var table in results.tables {
-      let plots = table.plots.sorted { $0.key < $1.key }.compactMap { plot in
-        folder.map { "[\(plot.value)](\($0)/\(plot.key))" }
-      }
-      guard folder == nil || Self.featured.contains(where: { table.title.hasPrefix($0) }) else {
-        others.append((["- \(table.title)"] + plots).joined(separator: "; "))
-        continue
-      }
-
       blocks += ["## \(table.title)"] + table.method
-      if table.title == Summary.title {
+      let isSummary = table.title == Summary.title
+      if isSummary {
         table.rows = table.rows.map { Array($0.dropLast()) + [number($0.last ?? "")] }
       } else {
         blocks.append("From [run \(number(table.run))](#runs).")
       }
       if !table.columns.isEmpty { blocks.append(Self.table(table.columns, table.rows)) }
-      blocks += plots.map { "!\($0)" }
+      if isSummary, let plot { blocks.append("![\(Summary.plotTitle)](\(plot))") }
+    }
+    for (workload, reason) in failures.sorted(by: <) {
+      blocks += ["## Not measured: \(workload)", "This part of the run has failed: \(reason)."]
     }
 
-    if let folder, !others.isEmpty {
-      let link = "[\(Results.fileName)](\(folder)/\(Results.fileName))"
-      blocks += ["## All tables", "\(link) also has these tables, each with its method and run:"]
-      blocks.append(others.joined(separator: "\n"))
-    }
+    let replacements = Bench.replacements.map { "- `\($0.key)`: \($0.value)" }
     let list = runs.enumerated().map { "\($0.offset + 1). \($0.element)" }
-    blocks += ["## Method", Self.method, "## Runs", list.joined(separator: "\n")]
+    blocks += ["## Method", Self.method]
+    blocks += ["## Other loads", "`--only` no longer takes these names. Use instead:"]
+    blocks += [replacements.joined(separator: "\n"), "## Runs", list.joined(separator: "\n")]
     return blocks.joined(separator: "\n\n") + "\n"
   }
 
-  /// - Parameter textColumns: how many columns are aligned to the left.
-  static func table(_ columns: [String], _ rows: [[String]], textColumns: Int = 1) -> String {
-    let rule = columns.indices.map { $0 < textColumns ? "---" : "---:" }
+  private static func table(_ columns: [String], _ rows: [[String]]) -> String {
+    let rule = columns.indices.map { $0 == 0 ? "---" : "---:" }
     return ([columns, rule] + rows).map { "| " + $0.joined(separator: " | ") + " |" }
       .joined(separator: "\n")
   }
 
   private static let method = """
-    `make bench` writes this page. `make bench BENCH="--etcd PATH"` compares with another etcd.
+    `make bench` writes this page. `make bench BENCH="--etcd PATH"` compares with another etcd. \
+    `make bench BENCH="--only NAME --keep"` repeats the tables of a run, and keeps the others.
 
     Unless a table says otherwise, each server is a single member. Both have the same flags and \
     disk, and sync every write. They run at the same time, and get the load in alternating \

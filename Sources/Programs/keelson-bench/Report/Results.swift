@@ -3,21 +3,7 @@
 /// The file has tab-separated fields. The first field of a line says what the others are, and
 /// `table` starts the next table.
 struct Results: Equatable {
-  struct Table: Equatable {
-    var title: String
-    /// The command, date, versions and machine of the run that measured the table.
-    var run = ""
-    var method: [String] = []
-    /// The title of each plot, by file name.
-    var plots: [String: String] = [:]
-    var columns: [String] = []
-    var rows: [[String]] = []
-  }
-
   static let fileName = "results.tsv"
-
-  /// Returns the title of the placeholder for a workload that could not be measured.
-  static func missing(_ workload: String) -> String { "Not measured: \(workload)" }
 
   private(set) var tables: [Table] = []
 
@@ -32,7 +18,8 @@ struct Results: Equatable {
       case ("table", 1, _): tables.append(Table(title: fields[0]))
       case ("run", 1, false): tables[last].run = fields[0]
       case ("method", 1, false): tables[last].method.append(fields[0])
-      case ("plot", 2, false): tables[last].plots[fields[0]] = fields[1]
+      // Earlier releases listed the plots of a table.
+      case ("plot", 2, false): break
       case ("columns", _, false): tables[last].columns = fields
       case ("row", _, false): tables[last].rows.append(fields)
       default: throw BenchError("\(Self.fileName) has an invalid line: \(line)")
@@ -45,40 +32,29 @@ struct Results: Equatable {
       var text = Self.line("table", [table.title])
       if !table.run.isEmpty { text += Self.line("run", [table.run]) }
       for paragraph in table.method { text += Self.line("method", [paragraph]) }
-      for (file, title) in table.plots.sorted(by: { $0.key < $1.key }) {
-        text += Self.line("plot", [file, title])
-      }
       if !table.columns.isEmpty { text += Self.line("columns", table.columns) }
       for row in table.rows { text += Self.line("row", row) }
       return text
     }.joined(separator: "\n")
   }
 
-  /// Adds a run's tables, each in place of its earlier version or its workload's placeholder.
-  /// A failed or partial workload leaves earlier results as they are.
-  /// - Returns: the plots to write.
-  mutating func add(_ report: Report, run: String) -> [Plot] {
-    let old = tables.first { $0.title == Summary.title }?.rows ?? []
-    let summary = Summary(report.findings, run: run, keeping: old).section
-    let sections =
-      [summary]
-      + report.sections.filter { section in
-        if section.isPartial { return !tables.contains { $0.title == section.title } }
-        return tables.isEmpty || !section.isMissing
-      }
-    for section in sections {
-      var table = Table(
-        title: section.title, run: section.title == Summary.title ? "" : run,
-        method: section.text.split(separator: "\n").map { String($0) },
-        columns: section.columns, rows: section.rows)
-      for plot in section.plots { table.plots["\(plot.name).svg"] = plot.title }
-
-      let index =
-        tables.firstIndex { $0.title == section.title }
-        ?? tables.firstIndex { $0.title == Self.missing(section.workload) }
-      if let index { tables[index] = table } else { tables.append(table) }
+  /// Adds a run's tables, each in place of its earlier version. A partial table replaces nothing.
+  mutating func add(_ report: Report, run: String) {
+    let earlier = tables.first { $0.title == Summary.title }?.rows ?? []
+    replace(with: Summary.table(report.findings, run: run, keeping: earlier))
+    for var table in report.tables {
+      if table.isPartial, tables.contains(where: { $0.title == table.title }) { continue }
+      table.run = run
+      replace(with: table)
     }
-    return sections.flatMap(\.plots)
+  }
+
+  private mutating func replace(with table: Table) {
+    if let index = tables.firstIndex(where: { $0.title == table.title }) {
+      tables[index] = table
+    } else {
+      tables.append(table)
+    }
   }
 
   private static func line(_ kind: String, _ fields: [String]) -> String {

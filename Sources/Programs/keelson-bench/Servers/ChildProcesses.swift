@@ -83,34 +83,23 @@ enum ChildProcesses {
     for descriptor in 3..<Int32(4_096) { _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC) }
   }
 
-  /// The exit code and resource usage of a finished program.
-  struct Usage: Sendable {
-    var code: Int32
-    /// CPU seconds of all its threads.
-    var seconds: Double
-    /// The peak resident memory.
-    var peakBytes: Int
-  }
-
-  static func wait(for pid: pid_t) async throws -> Usage {
-    var peakBytes = 0
-    while true {
-      // Poll the peak memory, because `ru_maxrss` would include the memory of this process at the spawn.
-      peakBytes = max(peakBytes, Memory(pid: pid).peak)
-      var status: Int32 = 0
-      var usage = rusage()
-      let ended = unsafe wait4(pid, &status, WNOHANG, &usage)
-      guard ended >= 0 else { throw BenchError("the program cannot be waited for") }
-      if ended == pid {
-        remove(pid)
-        let times = [usage.ru_utime, usage.ru_stime]
-        return Usage(
-          code: code(status),
-          seconds: times.reduce(0) { $0 + Double($1.tv_sec) + Double($1.tv_usec) / 1e6 },
-          peakBytes: peakBytes)
+  /// Runs a program to its end, and returns its output.
+  /// - Parameter folder: the directory for a temporary output file.
+  @discardableResult
+  static func run(_ path: String, _ arguments: [String], in folder: String) async throws -> String {
+    let log = folder + "/output"
+    SystemFile.write("", to: log)
+    let pid = try start(path, arguments, log: log)
+    let deadline = ProcessClock.now + 600
+    while ProcessClock.now < deadline {
+      if let code = ending(of: pid) {
+        if code == 0 { return SystemFile.read(log) }
+        throw BenchError("\(path) failed: \(SystemFile.read(log).suffix(500))")
       }
-      try await Task.sleep(for: .milliseconds(10))
+      try await Task.sleep(for: .milliseconds(5))
     }
+    kill(pid, SIGKILL)
+    throw BenchError("\(path) has not ended within ten minutes")
   }
 
   private static func code(_ status: Int32) -> Int32 {

@@ -38,12 +38,6 @@ struct KubernetesConnector: Sendable {
     self.port = port
   }
 
-  func with(token: String) -> KubernetesConnector {
-    var connector = self
-    connector.token = token
-    return connector
-  }
-
   /// Waits until the server is ready.
   /// - Parameter connector: returns the address and credentials, or nil until the server has written them.
   /// - Returns: the address and credentials, and the monotonic time in seconds at which the server was ready.

@@ -13,7 +13,7 @@ struct KubernetesServer: Sendable {
   let port: Int
 
   /// Describes a Keelson member that serves the Kubernetes API itself.
-  /// - Parameter folder: contains the certificates of a `ServerSecurity`, and `tokens` for `--token-auth-file`.
+  /// - Parameter folder: contains the certificates of a `ServerSecurity`.
   /// - Parameter port: the first of three consecutive ports.
   init(
     member program: ServerProgram, folder: String, port: Int, group: any EventLoopGroup
@@ -29,7 +29,7 @@ struct KubernetesServer: Sendable {
         program, folder: own, port: port, group: group,
         arguments: program.arguments(folder: own + "/data", port: port) + [
           "--listen-kube-urls", "https://127.0.0.1:\(port + 2)",
-          "--client-ca-file", folder + "/ca.crt", "--token-auth-file", folder + "/tokens",
+          "--client-ca-file", folder + "/ca.crt",
         ])
     ]
   }
@@ -111,7 +111,7 @@ struct KubernetesServer: Sendable {
   func cpuSeconds() throws -> Double { try processes.reduce(0) { try $0 + $1.cpuSeconds() } }
 
   var residentMebibytes: Double {
-    processes.reduce(0) { $0 + Double($1.memory.resident) } / 1_048_576
+    processes.reduce(0) { $0 + $1.memory.residentMebibytes }
   }
 
   /// Waits up to `seconds` for the processes to become idle.

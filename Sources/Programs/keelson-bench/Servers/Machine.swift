@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Primitives
 
 /// The hardware and the program versions of a run.
 struct Machine: Sendable {
@@ -33,11 +34,7 @@ struct Machine: Sendable {
       .map { $0.split(separator: " ") }.filter { $0.count > 2 }
     let place = mounts.filter { folder.hasPrefix($0[1]) }.max { $0[1].count < $1[1].count }
     disk = place.map { "\($0[2]) on \($0[0])" } ?? "an unknown disk"
-    var now = time(nil)
-    var parts = unsafe tm()
-    unsafe gmtime_r(&now, &parts)
-    let (year, month, day) = unsafe (1900 + parts.tm_year, parts.tm_mon + 1, parts.tm_mday)
-    date = "\(year)-\(Self.two(month))-\(Self.two(day))"
+    date = CivilTime(seconds: Int64(time(nil))).date()
   }
 
   /// Describes a run that has just ended. The load average includes the benchmark itself.
@@ -54,8 +51,6 @@ struct Machine: Sendable {
     SystemFile.read("/proc/loadavg").split(separator: " ").prefix(3).joined(separator: " ")
   }
 
-  private static func two(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
-
   private static func value(of name: String, in text: String) -> String? {
     for line in text.split(separator: "\n") where line.hasPrefix(name) {
       let parts = line.split(separator: ":", maxSplits: 1)
@@ -67,17 +62,7 @@ struct Machine: Sendable {
   /// Returns the first line of a program's `--version`.
   /// - Parameter folder: the directory for a temporary output file.
   static func firstLine(of program: String, _ folder: String) async throws -> String {
-    let log = "\(folder)/version"
-    SystemFile.write("", to: log)
-    let pid = try ChildProcesses.start(program, ["--version"], log: log)
-    for _ in 0..<2_000 {
-      if ChildProcesses.ending(of: pid) != nil {
-        let line = SystemFile.read(log).split(separator: "\n").first
-        return line.map { String($0) } ?? program
-      }
-      try await Task.sleep(for: .milliseconds(5))
-    }
-    kill(pid, SIGKILL)
-    throw BenchError("\(program) --version does not end")
+    let output = try await ChildProcesses.run(program, ["--version"], in: folder)
+    return output.split(separator: "\n").first.map { String($0) } ?? program
   }
 }

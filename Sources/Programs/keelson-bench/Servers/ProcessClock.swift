@@ -31,9 +31,6 @@ struct ProcessClock: Sendable {
     return seconds
   }
 
-  /// Seconds since 1970.
-  static var wallTime: Double { read(CLOCK_REALTIME) ?? 0 }
-
   private static func read(_ clock: clockid_t) -> Double? {
     var time = timespec()
     guard unsafe clock_gettime(clock, &time) == 0 else { return nil }

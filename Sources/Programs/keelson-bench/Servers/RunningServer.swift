@@ -7,8 +7,6 @@ internal import Primitives
 protocol MeasuredTarget: Sendable {
   /// The name in the report.
   var name: String { get }
-  /// The headers of every call, such as a token.
-  var headers: Headers { get }
   var memory: Memory { get }
   func connect(_ count: Int) async throws -> [ClientConnection]
   func revision() async throws -> Int64
@@ -24,7 +22,6 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
   private let group: any EventLoopGroup
   private let arguments: [String]?
   private var pid: pid_t = 0
-  var headers: Headers = []
   private(set) var clock = ProcessClock.own
 
   /// The startup timeout, which allows for large data sets.
@@ -70,7 +67,7 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
   func waitUntilServing() async throws {
     let begin = ProcessClock.now
     while ProcessClock.now - begin < Self.startSeconds {
-      if try await responses() { return }
+      if await isServing() { return }
       if ChildProcesses.ending(of: pid) != nil {
         pid = 0
         throw BenchError("\(name) exited during startup: see its log in \(folder)")
@@ -80,7 +77,7 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
     throw BenchError("\(name) does not respond after \(Int(Self.startSeconds)) s")
   }
 
-  private func responses() async throws -> Bool {
+  private func isServing() async -> Bool {
     guard let connection = try? await connect() else { return false }
     let response = try? await connection.unary(
       Methods.range, message: Requests.range([0]), deadline: .now() + .seconds(60))
@@ -107,17 +104,11 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
     throw BenchError("\(name) does not end")
   }
 
-  var isRunning: Bool {
-    if pid > 0, ChildProcesses.ending(of: pid) != nil { pid = 0 }
-    return pid > 0
-  }
-
-  /// Opens a client connection on `loop`, or on the load generator's event loop if nil.
-  func connect(on loop: (any EventLoop)? = nil) async throws -> ClientConnection {
+  func connect() async throws -> ClientConnection {
     var configuration = ClientConfiguration()
     configuration.tls = program.security?.tls
     return try await ClientConnection.connect(
-      to: endpoint, configuration: configuration, group: loop ?? group)
+      to: endpoint, configuration: configuration, group: group)
   }
 
   func connect(_ count: Int) async throws -> [ClientConnection] {
@@ -131,7 +122,7 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
     let connection = try await connect()
     do throws(CallStatus) {
       let response = try await connection.unary(
-        method, headers: headers, message: message, deadline: .now() + .seconds(seconds))
+        method, message: message, deadline: .now() + .seconds(seconds))
       await connection.close()
       return response
     } catch {
@@ -145,13 +136,6 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
       throw BenchError("\(name) responds without a revision")
     }
     return revision
-  }
-
-  /// Returns the fsync histogram since the server started; nil if it is unavailable.
-  func logSyncs() async -> SyncCounts? {
-    let page = try? await HTTPResponse.fetch(
-      "/metrics", from: endpoint, seconds: 2, group: group)
-    return page.flatMap { SyncCounts(metrics: String(decoding: $0.body, as: UTF8.self)) }
   }
 
   var log: String { SystemFile.read(folder + "/log") }
@@ -176,15 +160,12 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
   func resetPeakMemory() { SystemFile.write("5", to: "/proc/\(pid)/clear_refs") }
 
   /// Waits up to `seconds` until the server uses almost no CPU for a second.
-  /// - Returns: whether it became idle.
-  @discardableResult
-  func waitUntilIdle(seconds: Double) async throws -> Bool {
+  func waitUntilIdle(seconds: Double) async throws {
     let deadline = ProcessClock.now + seconds
     while ProcessClock.now < deadline {
       let before = try cpuSeconds()
       try await Task.sleep(for: .seconds(1))
-      if try cpuSeconds() - before < 0.03 { return true }
+      if try cpuSeconds() - before < 0.03 { return }
     }
-    return false
   }
 }

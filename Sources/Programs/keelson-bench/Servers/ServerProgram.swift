@@ -7,15 +7,18 @@ struct ServerProgram: Sendable {
   /// Flags in addition to those that Keelson and etcd share.
   var flags: [String] = []
 
-  /// Returns the flags of a single member with its data in `folder`. Keelson and etcd accept the same ones.
-  func arguments(folder: String, port: Int) -> [String] {
-    let client = "\(security?.tls == nil ? "http" : "https")://127.0.0.1:\(port)"
+  /// Returns the flags of a member with its data in `folder`. Keelson and etcd accept the same ones.
+  /// - Parameter cluster: the value of `--initial-cluster`; nil for a single member.
+  func arguments(name: String? = nil, folder: String, port: Int, cluster: String? = nil) -> [String]
+  {
+    let name = name ?? self.name
+    let client = "\(security == nil ? "http" : "https")://127.0.0.1:\(port)"
     let peer = "http://127.0.0.1:\(port + 1)"
     return [
       "--name", name, "--data-dir", folder,
       "--listen-client-urls", client, "--advertise-client-urls", client,
       "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
-      "--initial-cluster", "\(name)=\(peer)",
+      "--initial-cluster", cluster ?? "\(name)=\(peer)",
       "--quota-backend-bytes", "\(16 * 1024 * 1024 * 1024)",
     ] + (security?.flags ?? []) + flags
   }

@@ -12,13 +12,17 @@ struct BackupWorkload: Workload {
   private static let shape = LoadShape(connections: 10, depth: 200)
 
   func run(_ bench: Bench) async throws {
+    try await bench.withFolder { try await run(bench, in: $0) }
+  }
+
+  private func run(_ bench: Bench, in folder: String) async throws {
     guard let etcd = bench.etcd?.path, let control = bench.control else {
       throw BenchError("it needs etcd and keelsonctl")
     }
-    let (peers, folder) = (String(etcd.dropLast("etcd".count)), try bench.nextFolder())
+    let peers = String(etcd.dropLast("etcd".count))
     // Object storage is on other machines. Here it at least stays off the member's disk, and yields the processors.
     let bucket = "/dev/shm/keelson-bench-\(getpid())"
-    defer { for path in [folder, bucket] { SystemFile.removeFolder(path) } }
+    defer { SystemFile.removeFolder(bucket) }
     let minio = try startMinIO(peers + "../minio/bin/minio", in: bucket, port: bench.clusterPort)
     defer {
       kill(minio, SIGKILL)
@@ -31,7 +35,7 @@ struct BackupWorkload: Workload {
     let archiving = ServerProgram(
       name: "archiving", path: bench.programs[0].path,
       flags: ["--backup-target", target, "--backup-key-file", keyFile, "--backup-drill=false"])
-    var section = Report.Section(
+    var table = Table(
       title: "Continuous backups",
       text: """
         One member archives to MinIO, with encryption. MinIO has the lowest priority, and its data in memory. It gets \(Self.rate) puts of 1 KiB each second, \
@@ -39,7 +43,7 @@ struct BackupWorkload: Workload {
         peak. etcdutl restores a snapshot without the later changes.
         """, columns: ["", "with", "without", "ratio"])
     func add(_ title: String, _ with: Double, _ without: Double) {
-      section.rows.append([title, with.brief, without.brief, (with / without).rounded(to: 2)])
+      table.rows.append([title, with.brief, without.brief, (with / without).rounded(to: 2)])
     }
     let (keys, later) = (
       KeySpace("backup", count: bench.isQuick ? 20_000 : 1_000_000, valueBytes: 0),
@@ -61,11 +65,7 @@ struct BackupWorkload: Workload {
 
       try await put(keys.count, of: keys, to: server, bench)
       var (p99, growth): ([Bool: [Double]], [Bool: [Double]]) = ([:], [:])
-      var controls: [Double] = []
       for backsUp in [false, true, false, true, false, true] {
-        if backsUp {
-          controls.append(try await p99BesideBusyProcess(bench, server, keys, in: folder))
-        }
         let (window, mebibytes) = try await window(
           bench, server, keys, keyFile: backsUp ? keyFile : nil)
         p99[backsUp, default: []].append(window.quantile(0.99))
@@ -74,10 +74,7 @@ struct BackupWorkload: Workload {
       add(
         "during a full backup of \(keys.count) keys: p99 µs", p99[true]?.median ?? 0,
         p99[false]?.median ?? 0)
-      add(
-        "control: p99 µs beside an unrelated busy process of the lowest priority", controls.median,
-        p99[false]?.median ?? 0)
-      section.rows.append(
+      table.rows.append(
         ["during the full backup: MiB of memory"]
           + [true, false].map { (growth[$0]?.max() ?? 0).rounded(to: 0) }
           + ["–"])
@@ -86,7 +83,7 @@ struct BackupWorkload: Workload {
       let count = backups(of: server)
       addKey(to: keyFile)
       try await waitForBackup(count + 1, of: server)
-      _ = try await seconds(
+      try await ChildProcesses.run(
         control, ["--endpoints", server.address, "snapshot", "save", folder + "/snapshot.db"],
         in: folder)
       try await put(later, of: keys, to: server, bench)
@@ -103,7 +100,7 @@ struct BackupWorkload: Workload {
       ["snapshot", "restore", folder + "/snapshot.db", "--data-dir", folder + "/theirs"], in: folder
     )
     add("seconds to restore them and \(later) later changes, and etcdutl's", ours, theirs)
-    bench.report.add(section)
+    bench.report.add(table)
   }
 
   private func startMinIO(_ path: String, in folder: String, port: Int) throws -> pid_t {
@@ -152,12 +149,7 @@ struct BackupWorkload: Workload {
   private func put(_ count: Int, of keys: KeySpace, to server: RunningServer, _ bench: Bench)
     async throws
   {
-    let connections = try await server.connect(8)
-    let run = LoadRun(
-      connections: connections, loop: bench.loop, clients: 256, traffic: VariedPutTraffic(keys))
-    try await run.start(requests: count)
-    try await run.drain(seconds: 600)
-    for connection in connections { await connection.close() }
+    try await bench.send(count, of: VariedPutTraffic(keys), to: server)
     try await server.waitUntilIdle(seconds: 60)
   }
 
@@ -188,28 +180,11 @@ struct BackupWorkload: Workload {
     return (window, growth)
   }
 
-  /// Measures how much of the backup's effect comes from merely sharing the machine.
-  private func p99BesideBusyProcess(
-    _ bench: Bench, _ server: RunningServer, _ keys: KeySpace, in folder: String
-  ) async throws -> Double {
-    let process = try ChildProcesses.start(
-      "/usr/bin/nice", ["-n", "19", "sha256sum", "/dev/zero"], log: folder + "/log")
-    defer {
-      kill(process, SIGKILL)
-      ChildProcesses.remove(process)
-    }
-    return try await window(bench, server, keys, keyFile: nil).0.quantile(0.99)
-  }
-
   private func seconds(_ program: String, _ arguments: [String], in folder: String) async throws
     -> Double
   {
     let begin = ProcessClock.now
-    let usage = try await ChildProcesses.wait(
-      for: ChildProcesses.start(program, arguments, log: folder + "/log"))
-    guard usage.code == 0 else {
-      throw BenchError("\(program) failed: \(SystemFile.read(folder + "/log").suffix(500))")
-    }
+    try await ChildProcesses.run(program, arguments, in: folder)
     return ProcessClock.now - begin
   }
 }

@@ -1,7 +1,6 @@
-internal import HTTPTransport
 internal import Primitives
 
-/// Measures throughput, failover and adding a member, with a three-member cluster on one machine, and then the load of a
+/// Measures throughput, failover and restarts, with a three-member cluster on one machine, and then the load of a
 /// large Kubernetes cluster.
 struct ClusterWorkload: Workload {
   let id = "cluster"
@@ -10,7 +9,6 @@ struct ClusterWorkload: Workload {
     try await loads(bench)
     if bench.wants("cluster-failover") { try await FailoverWorkload().run(bench) }
     if bench.wants("cluster-restart") { try await RestartWorkload().run(bench) }
-    if bench.wants("cluster-join") { try await JoinWorkload().run(bench) }
     if bench.wants("cluster-nodes") { try await NodesWorkload().run(bench) }
   }
 
@@ -18,25 +16,16 @@ struct ClusterWorkload: Workload {
 
   private func loads(_ bench: Bench) async throws {
     let keys = KeySpace("cluster", count: bench.defaultKeys, valueBytes: 1_024)
-    func row(_ id: String, _ title: String, _ connections: Int, _ depth: Int) -> LoadRow {
-      LoadRow(id, title, connections, depth, keys: keys.count, valueBytes: 1_024)
-    }
-    var puts = [
-      row("cluster-put-1x1", "put", 1, 1), row("cluster-put-10x10", "put", 10, 10),
-      row("cluster-put-100x1", "put", 100, 1),
+    let puts = [
+      LoadRow("cluster-put", "put", 1, 1), LoadRow("cluster-put", "put", 10, 10, windows: 9),
+      LoadRow("cluster-put", "put", 100, 1),
     ]
-    puts[1].windows = 9
-    puts[1].cpuBar = "cluster-cpu-put"
-    puts[1].rateBar = "cluster-rate-put"
-    puts[1].tailBar = "cluster-tail-put"
-    var gets = [
-      row("cluster-get-1x1", "get, linearizable", 1, 1),
-      row("cluster-get-10x10", "get, linearizable", 10, 10),
+    let gets = [
+      LoadRow("cluster-get", "get, linearizable", 1, 1),
+      LoadRow("cluster-get", "get, linearizable", 10, 10, windows: 5),
     ]
-    gets[1].windows = 5
-    gets[1].rateBar = "cluster-rate-get"
     guard (puts + gets).contains(where: { bench.wants($0.id) }) else { return }
-    var section = Report.Section(
+    var table = Table(
       title: "Three members: puts and gets",
       text: """
         Each server has three members on this machine, without TLS. The connections are spread \
@@ -44,13 +33,13 @@ struct ClusterWorkload: Workload {
         time and memory are the sums of all three members.
         """)
     try await bench.withClusters { clusters in
-      await bench.measure(puts, clusters, into: &section) { _, _ in PutTraffic(keys) }
+      await bench.measure(puts, clusters, into: &table) { _, _ in PutTraffic(keys) }
       for cluster in clusters { try await bench.fill(cluster, keys) }
-      await bench.measure(gets, clusters, into: &section) { row, cluster in
-        try await ClusterReadTraffic(cluster, keys, row.shape)
+      await bench.measure(gets, clusters, into: &table) { shape, cluster in
+        try await ClusterReadTraffic(cluster, keys, shape)
       }
     }
-    bench.report.add(section)
+    bench.report.add(table)
   }
 }
 
@@ -63,9 +52,7 @@ private final class ClusterReadTraffic: Traffic {
   init(_ cluster: RunningCluster, _ keys: KeySpace, _ shape: LoadShape) async throws {
     var parts: [ReadTraffic] = []
     for member in cluster.members {
-      parts.append(
-        try await GetWorkload.traffic(
-          member, keys, isSerializable: false, clients: shape.connections * shape.depth))
+      parts.append(try await GetWorkload.traffic(member, keys, clients: shape.clients))
     }
     self.parts = parts
     connections = shape.connections
@@ -77,33 +64,5 @@ private final class ClusterReadTraffic: Traffic {
 
   func isCorrect(_ response: Bytes, _ client: Int) -> Bool {
     part(client).isCorrect(response, client)
-  }
-}
-
-extension Bench {
-  /// Starts three members of each program with empty data directories, and kills and removes them after `body`.
-  func withClusters<Result>(
-    _ programs: [ServerProgram]? = nil, _ body: ([RunningCluster]) async throws -> Result
-  ) async throws -> Result {
-    let folder = try nextFolder()
-    let clusters = try (programs ?? self.programs).enumerated().map { index, program in
-      let own = "\(folder)/\(program.name)"
-      try SystemFile.makeFolder(own)
-      return RunningCluster(
-        program, count: 3, folder: own, port: clusterPort + 10 * index, group: group)
-    }
-    func end() async {
-      for cluster in clusters { await cluster.stop() }
-      SystemFile.removeFolder(folder)
-    }
-    do {
-      for cluster in clusters { try await cluster.start() }
-      let result = try await body(clusters)
-      await end()
-      return result
-    } catch {
-      await end()
-      throw error
-    }
   }
 }

@@ -1,4 +1,3 @@
-internal import Glibc
 internal import HTTPTransport
 internal import Primitives
 
@@ -9,10 +8,11 @@ struct EncryptionWorkload: Workload {
   private static let providers = ["aescbc", "aesgcm", "secretbox", "kms"]
 
   func run(_ bench: Bench) async throws {
-    let folder = try bench.nextFolder()
-    defer { SystemFile.removeFolder(folder) }
-    _ = try ServerSecurity(.certificate, folder: folder)
-    SystemFile.write(KubernetesWorkload.tokens, to: folder + "/tokens")
+    try await bench.withFolder { try await run(bench, in: $0) }
+  }
+
+  private func run(_ bench: Bench, in folder: String) async throws {
+    _ = try ServerSecurity(folder: folder)
     let plugin = try await startKMSPlugin(at: folder + "/kms.sock")
     let servers = try (["none"] + Self.providers).enumerated().map { index, provider in
       var program = bench.programs[0]
@@ -25,8 +25,9 @@ struct EncryptionWorkload: Workload {
         group: bench.group)
     }
     var failure: (any Error)?
-    do { try await measure(bench, servers) } catch { failure = error }
-    for server in servers { try? await server.stop(SIGKILL) }
+    do {
+      try await bench.killing(servers.flatMap(\.processes)) { try await measure(bench, servers) }
+    } catch { failure = error }
     await plugin.shutdown(graceSeconds: 0)
     if let failure { throw failure }
   }
@@ -37,17 +38,16 @@ struct EncryptionWorkload: Workload {
       #","stringData":{"a":"\#(String(repeating: "x", count: 1_024))"}"#)
     var targets: [KubernetesWorkload.Target] = []
     for server in servers {
-      let connector = try await server.start(on: bench.loop).connector
-      let connection = try await connector.connect(on: bench.loop)
-      try await KubernetesObjects.prepare(connection)
+      let target = try await KubernetesWorkload.Target(starting: server, on: bench.loop)
+      let connection = try await target.connector.connect(on: bench.loop)
       for request in [secret, KubernetesObjects.configMap(0)] {
         _ = try await connection.call(request)
       }
       connection.close()
-      targets.append(.init(server: server, connector: connector))
+      targets.append(target)
     }
     let rounds = bench.isQuick ? 1 : 5
-    var section = Report.Section(
+    var table = Table(
       title: "Encryption at rest",
       text: """
         Server CPU µs for a get of 1 KiB as JSON, over 16 TLS connections: medians of \(rounds) alternating rounds. Only Secrets are \
@@ -65,11 +65,11 @@ struct EncryptionWorkload: Workload {
         }
       }
       let plain = costs[0].median
-      section.rows.append(
+      table.rows.append(
         [title, plain.brief]
           + costs.dropFirst().map { "\($0.median.brief) (\(($0.median / plain).rounded(to: 2)))" })
     }
-    bench.report.add(section)
+    bench.report.add(table)
   }
 
   private static func configuration(_ provider: String, in folder: String) -> String {

@@ -12,13 +12,13 @@ struct FailoverWorkload: Sendable {
     let kills = bench.isQuick ? 2 : 50
     // etcd is only measured for comparison, so fewer kills suffice.
     let counts = [kills, bench.isQuick ? 1 : 15]
-    var section = Report.Section(
+    var table = Table(
       title: "Failover",
       text: """
         The leader of three members is killed (SIGKILL) while \(Self.clients) clients write, and \
         is then started again. The time is measured from the kill to the first successful put that \
         began after it. A client whose put fails tries the next member after 5 ms. The election \
-        timeout is \(Int(RunningCluster.electionMilliseconds)) ms.
+        timeout is \(RunningCluster.electionMilliseconds) ms.
         """,
       columns: ["", "kills", "least ms", "median ms", "p98 ms", "greatest ms"])
     for (program, count) in zip(bench.programs, counts) {
@@ -28,18 +28,12 @@ struct FailoverWorkload: Sendable {
       let sorted = times.sorted()
       guard let first = sorted.first, let last = sorted.last else { continue }
       let most = sorted[max(0, (sorted.count * 49 + 49) / 50 - 1)]
-      section.rows.append(
+      table.rows.append(
         [program.name, "\(times.count)"]
           + [first, sorted.median, most, last].map { $0.rounded(to: 0) })
-      if program.name == bench.programs[0].name {
-        let unit = RunningCluster.electionMilliseconds
-        bench.report.note(
-          "cluster-failover", ours: sorted.median / unit, theirs: .nan, unit: "timeouts")
-        bench.report.note("cluster-failover-most", ours: most / 1_000, theirs: .nan, unit: "s")
-      }
     }
-    bench.log("failover: \(section.rows)")
-    bench.report.add(section)
+    bench.log("failover: \(table.rows)")
+    bench.report.add(table)
   }
 
   private func measure(

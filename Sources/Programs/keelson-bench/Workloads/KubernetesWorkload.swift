@@ -1,4 +1,3 @@
-internal import Glibc
 internal import NIOCore
 
 /// Compares the Kubernetes API of a single member with a kube-apiserver and its etcd: requests, lists, watches, memory
@@ -10,48 +9,42 @@ struct KubernetesWorkload: Workload {
   /// The number of alternating rounds per row.
   private static let rounds = 2
 
-  struct Findings {
-    /// The CPU time per request, by target ID.
-    var microseconds: [String: Double] = [:]
-    /// The memory in MiB when idle, with 5,000 pods, and after the list requests.
-    var memory: [Double] = []
-    /// Seconds from the start until ready, with 5,000 pods.
-    var readySeconds = 0.0
-  }
-
   /// A running server, with the address and credentials for connecting to it.
   struct Target {
     let server: KubernetesServer
-    var connector: KubernetesConnector
+    let connector: KubernetesConnector
+
+    /// Starts a server, and creates the namespace of the loads.
+    init(starting server: KubernetesServer, on loop: any EventLoop) async throws {
+      self.server = server
+      connector = try await server.start(on: loop).connector
+      let connection = try await connector.connect(on: loop)
+      defer { connection.close() }
+      try await KubernetesObjects.prepare(connection)
+    }
   }
 
   func run(_ bench: Bench) async throws {
-    // Without a kube-apiserver, its reference results are scaled by etcd's cost on this machine.
-    let etcdGet = bench.apiServer == nil ? try await etcdGet(bench) : 0
-    let folder = try bench.nextFolder()
-    defer { SystemFile.removeFolder(folder) }
-    let servers = try await servers(bench, folder)
-    do {
-      let (found, roles) = try await measure(bench, servers)
-      if let apiServer = bench.apiServer, found.count > 1 {
-        let version = try await Machine.firstLine(of: apiServer, folder)
-        report(bench, found[0], against: found[1], version: version)
-      } else {
-        report(bench, found[0], etcdGet: etcdGet)
+    try await bench.withFolder { folder in
+      let servers = try await servers(bench, folder)
+      let rows = try await bench.killing(servers.flatMap(\.processes)) {
+        try await measure(bench, servers)
       }
-      report(bench, roles)
-    } catch {
-      for server in servers { try? await server.stop(SIGKILL) }
-      throw error
+      bench.report.addComparison(
+        title: "The Kubernetes API",
+        text: """
+          One member of Keelson and a kube-apiserver each serve small pods over TLS. The kube-apiserver stores \
+          them in etcd, and its figures for CPU time and memory include etcd's. Both servers run at the same time, and \
+          take turns in each row. Both authenticate clients by certificate, authorize with RBAC, and write no audit log. \
+          kube-apiserver and etcd have the flags that kubeadm gives them, except those about kubelets and aggregated APIs.
+          """, rows: rows)
     }
-    for server in servers { try await server.stop(SIGKILL) }
   }
 
   /// Describes a member and, if the program is given, a kube-apiserver. Neither is started.
   func servers(_ bench: Bench, _ folder: String) async throws -> [KubernetesServer] {
     let port = bench.clusterPort + 60
-    let security = try ServerSecurity(.certificate, folder: folder)
-    SystemFile.write(Self.tokens, to: folder + "/tokens")
+    let security = try ServerSecurity(folder: folder)
     let member = try KubernetesServer(
       member: bench.programs[0], folder: folder, port: port, group: bench.group)
     guard let apiServer = bench.apiServer, let etcd = bench.etcd else { return [member] }
@@ -64,44 +57,20 @@ struct KubernetesWorkload: Workload {
     ]
   }
 
-  /// Measures etcd's CPU time for a linearizable get of 1 KiB, in microseconds.
-  private func etcdGet(_ bench: Bench) async throws -> Double {
-    guard let etcd = bench.etcd else {
-      throw BenchError("there is no etcd to scale kube-apiserver's figures by")
-    }
-    let keys = KeySpace("get", count: bench.defaultKeys, valueBytes: 1_024)
-    return try await bench.withServers([etcd]) { servers in
-      try await bench.fill(servers[0], keys)
-      let windows = try await bench.alternate(servers, LoadShape(connections: 10, depth: 10)) {
-        try await GetWorkload.traffic($0, keys, isSerializable: false, clients: 100)
-      }
-      return windows[0].serverMicroseconds
-    }
-  }
-
   // MARK: Measuring
 
-  private func measure(
-    _ bench: Bench, _ servers: [KubernetesServer]
-  ) async throws -> ([Findings], roles: RoleCost) {
+  private func measure(_ bench: Bench, _ servers: [KubernetesServer]) async throws -> [ComparedRow]
+  {
     var targets: [Target] = []
-    for server in servers {
-      let target = Target(
-        server: server, connector: try await server.start(on: bench.loop).connector)
-      let connection = try await target.connector.connect(on: bench.loop)
-      try await KubernetesObjects.prepare(connection)
-      connection.close()
-      targets.append(target)
-    }
-    var found = [Findings](repeating: Findings(), count: targets.count)
-    func noteMemory() {
-      for (index, target) in targets.enumerated() {
-        found[index].memory.append(target.server.residentMebibytes)
-      }
+    for server in servers { targets.append(try await Target(starting: server, on: bench.loop)) }
+    var rows: [ComparedRow] = []
+    func addMemory(_ time: String) {
+      let finding = Finding(values: servers.map(\.residentMebibytes), unit: "MiB")
+      rows.append(ComparedRow(title: "resident memory \(time)", finding: finding))
     }
     /// Runs one load on each server in alternating rounds.
     func compare(
-      _ id: String, rounds: Int = Self.rounds,
+      _ title: String, id: String? = nil, rounds: Int = Self.rounds,
       _ cost: (Target, _ round: Int) async throws -> Cost
     ) async throws {
       var costs = [Cost](repeating: Cost(), count: targets.count)
@@ -110,64 +79,76 @@ struct KubernetesWorkload: Workload {
           costs[index] += try await cost(target, round)
         }
       }
-      for (index, cost) in costs.enumerated() {
-        found[index].microseconds[id] = cost.microseconds
-      }
-      bench.log("kubernetes: \(id): \(costs.map(\.microseconds.brief)) µs")
+      let finding = Finding(values: costs.map(\.microseconds), unit: "µs")
+      rows.append(ComparedRow(id: id, title: title, finding: finding))
+      bench.log("kubernetes: \(title): \(finding.cells)")
     }
 
-    for target in targets { try await target.server.waitUntilIdle(seconds: 8) }
-    noteMemory()
+    for server in servers { try await server.waitUntilIdle(seconds: 8) }
+    addMemory("when idle")
     let podCount = bench.isQuick ? 500 : 5_000
-    try await compare("kube-create-pod", rounds: 1) { target, _ in
+    try await compare("create a pod, 8 connections", id: "kube-create-pod", rounds: 1) {
+      target, _ in
       // Create the first tenth of the pods unmeasured, as a warm-up.
-      _ = try await cost(of: 0..<podCount / 10, bench, target, KubernetesObjects.pod)
-      return try await cost(of: podCount / 10..<podCount, bench, target, KubernetesObjects.pod)
+      _ = try await creationCost(ofPods: 0..<podCount / 10, bench, target)
+      return try await creationCost(ofPods: podCount / 10..<podCount, bench, target)
     }
-    noteMemory()
-    for (id, query, pods, connections, accept) in Self.reads {
-      let request = KubernetesRequest("GET", KubernetesObjects.pods + query, accept: accept)
-      try await compare(id) { target, _ in
-        let leastBytes = (pods ?? podCount) * Self.leastPodBytes
-        return try await cost(
-          bench, target, connections: connections, leastBytes: leastBytes
-        ) { _ in request }
+    addMemory("with 5,000 pods")
+
+    for read in Self.reads {
+      let request = KubernetesRequest(
+        "GET", KubernetesObjects.pods + read.query, accept: read.accept)
+      let leastBytes = (read.pods ?? podCount) * Self.leastPodBytes
+      try await compare("\(read.title), \(read.connections) connections", id: read.id) {
+        target, _ in
+        try await cost(bench, target, connections: read.connections, leastBytes: leastBytes) { _ in
+          request
+        }
       }
     }
-    noteMemory()
-    try await compare("kube-create-map") { target, round in
+    addMemory("after the lists")
+
+    try await compare("create a ConfigMap of 1 KiB, 16 connections") { target, round in
       try await cost(bench, target, connections: 16, status: 201) {
         KubernetesObjects.configMap(round * 10_000_000 + $0)
       }
     }
-    try await compare("kube-event", rounds: 1) { target, _ in try await eventCost(bench, target) }
-    for (index, target) in targets.enumerated() {
-      try await target.server.stop()
-      (targets[index].connector, found[index].readySeconds) =
-        try await target.server.start(on: bench.loop)
+    try await compare("an event to each of \(Self.watchers) watchers", rounds: 1) { target, _ in
+      try await eventCost(bench, target)
     }
-    // The remaining measurements only concern Keelson.
-    for target in targets.dropFirst() { try await target.server.stop(SIGKILL) }
-    return (found, try await roleCost(bench, targets[0]))
+
+    var ready = Finding(values: [], unit: "s")
+    for server in servers {
+      try await server.stop()
+      ready.values.append(try await server.start(on: bench.loop).seconds)
+    }
+    return rows + [
+      ComparedRow(title: "from the start until ready, with 5,000 pods", finding: ready)
+    ]
   }
 
   /// A lower bound on the size of a pod in any encoding.
   private static let leastPodBytes = 300
 
-  /// A read request, with the number of pods in its response; nil for all.
-  private typealias Read = (
-    id: String, query: String, pods: Int?, connections: Int, accept: String
-  )
+  private struct Read {
+    var id: String?
+    var title: String
+    var query: String
+    /// The number of pods in the response; nil for all.
+    var pods: Int?
+    var connections: Int
+    var accept = "application/json"
+  }
 
   /// Full lists use resourceVersion=0, as informers do, so they are served from the server's cache.
-  private static let reads: [Read] = {
-    let (json, protobuf) = ("application/json", "application/vnd.kubernetes.protobuf")
-    return [
-      ("kube-get", "/p7", 1, 16, json), ("kube-page", "?limit=500", 500, 4, json),
-      ("kube-list-protobuf", "?resourceVersion=0", nil, 2, protobuf),
-      ("kube-list-json", "?resourceVersion=0", nil, 2, json),
-    ]
-  }()
+  private static let reads = [
+    Read(id: "kube-get", title: "get a pod", query: "/p7", pods: 1, connections: 16),
+    Read(title: "a page of 500 pods, JSON", query: "?limit=500", pods: 500, connections: 4),
+    Read(
+      title: "5,000 pods, protobuf", query: "?resourceVersion=0", connections: 2,
+      accept: KubernetesClient.protobuf),
+    Read(title: "5,000 pods, JSON", query: "?resourceVersion=0", connections: 2),
+  ]
 
   /// A server's CPU time, and the number of requests or events that it covers.
   struct Cost {
@@ -209,18 +190,16 @@ struct KubernetesWorkload: Workload {
     return cost
   }
 
-  /// Measures a server's CPU time for creating objects with 8 clients.
-  /// - Parameter request: returns the request that creates the object with the given number.
-  private func cost(
-    of numbers: Range<Int>, _ bench: Bench, _ target: Target,
-    _ request: @escaping (Int) -> KubernetesRequest
-  ) async throws -> Cost {
+  /// Measures a server's CPU time for creating pods with 8 clients.
+  private func creationCost(ofPods numbers: Range<Int>, _ bench: Bench, _ target: Target)
+    async throws -> Cost
+  {
     let connections = try await target.connector.connect(8, on: bench.loop)
     defer { for connection in connections { connection.close() } }
     var rest = numbers.makeIterator()
     let before = try target.server.cpuSeconds()
     let load = KubernetesLoad(connections, on: bench.loop, status: 201) {
-      rest.next().map(request)
+      rest.next().map(KubernetesObjects.pod)
     }
     load.start()
     try await load.wait()

@@ -1,119 +1,60 @@
-/// One row of a load table: its name, its load parameters, and the targets that it reports to.
+/// One row of a load table.
 struct LoadRow: Sendable {
-  /// The ID for `--only`.
-  var id: String
-  var title: String
-  var shape: LoadShape
-  var pace = Pace.closed
-  var keys: Int
-  var valueBytes: Int
-  var streamMethod: String?
-  /// The IDs of the targets for the server's CPU time and for throughput.
-  var cpuBar: String?
-  var rateBar: String?
-  /// The ID of the p99 latency target, which is judged by the median ratio between adjacent measurement windows.
-  var tailBar: String?
+  /// The ID for `--only` and for the summary.
+  let id: String
+  let title: String
+  let shape: LoadShape
   /// The number of windows per server; nil for the default.
-  var windows: Int?
+  let windows: Int?
 
-  init(
-    _ id: String, _ title: String, _ connections: Int, _ depth: Int, pace: Pace = .closed,
-    keys: Int, valueBytes: Int, streamMethod: String? = nil, cpuBar: String? = nil,
-    rateBar: String? = nil
-  ) {
-    self.id = id
+  /// - Parameter group: the start of the ID, whose end is the shape.
+  init(_ group: String, _ title: String, _ connections: Int, _ depth: Int, windows: Int? = nil) {
+    id = "\(group)-\(connections)x\(depth)"
     self.title = title
+    self.windows = windows
     shape = LoadShape(connections: connections, depth: depth)
-    self.pace = pace
-    self.keys = keys
-    self.valueBytes = valueBytes
-    self.streamMethod = streamMethod
-    self.cpuBar = cpuBar
-    self.rateBar = rateBar
   }
 }
 
 extension Bench {
-  /// The columns of every load table.
-  static let columns = [
-    "load", "connections × streams", "loop", "keys", "value", "keelson: CPU µs", "etcd: CPU µs",
-    "etcd / keelson", "keelson: per second", "etcd: per second",
-    "keelson: p50 / p99 / p99.9 µs", "etcd: p50 / p99 / p99.9 µs",
-    "keelson: resident (anonymous) MiB", "etcd: resident (anonymous) MiB",
-    "load generator's CPU µs, keelson", "load generator's CPU µs, etcd",
-  ]
-
-  /// Measures the selected rows in order, on the same servers.
+  /// Measures the selected rows in order, on the same servers, and adds a line for each server.
   ///
   /// A failed row shows its error, and the next row still runs.
   func measure<Target: MeasuredTarget>(
-    _ rows: [LoadRow], _ servers: [Target], into section: inout Report.Section,
-    _ traffic: (LoadRow, Target) async throws -> any Traffic
+    _ rows: [LoadRow], _ servers: [Target], into table: inout Table,
+    _ traffic: (LoadShape, Target) async throws -> any Traffic
   ) async {
-    section.columns = Self.columns
-    if !rows.allSatisfy({ wants($0.id) }) { section.isPartial = true }
+    table.columns = [
+      "load", "connections × streams", "server", "CPU µs", "per second", "p50 µs", "p99 µs",
+      "resident MiB",
+    ]
+    if !rows.allSatisfy({ wants($0.id) }) { table.isPartial = true }
     for row in rows where wants(row.id) {
-      guard hasTime else {
-        section.rows.append(Self.failed(row, "not measured: out of time"))
-        continue
-      }
+      let load = [row.title, "\(row.shape)"]
       do {
-        let results = try await alternate(
-          servers, row.shape, row.pace, windows: isQuick ? nil : row.windows,
-          streamMethod: row.streamMethod
-        ) { try await traffic(row, $0) }
-        section.rows.append(cells(row, results))
-        note(row, results)
+        guard hasTime else { throw BenchError("out of time") }
+        let results = try await alternate(servers, row.shape, windows: isQuick ? nil : row.windows)
+        {
+          try await traffic(row.shape, $0)
+        }
+        for (server, windows) in zip(servers, results) {
+          table.rows.append(load + [server.name] + Self.cells(windows))
+        }
+        let cpu = results.map(\.serverMicroseconds)
+        report.findings[row.id] = Finding(values: cpu, unit: "µs")
+        log("\(row.id): CPU \(cpu.map(\.brief).joined(separator: " against ")) µs")
       } catch {
         log("\(row.id): \(error)")
-        section.rows.append(Self.failed(row, "error: \(error)"))
+        table.rows.append(load + ["error: \(error)"])
       }
     }
   }
 
-  private func note(_ row: LoadRow, _ results: [Windows]) {
-    let cpu = results.map(\.serverMicroseconds)
-    let rate = results.map(\.rate)
-    log(
-      "\(row.id): CPU \(cpu.map(\.brief).joined(separator: " against ")) µs, "
-        + "\(rate.map { $0.rounded(to: 0) }.joined(separator: " against "))/s")
-    guard results.count == 2 else { return }
-    if let bar = row.cpuBar { report.note(bar, ours: cpu[0], theirs: cpu[1], unit: "µs") }
-    if let bar = row.rateBar { report.note(bar, ours: rate[0], theirs: rate[1], unit: "/s") }
-    if let bar = row.tailBar {
-      let tails = results.map { $0.list.map { $0.quantile(0.99) } }
-      report.note(
-        bar, ours: zip(tails[0], tails[1]).map { $0 / $1 }.median, theirs: .nan, unit: "× etcd's")
-    }
-  }
-
-  private func cells(_ row: LoadRow, _ results: [Windows]) -> [String] {
-    let cpu = results.map(\.serverMicroseconds)
-    var cells = [
-      row.title, "\(row.shape)", "\(row.pace)", "\(row.keys)",
-      row.valueBytes == 0 ? "–" : "\(row.valueBytes) B",
+  private static func cells(_ windows: Windows) -> [String] {
+    let others = [
+      windows.rate, windows.median { $0.quantile(0.5) }, windows.median { $0.quantile(0.99) },
+      windows.median(\.memory.residentMebibytes),
     ]
-    cells += cpu.map(\.brief)
-    cells.append(cpu.count == 2 ? (cpu[1] / cpu[0]).rounded(to: 1) : "–")
-    cells += results.map { $0.rate.rounded(to: 0) }
-    cells += results.map { windows in
-      [0.5, 0.99, 0.999].map { share in windows.median { $0.quantile(share) }.rounded(to: 0) }
-        .joined(separator: " / ")
-    }
-    cells += results.map { windows in
-      let resident = windows.median { Double($0.memory.resident) } / 1_048_576
-      let anonymous = windows.median { Double($0.memory.anonymous) } / 1_048_576
-      return "\(resident.rounded(to: 0)) (\(anonymous.rounded(to: 0)))"
-    }
-    cells += results.map { $0.ownMicroseconds.rounded(to: 1) }
-    return cells
-  }
-
-  private static func failed(_ row: LoadRow, _ why: String) -> [String] {
-    var cells = [
-      row.title, "\(row.shape)", "\(row.pace)", "\(row.keys)", "\(row.valueBytes) B", why,
-    ]
-    cells += [String](repeating: "–", count: columns.count - cells.count)
-    return cells
+    return [windows.serverMicroseconds.brief] + others.map { $0.rounded(to: 0) }
   }
 }

@@ -10,7 +10,7 @@ struct RestartWorkload: Sendable {
 
   func run(_ bench: Bench) async throws {
     let restarts = bench.isQuick ? 2 : 15
-    var section = Report.Section(
+    var table = Table(
       title: "Planned restarts",
       text: """
         The leader of three members is stopped (SIGTERM) and started again, while \(Self.clients) \
@@ -18,7 +18,6 @@ struct RestartWorkload: Sendable {
         that fails or takes a second. The pause of a restart is its slowest put, with repetitions.
         """,
       columns: ["", "restarts", "failed puts", "median pause ms", "longest pause ms"])
-    var longest: [Double] = []
     for program in bench.programs {
       let findings = try await bench.withClusters([program]) { clusters in
         var findings: [[SteadyClient.Finding]] = []
@@ -27,14 +26,12 @@ struct RestartWorkload: Sendable {
       }
       let pauses = findings.compactMap { $0.map { $0.longest * 1_000 }.max() }.sorted()
       let failures = findings.joined().reduce(0) { $0 + $1.failures }
-      longest.append(pauses[restarts - 1])
-      section.rows.append(
+      table.rows.append(
         [program.name, "\(restarts)", "\(failures)"]
           + [pauses.median, pauses[restarts - 1]].map { $0.rounded(to: 0) })
     }
-    bench.report.note("cluster-restart", ours: longest[0], theirs: longest[1], unit: "ms")
-    bench.log("restarts: \(section.rows)")
-    bench.report.add(section)
+    bench.log("restarts: \(table.rows)")
+    bench.report.add(table)
   }
 
   private func restartLeader(of cluster: RunningCluster) async throws -> [SteadyClient.Finding] {
