@@ -481,7 +481,7 @@ let package = Package(
     tests("Core/Engine", ["Engine", "Primitives"]),
     tests("Core/MVCC", ["MVCC", "Engine", "Primitives"]),
     tests("Services/Certificates", ["Certificates", "Primitives"]),
-    tests("Services/SnapshotFile", ["SnapshotFile", "Primitives", "TestPeers"]),
+    tests("Services/SnapshotFile", ["SnapshotFile", "Primitives", "TestPeers", "ProcessHarness"]),
     tests(
       "Runtime/EtcdReplay",
       [
@@ -585,6 +585,8 @@ let package = Package(
       "ProcessHarness",
       nio + [
         "HTTPTransport", "EtcdProtocol", "Primitives", "TestSupport",
+        .product(name: "NIOHTTP1", package: "swift-nio"),
+        .product(name: "NIOSSL", package: "swift-nio-ssl"),
         protobuf,
       ]),
     tests(

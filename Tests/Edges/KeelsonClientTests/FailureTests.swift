@@ -24,14 +24,17 @@ struct FailureTests {
     "the client fails over from a hung member within a call's timeout, and no lease is lost",
     arguments: kinds)
   func hungMember(_ kind: ServerProcess.Kind) async throws {
-    let members = try await Members(kind, 3)
-    let client = try client(members.endpoints, timeout: .seconds(10))
+    let cluster = try TestCluster(3, of: kind)
+    try cluster.start()
+    try await cluster.waitUntilReady()
+    defer { withExtendedLifetime(cluster) {} }
+    let client = try client(cluster.nodes.map(\.endpoint), timeout: .seconds(10))
     try await client.put("k", "1")
     let lease = try await client.grantLease(seconds: 12).lease
     let renewals = client.keepAlive(lease)
     var replies = renewals.makeAsyncIterator()
     #expect(try await replies.next() != nil)
-    try await members.stop(0)
+    try await cluster.nodes[0].pause()
     let begin = ContinuousClock.now
     for _ in 0..<20 { #expect(try await client.get("k")?.valueText == "1") }
     try await client.put("k", "2")
@@ -39,9 +42,9 @@ struct FailureTests {
     try await Task.sleep(until: begin + .seconds(14), clock: .continuous)
     #expect(try await client.timeToLive(of: lease).exists)
     // A new client meets the hung member first, which accepts its connection.
-    let other = try self.client(members.endpoints, timeout: .seconds(8))
+    let other = try self.client(cluster.nodes.map(\.endpoint), timeout: .seconds(8))
     #expect(try await other.get("k")?.valueText == "2")
-    members.resume(0)
+    cluster.nodes[0].process?.signal(SIGCONT)
     withExtendedLifetime(renewals) {}
     await client.shutdown()
     await other.shutdown()
@@ -65,12 +68,15 @@ struct FailureTests {
 
   @Test("a watch leaves a member that has no leader", arguments: kinds)
   func leaderlessMember(_ kind: ServerProcess.Kind) async throws {
-    let members = try await Members(kind, 2)
-    members.kill(1)
+    let cluster = try TestCluster(2, of: kind)
+    try cluster.start()
+    try await cluster.waitUntilReady()
+    defer { withExtendedLifetime(cluster) {} }
+    cluster.nodes[1].process?.kill()
     try await withServer(kind) { healthy in
       let writer = try client([healthy.endpoint])
       // Two endpoints: a live member without a leader, and a store that stands in for the rest of its cluster.
-      let client = try client([members.endpoints[0], healthy.endpoint], timeout: .seconds(5))
+      let client = try client([cluster.nodes[0].endpoint, healthy.endpoint], timeout: .seconds(5))
       let first = try await writer.put("k", "1").header.revision
       let seen = Task {
         for try await response in client.watch(.key("k"), from: first) {

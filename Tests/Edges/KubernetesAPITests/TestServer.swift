@@ -292,18 +292,6 @@ final class TestServer: Sendable {
   }
 
   static func connection(port: Int) throws -> FileHandle {
-    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-    let connection = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_port = in_port_t(port).bigEndian
-    address.sin_addr.s_addr = inet_addr("127.0.0.1")
-    let result = withUnsafePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
-      }
-    }
-    guard result == 0 else { throw HarnessError("cannot connect: \(errno)") }
-    return connection
+    FileHandle(fileDescriptor: try RawSocket.connect(port: port), closeOnDealloc: true)
   }
 }

@@ -1,6 +1,7 @@
 import Foundation
 import Primitives
 import Synchronization
+import TestSupport
 
 @testable import APIMachinery
 @testable import Documents
@@ -9,8 +10,7 @@ import Synchronization
 /// A minimal API server for kubectl. It serves discovery, and objects that a test provides, over HTTP/1.1 on a loopback
 /// port with one request per connection.
 final class DiscoveryServer: Sendable {
-  private let listener: Int32
-  let port: Int
+  private let listener: RawListener
   private let responses: [ByteString: Bytes]
   private let requested = Mutex<Set<ByteString>>([])
 
@@ -19,36 +19,24 @@ final class DiscoveryServer: Sendable {
   /// - Parameter objects: objects by the paths at which they are served.
   init(_ table: ResourceTable = .kubernetes, objects: [ByteString: Value] = [:]) throws {
     responses = Self.responses(table).merging(objects.mapValues(\.json)) { $1 }
-    listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
-    var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-    let listener = listener
-    let isBound = withUnsafeMutablePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        bind(listener, $0, length) == 0 && listen(listener, 64) == 0
-          && getsockname(listener, $0, &length) == 0
-      }
-    }
-    guard isBound else { throw POSIXError(POSIXErrorCode(rawValue: errno) ?? .EIO) }
-    port = Int(UInt16(bigEndian: address.sin_port))
+    listener = try RawListener()
     Thread.detachNewThread { [self] in serve() }
   }
+
+  var port: Int { listener.port }
 
   /// The paths that were requested.
   var paths: Set<ByteString> { requested.withLock { $0 } }
 
-  func stop() { shutdown(listener, Int32(SHUT_RDWR)) }
+  func stop() { shutdown(listener.descriptor, Int32(SHUT_RDWR)) }
 
   private func serve() {
     while true {
-      let connection = accept(listener, nil, nil)
+      let connection = accept(listener.descriptor, nil, nil)
       guard connection >= 0 else { break }
       response(connection)
       close(connection)
     }
-    close(listener)
   }
 
   private func response(_ connection: Int32) {

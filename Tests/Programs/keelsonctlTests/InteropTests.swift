@@ -270,10 +270,11 @@ struct InteropTests {
       ["get", "a"], etcd, environment: ["KEELSONCTL_ENDPOINTS": "127.0.0.1:1"])
     #expect(refused.status == 1)
     #expect(refused.errors == "Error: cannot connect to 127.0.0.1:1: connection refused\n")
-    let silent = try SilentServer()
+    let silent = try RawListener()
+    defer { withExtendedLifetime(silent) {} }
     let deadline = Self.keelsonctl(
       ["get", "a", "--command-timeout", "300ms"], etcd,
-      environment: ["KEELSONCTL_ENDPOINTS": silent.endpoint])
+      environment: ["KEELSONCTL_ENDPOINTS": "127.0.0.1:\(silent.port)"])
     #expect(deadline.status == 1)
     #expect(deadline.errors.split(separator: "\n").count == 1)
     #expect(deadline.errors.contains("deadline"))

@@ -145,10 +145,7 @@ struct PodStartTests {
         control, words, environment: ["POD_NAME": "k-1", "PATH": path], in: folder.path)
       defer { child.kill() }
 
-      let hasJoined = try await child.wait(seconds: 90) {
-        $0.errors.contains("ready to serve client requests")
-      }
-      #expect(hasJoined, "\(child.errors)")
+      try await child.waitUntilReady(seconds: 90)
     }
     withExtendedLifetime(folder) {}
   }
@@ -195,9 +192,7 @@ struct PodStartTests {
     }
     for state in ["ephemeral", "new"] {
       let child = try start(state)
-      try await waitUntil("the member in \(child.errors)") {
-        child.errors.contains("ready to serve client requests")
-      }
+      try await child.waitUntilReady()
       #expect(
         try await run(control, ["--endpoints", client, "get", "kept"]).output.contains(value))
       child.signal(SIGTERM)

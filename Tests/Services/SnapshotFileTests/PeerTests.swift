@@ -1,5 +1,6 @@
 import Glibc
 import Primitives
+import ProcessHarness
 import SnapshotFile
 import TestPeers
 import Testing
@@ -10,7 +11,7 @@ import Testing
   .serialized, .enabled(if: RealEtcd.isInstalled, "KEELSON_PEERS has no etcd: run `make test`"))
 struct PeerTests {
   @Test("etcdutl checks, restores and etcd serves a snapshot of ours, to the last revision")
-  func ours() throws {
+  func ours() async throws {
     let peer = try Peer()
     var records = sampleRecords(3_000)
     records.append(
@@ -23,38 +24,41 @@ struct PeerTests {
     try peer.expectStatus(path, SnapshotStatus(of: reader.database))
 
     peer.run("etcdutl", "snapshot restore \(path) --data-dir \(peer.directory)/restored")
-    let server = try peer.startServer(0, dataDirectory: "restored")
-    defer { server.stop() }
-    #expect(peer.run("etcdctl", "\(server.endpoint) get last --print-value-only") == "word\n")
+    let server = try await peer.startServer(dataDirectory: "restored")
+    defer { server.kill() }
+    #expect(
+      peer.run("etcdctl", "--endpoints \(server.endpoint) get last --print-value-only") == "word\n")
     // Every version is there: at each revision etcd returns the record's content.
     for record in records[1_500..<1_530] where !record.isTombstone {
       let fields = try fields(of: record.stored)
       let response = peer.run(
         "etcdctl",
-        "\(server.endpoint) get \(fields.key) --rev \(record.revision.main) -w fields")
+        "--endpoints \(server.endpoint) get \(fields.key) --rev \(record.revision.main) -w fields")
       #expect(response.contains("\"ModRevision\" : \(record.revision.main)\n"))
       #expect(response.contains("\"Version\" : \(fields.version)\n"))
     }
-    let leases = peer.run("etcdctl", "\(server.endpoint) lease timetolive 1234")
+    let leases = peer.run("etcdctl", "--endpoints \(server.endpoint) lease timetolive 1234")
     #expect(leases.contains("granted with TTL(4000s)"), "\(leases)")
-    peer.run("etcdctl", "\(server.endpoint) put more things")
-    #expect(peer.run("etcdctl", "\(server.endpoint) get more --print-value-only") == "things\n")
+    peer.run("etcdctl", "--endpoints \(server.endpoint) put more things")
+    #expect(
+      peer.run("etcdctl", "--endpoints \(server.endpoint) get more --print-value-only")
+        == "things\n")
   }
 
   @Test("a snapshot and a database file of etcd's are read as etcd has them")
-  func theirs() throws {
+  func theirs() async throws {
     let peer = try Peer()
-    let server = try peer.startServer(1, dataDirectory: "data")
+    let server = try await peer.startServer(dataDirectory: "data")
     for number in 0..<40 {
-      peer.run("etcdctl", "\(server.endpoint) put key\(number % 10) \(number)")
+      peer.run("etcdctl", "--endpoints \(server.endpoint) put key\(number % 10) \(number)")
     }
-    peer.run("etcdctl", "\(server.endpoint) del key3")
-    peer.run("etcdctl", "\(server.endpoint) compact 12")
-    peer.run("etcdctl", "\(server.endpoint) lease grant 4000")
-    peer.run("etcdctl", "\(server.endpoint) role add reader")
-    peer.run("etcdctl", "\(server.endpoint) user add somebody:secret")
+    peer.run("etcdctl", "--endpoints \(server.endpoint) del key3")
+    peer.run("etcdctl", "--endpoints \(server.endpoint) compact 12")
+    peer.run("etcdctl", "--endpoints \(server.endpoint) lease grant 4000")
+    peer.run("etcdctl", "--endpoints \(server.endpoint) role add reader")
+    peer.run("etcdctl", "--endpoints \(server.endpoint) user add somebody:secret")
     let path = peer.directory + "/theirs.snapshot"
-    peer.run("etcdctl", "\(server.endpoint) snapshot save \(path)")
+    peer.run("etcdctl", "--endpoints \(server.endpoint) snapshot save \(path)")
     try #require(access(path, F_OK) == 0, "no snapshot: \(peer.errors)")
     let reader = try SnapshotReader(FileAccess(path: path))
     try peer.expectStatus(path, SnapshotStatus(of: reader.database))
@@ -75,7 +79,7 @@ struct PeerTests {
     #expect(last?.revision == SubRevision(main: Revision(42), sub: 0))
     #expect(last?.isTombstone == true)
 
-    server.stop()
+    try await server.stop()
     let database = peer.directory + "/data/member/snap/db"
     let live = try SnapshotReader(FileAccess(path: database), integrity: .skipped)
     #expect(try live.state().leases == state.leases)

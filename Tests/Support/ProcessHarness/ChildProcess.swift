@@ -16,14 +16,22 @@ public final class ChildProcess: Sendable {
 
   /// Starts a program.
   /// - Parameter folder: where its input and output files go.
-  public init(
+  public convenience init(
     _ program: String, _ arguments: [String], input: String = "",
     environment: [String: String] = [:], in folder: String
+  ) throws {
+    try self.init(
+      program, arguments, inputBytes: Array(input.utf8), environment: environment, in: folder)
+  }
+
+  public init(
+    _ program: String, _ arguments: [String], inputBytes: [UInt8], environment: [String: String],
+    in folder: String
   ) throws {
     let stem = folder + "/" + UUID().uuidString
     outputPath = stem + ".out"
     errorPath = stem + ".err"
-    try Data(input.utf8).write(to: URL(filePath: stem + ".in"))
+    try Data(inputBytes).write(to: URL(filePath: stem + ".in"))
     var actions = posix_spawn_file_actions_t()
     posix_spawn_file_actions_init(&actions)
     defer { posix_spawn_file_actions_destroy(&actions) }
@@ -74,6 +82,8 @@ public final class ChildProcess: Sendable {
   public var outputBytes: Data { Self.bytes(outputPath) }
   /// The standard error so far.
   public var errors: String { Self.text(errorPath) }
+  /// The standard output and the standard error so far.
+  public var log: String { output + errors }
 
   private static func text(_ path: String) -> String {
     String(decoding: bytes(path), as: UTF8.self)

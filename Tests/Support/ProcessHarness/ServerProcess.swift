@@ -1,89 +1,73 @@
 import Foundation
-import Synchronization
 
-/// An etcd or Keelson member on its own loopback ports, which can be killed and restarted.
+/// An etcd or Keelson member with fixed flags, which can be killed and restarted.
 public final class ServerProcess: Sendable {
   public enum Kind: Sendable {
     case etcd
     case keelson
+
+    /// Ours, and etcd where it is installed.
+    public static let all: [Self] = Programs.hasPeers ? [.keelson, .etcd] : [.keelson]
+
+    var program: String {
+      get throws { try self == .etcd ? Programs.peer("bin/etcd") : Programs.ours("keelson") }
+    }
   }
 
   public let kind: Kind
-  public let dataDirectory: String
-  public let clientPort: Int
-  /// The advertised peer port.
-  public let peerPort: Int
+  public let node: Node
   /// The port for probes and metrics.
-  public let metricsPort: Int
+  public let metricsPort = LoopbackPorts.next()
   /// The folder for this server's files, which is removed with the server.
   public let folder: TemporaryDirectory
   private let flags: [String]
-  private let current = Mutex<ChildProcess?>(nil)
 
-  /// Configures a server without starting it.
+  /// Configures a cluster of one member without starting it.
   public init(
     _ kind: Kind, flags: [String] = [], dataDirectory: String? = nil, name: String = "m1"
   ) throws {
     self.kind = kind
     folder = try TemporaryDirectory()
-    self.dataDirectory = dataDirectory ?? folder.path + "/data"
-    clientPort = LoopbackPorts.next()
-    peerPort = LoopbackPorts.next()
-    metricsPort = LoopbackPorts.next()
+    node = Node(name, in: folder.path, dataDirectory: dataDirectory ?? folder.path + "/data")
     self.flags =
       [
-        "--name", name, "--data-dir", self.dataDirectory,
-        "--listen-client-urls", "http://127.0.0.1:\(clientPort)",
-        "--advertise-client-urls", "http://127.0.0.1:\(clientPort)",
-        "--listen-peer-urls", "http://127.0.0.1:\(peerPort)",
-        "--initial-advertise-peer-urls", "http://127.0.0.1:\(peerPort)",
-        "--initial-cluster", "\(name)=http://127.0.0.1:\(peerPort)",
+        "--initial-cluster", "\(name)=\(node.peerURL())",
         "--initial-cluster-token", "interop", "--initial-cluster-state", "new",
-        "--listen-metrics-urls", "http://127.0.0.1:\(metricsPort)",
       ] + flags
   }
 
-  deinit { current.withLock { $0?.kill() } }
+  /// Configures a Keelson member of a cluster without starting it.
+  public init(_ node: Node, of cluster: TestCluster, flags: [String] = []) throws {
+    kind = .keelson
+    folder = try TemporaryDirectory()
+    self.node = node
+    self.flags = cluster.flags + flags
+  }
 
+  public var dataDirectory: String { node.dataDirectory }
+  public var clientPort: Int { node.clientPort }
+  /// The advertised peer port.
+  public var peerPort: Int { node.peerPort }
   /// The client endpoint.
-  public var endpoint: String { "127.0.0.1:\(clientPort)" }
+  public var endpoint: String { node.endpoint }
 
   /// The current or most recent process.
-  public var process: ChildProcess? { current.withLock { $0 } }
+  public var process: ChildProcess? { node.process }
 
   /// The log of the current or most recent process.
-  public var log: String { process.map { $0.output + $0.errors } ?? "" }
+  public var log: String { process?.log ?? "" }
 
   /// Starts the server without waiting until it serves.
   /// - Parameter wrapper: a program, with its arguments, that starts the server.
   @discardableResult
   public func launch(wrapper: [String] = []) throws -> ChildProcess {
-    let program =
-      switch kind {
-      case .etcd: try Programs.peer("bin/etcd")
-      case .keelson: try Programs.ours("keelson")
-      }
-    let words = wrapper + [program] + flags
-    let child = try ChildProcess(words[0], Array(words.dropFirst()), in: folder.path)
-    current.withLock { $0 = child }
-    return child
+    let metrics = ["--listen-metrics-urls", "http://127.0.0.1:\(metricsPort)"]
+    return try node.launch(metrics + flags, program: kind.program, wrapper: wrapper)
   }
 
   /// Starts the server and waits until it serves.
   public func start(wrapper: [String] = [], seconds: Double = 30) async throws {
-    let child = try launch(wrapper: wrapper)
-    try await waitUntilReady(child, seconds: seconds)
-  }
-
-  /// Waits for the log line that reports readiness.
-  public func waitUntilReady(_ child: ChildProcess, seconds: Double = 30) async throws {
-    let isReady = try await child.wait(seconds: seconds) {
-      ($0.errors + $0.output).contains("ready to serve client requests")
-    }
-    guard isReady else {
-      let ended = child.exitCode.map { "ended with code \($0)" } ?? "is not ready"
-      throw HarnessError("the \(kind) server \(ended) after \(seconds) s or less; its log:\n\(log)")
-    }
+    try await launch(wrapper: wrapper).waitUntilReady(seconds: seconds)
   }
 
   /// Stops the server gracefully, and waits until it has exited.
@@ -125,4 +109,16 @@ extension ServerProcess.Kind {
   /// shows whether a test expects more than etcd provides.
   public static let underTest: Self =
     ProcessInfo.processInfo.environment["KEELSON_SERVER_UNDER_TEST"] == "etcd" ? .etcd : .keelson
+}
+
+extension ChildProcess {
+  /// Whether a server has logged that it serves clients.
+  public var isReady: Bool { log.contains("ready to serve client requests") }
+
+  /// Waits until a server serves clients.
+  public func waitUntilReady(seconds: Double = 60) async throws {
+    if try await wait(seconds: seconds, until: \.isReady) { return }
+    let state = exitCode.map { "ended with code \($0)" } ?? "is not ready after \(seconds) s"
+    throw HarnessError("the server \(state); its log:\n\(log)")
+  }
 }

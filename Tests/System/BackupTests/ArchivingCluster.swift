@@ -1,5 +1,4 @@
 import Foundation
-import HTTPTransport
 import KeelsonClient
 import Primitives
 import ProcessHarness
@@ -10,22 +9,17 @@ final class ArchivingCluster {
   /// Full backups and drills have a low priority, and get a few percent of a busy processor.
   static let backupSeconds = 400.0
 
-  let folder: TemporaryDirectory
   let client: StoreClient
-  private let ports: [(client: Int, peer: Int, kube: Int)]
-  private let flags: [String]
+  private let cluster: TestCluster
   private let servesKubernetes: Bool
   private var environment = ObjectStorage.environment
   private(set) var members: [Int: ChildProcess] = [:]
 
   /// Configures the members without starting them.
   init(_ count: Int = 1, kubernetes: Bool = false, flags: [String] = []) throws {
-    folder = try TemporaryDirectory()
-    ports = (0..<count).map { _ in
-      (LoopbackPorts.next(), LoopbackPorts.next(), LoopbackPorts.next())
-    }
-    (self.flags, servesKubernetes) = (flags, kubernetes)
-    var configuration = Configuration(endpoints: ports.map { "127.0.0.1:\($0.client)" })
+    cluster = try TestCluster(count, firstNumber: 0, flags: flags)
+    servesKubernetes = kubernetes
+    var configuration = Configuration(endpoints: cluster.nodes.map(\.endpoint))
     configuration.requestTimeout = .seconds(30)
     client = try StoreClient(configuration)
   }
@@ -47,47 +41,30 @@ final class ArchivingCluster {
     return cluster
   }
 
-  func dataDirectory(_ member: Int = 0) -> String { "\(folder.path)/m\(member)" }
-  func peerURL(_ member: Int) -> String { "http://127.0.0.1:\(ports[member].peer)" }
-  func endpoint(_ member: Int) -> String { "127.0.0.1:\(ports[member].client)" }
-  var endpoints: [String] {
-    ["--endpoints", members.keys.map { "127.0.0.1:\(ports[$0].client)" }.joined(separator: ",")]
-  }
-  var kubeconfig: String { dataDirectory(members.keys.min() ?? 0) + "/kube/admin.kubeconfig" }
-  var kubeURL: String { "https://127.0.0.1:\(ports[members.keys.min() ?? 0].kube)" }
+  var folder: TemporaryDirectory { cluster.folder }
+  func dataDirectory(_ member: Int = 0) -> String { cluster.nodes[member].dataDirectory }
+  func peerURL(_ member: Int) -> String { cluster.nodes[member].peerURL() }
+  func endpoint(_ member: Int) -> String { cluster.nodes[member].endpoint }
+  var endpoints: [String] { ["--endpoints", members.keys.map(endpoint).joined(separator: ",")] }
+  var kubeconfig: String { cluster.nodes[members.keys.min() ?? 0].kubeconfig }
+  var kubeURL: String { cluster.nodes[members.keys.min() ?? 0].kubeURL }
 
   /// The flags that both a member and a restore take.
-  func identity(_ member: Int) -> [String] {
-    [
-      "--name", "m\(member)", "--data-dir", dataDirectory(member), "--initial-advertise-peer-urls",
-      peerURL(member),
-      "--initial-cluster", ports.indices.map { "m\($0)=\(peerURL($0))" }.joined(separator: ","),
-    ]
-  }
+  func identity(_ member: Int) -> [String] { cluster.identity(of: cluster.nodes[member]) }
 
   /// Starts the members that do not run, and waits until they serve.
-  func start(flags extra: [String] = []) async throws {
-    let new = ports.indices.filter { members[$0] == nil }
-    for member in new {
-      let url = "http://127.0.0.1:\(ports[member].client)"
-      let kube =
-        servesKubernetes ? ["--listen-kube-urls", "https://127.0.0.1:\(ports[member].kube)"] : []
-      let own = [
-        "--listen-client-urls", url, "--advertise-client-urls", url, "--listen-peer-urls",
-        peerURL(member),
-      ]
-      members[member] = try ChildProcess(
-        try Programs.ours("keelson"), identity(member) + own + kube + flags + extra,
-        environment: environment, in: folder.path)
+  func start(flags: [String] = []) async throws {
+    for (index, node) in cluster.nodes.enumerated() where members[index] == nil {
+      let kubeFlags = servesKubernetes ? node.kubeFlags : []
+      try cluster.start(node, extra: kubeFlags + flags, environment: environment)
+      members[index] = node.process
     }
-    try await waitUntil("the members: \(log)", seconds: 60) {
-      new.allSatisfy { members[$0]?.errors.contains("ready to serve client requests") == true }
-    }
+    try await cluster.waitUntilReady()
   }
 
   /// Restores all members with the same flags, and starts them.
   func restore(_ source: [String]) async throws {
-    for member in ports.indices {
+    for member in cluster.nodes.indices {
       try await control(["backup", "restore"] + source + identity(member))
     }
     try await start()
@@ -112,14 +89,7 @@ final class ArchivingCluster {
   /// Returns the value of a metric without labels on each running member.
   func metric(_ name: String) async throws -> [Int: Double] {
     var values: [Int: Double] = [:]
-    for member in members.keys {
-      let page = try await HTTPResponse.fetch(
-        "/metrics", from: .tcp(host: "127.0.0.1", port: ports[member].client), seconds: 30)
-      let line = String(decoding: page.body, as: UTF8.self).split(separator: "\n").first {
-        $0.hasPrefix(name + " ")
-      }
-      values[member] = line.flatMap { Double($0.dropFirst(name.count + 1)) }
-    }
+    for member in members.keys { values[member] = try await cluster.nodes[member].metric(name) }
     return values
   }
 

@@ -94,10 +94,7 @@ final class ObjectStorage: Sendable {
   func strikes() async throws -> Int { Int(try await fetch("/_count")) ?? 0 }
 
   private func fetch(_ path: String) async throws -> String {
-    String(
-      decoding: try await HTTPResponse.fetch(
-        path, from: .tcp(host: "127.0.0.1", port: proxyPort), seconds: 30
-      ).body, as: UTF8.self)
+    try await HTTPConnection.get(path, port: proxyPort).text
   }
 }
 

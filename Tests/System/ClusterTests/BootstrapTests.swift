@@ -28,10 +28,7 @@ struct BootstrapTests {
     }
     defer { for child in children { child.kill() } }
     for child in children {
-      let serves = try await child.wait(seconds: 60) {
-        ($0.output + $0.errors).contains("ready to serve client requests")
-      }
-      #expect(serves, "\(child.output)\(child.errors)")
+      try await child.waitUntilReady()
       #expect(try child.variables.contains("SWIFT_BACKTRACE=enable=no"))
     }
     #expect(try !Data(contentsOf: URL(filePath: folder.path + "/new/m1/bootstrap-record")).isEmpty)

@@ -85,10 +85,7 @@ struct DiscoveryTests {
     }
     defer { for member in members { member.kill() } }
     for member in members {
-      let serves = try await member.wait(seconds: 60) {
-        ($0.output + $0.errors).contains("ready to serve client requests")
-      }
-      #expect(serves, "\(member.output)\(member.errors)")
+      try await member.waitUntilReady()
     }
 
     let control = try Programs.ours("keelsonctl")

@@ -96,9 +96,8 @@ extension Node {
 
   /// Waits for the port to respond, and returns whether the probe succeeds. A member opens this port last.
   func isReady(_ page: String) async throws -> Bool {
-    let address = Endpoint.tcp(host: host, port: clientPort)
     let response = try await eventually("\(name) to serve \(page)") {
-      try? await HTTPResponse.fetch(page, from: address)
+      try? await HTTPConnection.get(page, host: host, port: clientPort)
     }
     return response.status == 200
   }

@@ -42,7 +42,7 @@ struct LostDisksTests {
     try await waits("the advice again", cluster) {
       lost.allSatisfy { $0.process?.errors.contains("--force-new-cluster") == true }
     }
-    #expect(!lost.contains { $0.process?.errors.contains("ready to serve") == true })
+    #expect(!lost.contains { $0.process?.isReady == true })
     try await goOn(from: survivor, cluster)
   }
 

@@ -160,9 +160,8 @@ struct MemberIdentityTests {
     let (lone, new) = (cluster.nodes[0], cluster.nodes[1])
     try await lone.control("user", "add", "root:secret")
     try await lone.control("auth", "enable")
-    let page = try await HTTPResponse.fetch(
-      "/members", from: .tcp(host: lone.host, port: lone.peerPort))
-    #expect(String(decoding: page.body, as: UTF8.self) == "[]\n")
+    let page = try await HTTPConnection.get("/members", port: lone.peerPort)
+    #expect(page.text == "[]\n")
 
     let members = cluster.nodes.map { "\($0.name)=\($0.peerURL("http"))" }.joined(separator: ",")
     let flags = ["--initial-cluster", members, "--initial-cluster-state=existing"]

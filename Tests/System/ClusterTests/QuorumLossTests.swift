@@ -18,7 +18,7 @@ struct QuorumLossTests {
     let client = try await leader.client()
     _ = try await client.put("key", "value")
     // The read with which the member has joined may have been slow.
-    let slowReads = try #require(await number("etcd_server_slow_read_indexes_total", of: leader))
+    let slowReads = try #require(await leader.metric("etcd_server_slow_read_indexes_total"))
     let others = cluster.nodes.filter { $0.name != leader.name }
     for node in others { try await node.pause() }
 
@@ -34,9 +34,9 @@ struct QuorumLossTests {
     let reading = Etcdserverpb_TxnRequest.with { $0.success = [.with { $0.requestRange = stale }] }
     let found = try await client.commit(reading).responses.first?.responseRange
     #expect(found?.kvs.first?.value == Data("value".utf8))
-    #expect(try await number("etcd_server_slow_read_indexes_total", of: leader) == slowReads + 1)
-    #expect(try await number("etcd_server_read_indexes_failed_total", of: leader) == 1)
-    #expect(try await number("etcd_server_has_leader", of: leader) == 0)
+    #expect(try await leader.metric("etcd_server_slow_read_indexes_total") == slowReads + 1)
+    #expect(try await leader.metric("etcd_server_read_indexes_failed_total") == 1)
+    #expect(try await leader.metric("etcd_server_has_leader") == 0)
 
     for node in others { node.process?.signal(SIGCONT) }
     _ = try await cluster.leader()
@@ -45,7 +45,7 @@ struct QuorumLossTests {
     #expect(after == Data("value".utf8) || after == Data("another".utf8))
     _ = try await client.put("key", "third")
     #expect(try await client.range(range).kvs.first?.value == Data("third".utf8))
-    #expect(try await number("etcd_server_has_leader", of: leader) == 1)
+    #expect(try await leader.metric("etcd_server_has_leader") == 1)
   }
 
   @Test(
@@ -90,15 +90,5 @@ struct QuorumLossTests {
       return "\(error)"
     }
     return nil
-  }
-
-  /// The value of a metric without labels.
-  private func number(_ metric: String, of node: Node) async throws -> Double? {
-    let page = try await HTTPResponse.fetch(
-      "/metrics", from: .tcp(host: node.host, port: node.clientPort))
-    let line = String(decoding: page.body, as: UTF8.self).split(separator: "\n").first {
-      $0.hasPrefix(metric + " ")
-    }
-    return line.flatMap { Double($0.dropFirst(metric.count + 1)) }
   }
 }

@@ -6,48 +6,31 @@ import Testing
 
 /// Members under TLS, and a script that waits only for the log line that reports readiness.
 private struct SecureCluster {
-  let kind: ServerProcess.Kind
-  let certificates = try! Certificates()
-  let folder = try! TemporaryDirectory()
-  let ports = (0..<8).map { _ in LoopbackPorts.next() }
-  private(set) var members: [ChildProcess] = []
+  let certificates: Certificates
+  let cluster: TestCluster
 
-  init(_ kind: ServerProcess.Kind) { self.kind = kind }
+  /// Configures three members and a spare.
+  init(_ kind: ServerProcess.Kind) throws {
+    certificates = try Certificates()
+    let tls = certificates.serverFlags() + certificates.serverFlags(prefix: "--peer-")
+    // A transfer of the leadership fails after the election timeout.
+    let others = ["--strict-reconfig-check=false", "--election-timeout=4000"]
+    cluster = try TestCluster(3, of: kind, spares: 1, scheme: "https", flags: tls + others)
+  }
 
-  func clientURL(_ place: Int) -> String { "https://127.0.0.1:\(ports[2 * place])" }
-  func peerURL(_ place: Int) -> String { "https://127.0.0.1:\(ports[2 * place + 1])" }
+  func clientURL(_ place: Int) -> String { "https://" + cluster.nodes[place].endpoint }
+  func peerURL(_ place: Int) -> String { cluster.nodes[place].peerURL("https") }
 
-  /// Starts the next member of `count`.
-  mutating func start(of count: Int, state: String = "new") throws {
-    let place = members.count
-    let program =
-      kind == .etcd ? try Programs.peer("bin/etcd") : try Programs.ours("keelson")
-    var words = [
-      "--name", "m\(place + 1)", "--data-dir", folder.path + "/m\(place + 1)",
+  func start(_ place: Int, extra: [String] = []) throws {
+    let urls = [
       "--listen-client-urls", clientURL(place), "--advertise-client-urls", clientURL(place),
-      "--listen-peer-urls", peerURL(place), "--initial-advertise-peer-urls", peerURL(place),
-      "--initial-cluster", (0..<count).map { "m\($0 + 1)=\(peerURL($0))" }.joined(separator: ","),
-      "--initial-cluster-state", state, "--strict-reconfig-check=false",
-      // A transfer of the leadership fails after this time.
-      "--election-timeout=4000",
     ]
-    for prefix in ["--", "--peer-"] {
-      words += [
-        prefix + "cert-file", certificates.path("server.pem"), prefix + "key-file",
-        certificates.path("server.key"), prefix + "trusted-ca-file", certificates.path("ca.pem"),
-        prefix + "client-cert-auth",
-      ]
-    }
-    members.append(try ChildProcess(program, words, in: folder.path))
+    try cluster.start(cluster.nodes[place], extra: urls + extra)
   }
 
   /// Waits for a member to log that it is ready.
   func awaitLine(_ place: Int) async throws {
-    let member = members[place]
-    let isReady = try await member.wait(seconds: 60) {
-      ($0.output + $0.errors).contains("ready to serve client requests")
-    }
-    guard isReady else { throw HarnessError("m\(place + 1): \(member.output)\(member.errors)") }
+    try await cluster.nodes[place].process?.waitUntilReady()
   }
 
   /// Returns the etcdctl arguments for one or several members.
@@ -64,7 +47,7 @@ private struct SecureCluster {
   func control(_ places: [Int], _ command: String...) async throws -> String {
     let response = try await run(try Programs.peer("bin/etcdctl"), words(places, command))
     guard response.code == 0 else {
-      let logs = members.map { ($0.output + $0.errors).suffix(1_500) }.joined(separator: "\n--\n")
+      let logs = cluster.nodes.map { $0.log.suffix(1_500) }.joined(separator: "\n--\n")
       throw HarnessError("\(command) at \(places): \(response.errors)\n\(logs)")
     }
     return response.output
@@ -89,19 +72,18 @@ struct ReadyTests {
   }
 
   private func round(_ kind: ServerProcess.Kind) async throws {
-    var cluster = SecureCluster(kind)
-    defer { for member in cluster.members { member.kill() } }
-    for _ in 0..<3 { try cluster.start(of: 3) }
+    let cluster = try SecureCluster(kind)
+    for place in 0..<3 { try cluster.start(place) }
     // Each member gets a request as soon as it logs the line, regardless of the others.
-    let begun = cluster
     let watches: [ChildProcess] = try await withThrowingTaskGroup(of: ChildProcess.self) { group in
       for place in 0..<3 {
         group.addTask {
-          try await begun.awaitLine(place)
+          try await cluster.awaitLine(place)
           let watch = try ChildProcess(
             try Programs.peer("bin/etcdctl"),
-            begun.words([place], ["watch", "k", "--prefix", "--rev", "1"]), in: begun.folder.path)
-          try await begun.control([place], "put", "k\(place)", "v\(place)")
+            cluster.words([place], ["watch", "k", "--prefix", "--rev", "1"]),
+            in: cluster.cluster.folder.path)
+          try await cluster.control([place], "put", "k\(place)", "v\(place)")
           return watch
         }
       }
@@ -111,7 +93,8 @@ struct ReadyTests {
       [1], "member", "add", "m4", "--learner", "--peer-urls", cluster.peerURL(3))
     // IDs are right-aligned, so one in sixteen has an extra leading space.
     let id = try #require(added.firstMatch(of: /Member +([0-9a-f]+) added/)).1
-    try cluster.start(of: 4, state: "existing")
+    let all = (0..<4).map { "m\($0 + 1)=\(cluster.peerURL($0))" }.joined(separator: ",")
+    try cluster.start(3, extra: ["--initial-cluster", all, "--initial-cluster-state", "existing"])
     try await cluster.awaitLine(3)
     try await cluster.control([2], "member", "promote", String(id))
     try await cluster.control([0, 1, 2, 3], "move-leader", String(id))

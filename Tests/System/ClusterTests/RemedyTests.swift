@@ -252,7 +252,7 @@ struct RemedyTests {
     ] {
       try cluster.start(other, extra: ownCluster + flags)
       try await waits("the other process", cluster) {
-        other.process?.errors.contains("ready to serve client requests") == true
+        other.process?.isReady == true
       }
       try await cluster.refuses(node, reason)
       try await other.terminate()

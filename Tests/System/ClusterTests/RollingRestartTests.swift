@@ -28,7 +28,7 @@ struct RollingRestartTests {
     }
     func waitUntilReady() async throws {
       try await waits("all members to be ready", cluster) {
-        cluster.nodes.allSatisfy { $0.process?.errors.contains("ready to serve client") == true }
+        cluster.nodes.allSatisfy { $0.process?.isReady == true }
       }
     }
     func restart(_ index: Int) async throws {

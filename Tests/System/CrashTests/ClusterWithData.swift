@@ -9,26 +9,25 @@ import Testing
 /// Running members and the writes that they have acknowledged. Tests interfere with the last member, the victim.
 final class ClusterWithData {
   private(set) var members: [ServerProcess] = []
-  private let folder: TemporaryDirectory
-  private let peerURLs: [String]
+  private let cluster: TestCluster
   private var acknowledged: [String: String] = [:]
 
   var victim: ServerProcess { members[members.count - 1] }
   /// The victim's directory `member`.
   var memberPath: String { victim.dataDirectory + "/member" }
-  var victimPeerURL: String { peerURLs[peerURLs.count - 1] }
-  /// The flags that name the victim and its cluster, for the server and for a restore.
-  var victimIdentity: [String] { identity(members.count - 1) }
+  var victimPeerURL: String { victim.node.peerURL() }
+  /// The flags that name the victim and its cluster, for a restore.
+  var victimIdentity: [String] { cluster.identity(of: victim.node) }
 
   /// Starts the members. The victim has data in its engine, and newer data only in its log.
   init(_ count: Int, victimFlags: [String] = []) async throws {
-    folder = try TemporaryDirectory()
-    peerURLs = (0..<count).map { _ in "http://127.0.0.1:\(LoopbackPorts.next())" }
-    members = try (0..<count).map { try server($0, flags: $0 == count - 1 ? victimFlags : []) }
-    let processes = try members.map { try $0.launch() }
-    for (member, process) in zip(members, processes) {
-      try await member.waitUntilReady(process, seconds: 60)
+    cluster = try TestCluster(
+      count, firstNumber: 0, flags: ["--heartbeat-interval", "50", "--election-timeout", "500"])
+    members = try cluster.nodes.map { node in
+      try ServerProcess(node, of: cluster, flags: node === cluster.nodes.last ? victimFlags : [])
     }
+    for member in members { try member.launch() }
+    try await cluster.waitUntilReady()
     for _ in 0..<10 { try await put() }
     try await expectData()
     try await victim.stop()
@@ -36,26 +35,11 @@ final class ClusterWithData {
     try await put()
   }
 
-  private func identity(_ index: Int) -> [String] {
-    let all = peerURLs.enumerated().map { "m\($0.offset)=\($0.element)" }.joined(separator: ",")
-    return [
-      "--name", "m\(index)", "--data-dir", folder.path + "/m\(index)",
-      "--initial-advertise-peer-urls", peerURLs[index], "--initial-cluster", all,
-    ]
-  }
-
-  private func server(_ index: Int, flags: [String]) throws -> ServerProcess {
-    let timing = ["--heartbeat-interval", "50", "--election-timeout", "500"]
-    return try ServerProcess(
-      .keelson, flags: identity(index) + ["--listen-peer-urls", peerURLs[index]] + timing + flags,
-      dataDirectory: folder.path + "/m\(index)")
-  }
-
   /// Kills a member, by default the victim, and sets the additional flags of its next starts.
   func setFlags(_ flags: [String], of index: Int? = nil) throws {
     let index = index ?? members.count - 1
     members[index].kill()
-    members[index] = try server(index, flags: flags)
+    members[index] = try ServerProcess(cluster.nodes[index], of: cluster, flags: flags)
   }
 
   /// Writes a new key through the first member.
@@ -124,9 +108,4 @@ final class ClusterWithData {
       }
     }
   }
-}
-
-extension ChildProcess {
-  /// Whether a server has logged that it serves clients.
-  var isReady: Bool { errors.contains("ready to serve client requests") }
 }

@@ -1,6 +1,7 @@
 import EtcdProtocol
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 @Suite("a member with a low file descriptor limit")
@@ -12,7 +13,7 @@ struct DescriptorLimitTests {
     let limit = ["/bin/sh", "-c", "ulimit -n 160; exec \"$@\"", "sh"]
     try await server.start(wrapper: limit)
     let client = try await WireClient(port: server.clientPort)
-    let idle = (0..<200).map { _ in IdleConnection(port: server.clientPort) }
+    let idle = try (0..<200).map { _ in try RawSocket(port: server.clientPort) }
     // Writes more than two log segments hold.
     let value = String(repeating: "x", count: 1_400_000)
     for number in 0..<100 { try await client.put("k\(number % 5)", value) }
@@ -33,24 +34,4 @@ struct DescriptorLimitTests {
     let places = Int(line?.split(separator: "\t").last ?? "") ?? 0
     #expect(places >= 2_000)
   }
-}
-
-/// A client that connects and sends nothing.
-private final class IdleConnection {
-  private let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-
-  init(port: Int) {
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_port = in_port_t(port).bigEndian
-    address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
-    // The server closes a rejected connection later.
-    _ = withUnsafePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
-      }
-    }
-  }
-
-  deinit { close(descriptor) }
 }

@@ -86,15 +86,11 @@ struct ChartServesTests {
     let pod = try Pod()
     let child = try pod.start(chart)
     defer { child.kill() }
-    let isReady = try await child.wait(seconds: 30) {
-      ($0.errors + $0.output).contains("ready to serve client requests")
-    }
-    #expect(isReady, "\(child.errors)")
+    try await child.waitUntilReady()
     #expect(try child.variables.contains("SWIFT_BACKTRACE=enable=no"))
     for probe in ["startupProbe", "livenessProbe", "readinessProbe"] {
       let page = chart.member[probe]["httpGet"]["path"].text ?? ""
-      let reply = try await HTTPResponse.fetch(
-        page, from: .tcp(host: "127.0.0.1", port: pod.metricsPort))
+      let reply = try await HTTPConnection.get(page, port: pod.metricsPort)
       #expect(reply.status == 200, "\(probe)")
     }
     #expect(FileManager.default.fileExists(atPath: pod.folder.path + "/data/member"))

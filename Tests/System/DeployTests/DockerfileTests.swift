@@ -160,10 +160,7 @@ struct DockerfileTests {
     environment["PATH"] = "\(programs):/usr/bin:/bin"
     let child = try ChildProcess(Self.entrypoint, [], environment: environment, in: folder.path)
     defer { child.kill() }
-    let isReady = try await child.wait(seconds: 30) {
-      $0.errors.contains("ready to serve client requests")
-    }
-    #expect(isReady, "\(child.errors)")
+    try await child.waitUntilReady()
     for name in environment.keys {
       #expect(!child.errors.contains("\"variable\":\"\(name)\""), "\(name) is no flag's")
     }

@@ -64,9 +64,7 @@ struct MonitoringTests {
     let exposition = try await withServer(.keelson, flags: secure) { server in
       let control = try Programs.ours("keelsonctl")
       #expect(try await server.control(["put", "a", "b"], program: control).code == 0)
-      let page = try await HTTPResponse.fetch(
-        "/metrics", from: .tcp(host: "127.0.0.1", port: server.metricsPort))
-      return String(decoding: page.body, as: UTF8.self)
+      return try await HTTPConnection.get("/metrics", port: server.metricsPort).text
     }
     let exposed = Set(
       exposition.split(separator: "\n").filter { !$0.hasPrefix("#") }

@@ -50,13 +50,6 @@ struct PackageTests {
     }
   }
 
-  private func waitUntilReady(_ server: ChildProcess) async throws {
-    let isReady = try await server.wait(seconds: 60) {
-      $0.errors.contains("ready to serve client requests")
-    }
-    #expect(isReady, "\(server.output)\(server.errors)")
-  }
-
   @Test("the checksums match the files")
   func checksums() async throws {
     let sums = try await Self.package("SHA256SUMS")
@@ -170,7 +163,7 @@ struct PackageTests {
         "/bin/keelson", "--data-dir=/tmp/data", "--listen-client-urls=http://127.0.0.1:\(port)",
       ], user: "65534:65534")
     defer { server.kill() }
-    try await waitUntilReady(server)
+    try await server.waitUntilReady()
     try await use(root, "/bin/keelsonctl", port: port)
     server.signal(SIGTERM)
     #expect(try await server.wait(seconds: 30) == 0)
@@ -223,7 +216,7 @@ struct PackageTests {
     let variables = environment
     func start() async throws -> ChildProcess {
       let server = try root.start([program], user: "keelson", environment: variables)
-      try await waitUntilReady(server)
+      try await server.waitUntilReady()
       return server
     }
     var server = try await start()

@@ -68,10 +68,7 @@ struct SystemdTests {
     }
     func start() async throws -> ChildProcess {
       let child = try ChildProcess(home + "/start", [], environment: path, in: folder.path)
-      let isReady = try await child.wait(seconds: 30) {
-        $0.errors.contains("ready to serve client requests")
-      }
-      #expect(isReady, "\(child.errors)")
+      try await child.waitUntilReady()
       return child
     }
     /// Adds a copy of a backup that was taken some days earlier, and returns its name.
@@ -167,10 +164,7 @@ struct SystemdTests {
     let child = try ChildProcess(
       try Programs.ours("keelson"), [], environment: environment, in: folder.path)
     defer { child.kill() }
-    let isReady = try await child.wait(seconds: 30) {
-      $0.errors.contains("ready to serve client requests")
-    }
-    #expect(isReady, "\(child.errors)")
+    try await child.waitUntilReady()
     #expect(FileManager.default.fileExists(atPath: folder.path + "/keelson/member"))
     let administrator = folder.path + "/keelson/kube/admin.kubeconfig"
     #expect(FileManager.default.fileExists(atPath: administrator))
@@ -195,10 +189,7 @@ struct SystemdTests {
         try Programs.ours("keelson"), [],
         environment: try Self.environment(lines + others, in: folder), in: folder.path)
       defer { child.kill() }
-      let isReady = try await child.wait(seconds: 30) {
-        $0.errors.contains("ready to serve client requests")
-      }
-      #expect(isReady, "\(child.errors)")
+      try await child.waitUntilReady()
       // A member may serve before it has published its name.
       try await waitUntil("m4 in the member list") {
         try await server.control(["member", "list"], program: control).output

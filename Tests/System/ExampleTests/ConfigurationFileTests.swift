@@ -42,10 +42,7 @@ struct ConfigurationFileTests {
           try Programs.ours("keelson"), ["--config-file", file], in: folder.path))
     }
     for child in children {
-      let isReady = try await child.wait(seconds: 60) {
-        $0.errors.contains("ready to serve client requests")
-      }
-      #expect(isReady, "\(child.errors)")
+      try await child.waitUntilReady()
     }
     let client = folder.path + "/new/client"
     let health = try await run(

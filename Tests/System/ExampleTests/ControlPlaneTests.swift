@@ -81,10 +81,7 @@ struct ControlPlaneTests {
         "PROBE_PORT": "\(ports[1])",
       ], in: folder.path)
     defer { child.kill() }
-    let isReady = try await child.wait(seconds: 30) {
-      $0.errors.contains("ready to serve client requests")
-    }
-    #expect(isReady, "\(child.errors)")
+    try await child.waitUntilReady()
     let flags = try await apiServerFlags(folder, storePort: ports[0])
     func flag(_ name: String) -> String {
       flags.first { $0.hasPrefix("--\(name)=") }?.drop { $0 != "=" }.dropFirst().description ?? ""

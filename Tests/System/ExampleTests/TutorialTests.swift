@@ -32,9 +32,7 @@ struct TutorialTests {
           try ChildProcess(
             "/bin/bash", ["-c", "cd \(folder.path) && exec \(body)"], environment: environment,
             in: folder.path))
-        try await waitUntil("the server") {
-          running[0].errors.contains("ready to serve client requests")
-        }
+        try await running[0].waitUntilReady()
       } else {
         for (command, shown) in Documents.session(body) {
           let outcome = try await run(

@@ -8,14 +8,6 @@ import Testing
 
 @Suite("full snapshots on a schedule", .serialized)
 struct BackupTests {
-  /// The value of a metric without labels.
-  private static func metric(_ name: String, of server: ServerProcess) async throws -> Double? {
-    let page = try await HTTPResponse.fetch(
-      "/metrics", from: .tcp(host: "127.0.0.1", port: server.metricsPort))
-    let lines = String(decoding: page.body, as: UTF8.self).split(separator: "\n")
-    return lines.first { $0.hasPrefix(name + " ") }.flatMap { Double($0.dropFirst(name.count + 1)) }
-  }
-
   @Test(
     "are written while the member serves, and restored by keelsonctl and by etcdutl",
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
@@ -34,10 +26,10 @@ struct BackupTests {
       let saved = folder.path + "/saved.db"
       try FileManager.default.copyItem(atPath: backups + "/" + name, toPath: saved)
       try await waitUntil("the backup to be counted") {
-        try await (Self.metric("keelson_backup_successes_total", of: server) ?? 0) >= 1
+        try await (server.node.metric("keelson_backup_successes_total") ?? 0) >= 1
       }
-      #expect(try await Self.metric("keelson_backup_failures_total", of: server) == 0)
-      let time = try await Self.metric("keelson_backup_last_success_timestamp_seconds", of: server)
+      #expect(try await server.node.metric("keelson_backup_failures_total") == 0)
+      let time = try await server.node.metric("keelson_backup_last_success_timestamp_seconds")
       #expect(abs((time ?? 0) - Date().timeIntervalSince1970) < 600)
 
       for (kind, program) in [
@@ -88,7 +80,7 @@ struct BackupTests {
       wrapper: ["/usr/bin/nsenter", "--target", String(holder.pid), "--mount"])
     let client = try await WireClient(port: server.clientPort)
     func failures() async throws -> Double {
-      try await Self.metric("keelson_backup_failures_total", of: server) ?? 0
+      try await server.node.metric("keelson_backup_failures_total") ?? 0
     }
     try await client.put("a", String(repeating: "x", count: 200_000))
     try await waitUntil("two failed backups") { try await failures() >= 2 }

@@ -149,9 +149,7 @@ struct MetricsTests {
   }
 
   private func page(_ server: ServerProcess) async throws -> String {
-    let reply = try await HTTPResponse.fetch(
-      "/metrics", from: .tcp(host: "127.0.0.1", port: server.clientPort))
-    return String(decoding: reply.body, as: UTF8.self)
+    try await HTTPConnection.get("/metrics", port: server.clientPort).text
   }
 
   /// Ten puts, one that is refused, a lease, a hash, a watch and a compaction.

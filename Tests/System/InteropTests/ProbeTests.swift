@@ -9,8 +9,8 @@ import Testing
 struct ProbeTests {
   private static func page(_ path: String, _ port: Int) async throws -> (status: Int, body: String)
   {
-    let reply = try await HTTPResponse.fetch(path, from: .tcp(host: "127.0.0.1", port: port))
-    return (reply.status, String(decoding: reply.body, as: UTF8.self))
+    let reply = try await HTTPConnection.get(path, port: port)
+    return (reply.status, reply.text)
   }
 
   @Test("the status reports a version of at least 3.5.13, and a size")

@@ -32,9 +32,7 @@ struct BothAPIsTests {
         "--client-cert-auth",
       ], in: folder.path)
     defer { member.kill() }
-    try await waitUntil("the member: \(member.errors)", seconds: 60) {
-      member.errors.contains("ready to serve client requests")
-    }
+    try await member.waitUntilReady()
     func words(_ user: String, _ line: String) -> [String] {
       ["--endpoints", "https://127.0.0.1:\(port)", "--cacert", folder.path + "/ca.crt"]
         + [

@@ -1,6 +1,5 @@
 import Foundation
 import ProcessHarness
-import Synchronization
 import TestSupport
 
 /// Members that serve both the Kubernetes and the etcd API, and the client programs for them.
@@ -11,17 +10,20 @@ final class KubernetesCluster: Sendable {
     case all
   }
 
-  /// Holds the test's files.
-  let folder: TemporaryDirectory
-  private let members: Mutex<[ChildProcess]>
-  private let commands: [[String]]
+  private let cluster: TestCluster
+  /// The flags of each member, in addition to those of `cluster`.
+  private let flags: [[String]]
   private let memberEnvironment: [String: String]
   /// The process that serves the webhooks of `Features.all`.
   private let webhooks: ChildProcess?
+
+  /// Holds the test's files.
+  var folder: TemporaryDirectory { cluster.folder }
+  var nodes: [Node] { cluster.nodes }
   /// The ports of the etcd API.
-  let clientPorts: [Int]
+  var clientPorts: [Int] { nodes.map(\.clientPort) }
   /// The ports of the Kubernetes API.
-  let kubePorts: [Int]
+  var kubePorts: [Int] { nodes.map(\.kubePort) }
 
   /// Starts a cluster, and waits until all members serve.
   /// - Parameter flags: additional flags for the members.
@@ -30,53 +32,29 @@ final class KubernetesCluster: Sendable {
     _ features: Features = .defaults, members count: Int = 1, flags: [String] = [],
     restoreFlags: [String] = [], environment: [String: String] = [:]
   ) async throws {
-    let folder = try TemporaryDirectory()
-    let count = features == .all ? 3 : count
-    let ports = (0..<3 * count).map { _ in LoopbackPorts.next() }
-    let program = try Programs.ours("keelson")
+    cluster = try TestCluster(features == .all ? 3 : count, firstNumber: 0)
+    memberEnvironment = environment
     if features == .all {
+      let (folder, program) = (cluster.folder, try Programs.ours("keelson"))
       let programs = URL(filePath: program).deletingLastPathComponent().path
       var words = [Self.scripts + "every_feature.py", programs, folder.path]
-      words += ports.map { "\($0)" }
+      words += cluster.nodes.flatMap { ["\($0.clientPort)", "\($0.peerPort)", "\($0.kubePort)"] }
       words += flags.map { "--flag=\($0)" }
       words += restoreFlags.map { "--restore-flag=\($0)" }
       let script = try ChildProcess(try Programs.peer("python/bin/python3"), words, in: folder.path)
       let isRestored = try await script.wait(seconds: 180) { $0.output.hasSuffix("\n") }
       guard isRestored else { throw HarnessError(script.errors) }
-      commands = try JSONDecoder().decode([[String]].self, from: script.outputBytes)
+      self.flags = try JSONDecoder().decode([[String]].self, from: script.outputBytes)
       webhooks = script
     } else {
-      commands = Self.commands(ports, in: folder, flags)
+      self.flags = cluster.nodes.map { $0.kubeFlags + flags }
       webhooks = nil
     }
-    let started = try commands.map {
-      try ChildProcess(program, $0, environment: environment, in: folder.path)
+    for (node, flags) in zip(nodes, self.flags) {
+      try cluster.start(node, extra: flags, environment: environment)
     }
-    memberEnvironment = environment
-    members = Mutex(started)
-    clientPorts = (0..<count).map { ports[3 * $0] }
-    kubePorts = (0..<count).map { ports[3 * $0 + 2] }
-    self.folder = folder
-    for member in started { try await Self.waitUntilReady(member) }
-    if features == .all { try await moveLeader(to: count - 1) }
-  }
-
-  private static func commands(_ ports: [Int], in folder: TemporaryDirectory, _ flags: [String])
-    -> [[String]]
-  {
-    let count = ports.count / 3
-    func peer(_ place: Int) -> String { "http://127.0.0.1:\(ports[3 * place + 1])" }
-    let all = (0..<count).map { "m\($0)=\(peer($0))" }.joined(separator: ",")
-    return (0..<count).map { place in
-      let client = "http://127.0.0.1:\(ports[3 * place])"
-      return [
-        "--name", "m\(place)", "--data-dir", "\(folder.path)/m\(place)",
-        "--listen-client-urls", client, "--advertise-client-urls", client,
-        "--listen-peer-urls", peer(place), "--initial-advertise-peer-urls", peer(place),
-        "--initial-cluster", all,
-        "--listen-kube-urls", "https://127.0.0.1:\(ports[3 * place + 2])",
-      ] + flags
-    }
+    try await cluster.waitUntilReady()
+    if features == .all { try await moveLeader(to: nodes.count - 1) }
   }
 
   /// The password of the etcd API's user root, if authentication is on.
@@ -95,26 +73,19 @@ final class KubernetesCluster: Sendable {
     guard moved.code == 0 else { throw HarnessError("\(moved)") }
   }
 
-  private static func waitUntilReady(_ member: ChildProcess) async throws {
-    let isReady = try await member.wait(seconds: 60) {
-      ($0.output + $0.errors).contains("ready to serve client requests")
-    }
-    guard isReady else { throw HarnessError("\(member.output)\(member.errors)") }
-  }
-
   /// Kills a member, as a machine failure would.
-  func kill(member: Int) { members.withLock { $0[member] }.kill() }
+  func kill(member: Int) { nodes[member].process?.kill() }
 
   /// Stops a member's process while `body` runs.
   func freeze(member: Int, while body: () async throws -> Void) async throws {
-    let process = members.withLock { $0[member] }
-    process.signal(SIGSTOP)
-    defer { process.signal(SIGCONT) }
+    let process = nodes[member].process
+    process?.signal(SIGSTOP)
+    defer { process?.signal(SIGCONT) }
     try await body()
   }
 
   /// Returns the log of the member's latest process.
-  func log(member: Int = 0) -> String { members.withLock { $0[member] }.errors }
+  func log(member: Int = 0) -> String { nodes[member].process?.errors ?? "" }
 
   /// Stops a member with a signal, starts it again, and waits until it serves.
   /// - Parameter flags: additional flags for this start.
@@ -123,23 +94,18 @@ final class KubernetesCluster: Sendable {
     by signal: Int32, member: Int = 0, flags: [String] = [],
     whileDown: () async throws -> Void = {}
   ) async throws {
-    let old = members.withLock { $0[member] }
-    old.signal(signal)
-    try await old.wait(seconds: 30)
+    let node = nodes[member]
+    node.process?.signal(signal)
+    try await node.process?.wait(seconds: 30)
     try await whileDown()
-    let new = try ChildProcess(
-      try Programs.ours("keelson"), commands[member] + flags, environment: memberEnvironment,
-      in: folder.path)
-    members.withLock { $0[member] = new }
-    try await Self.waitUntilReady(new)
+    try cluster.start(node, extra: self.flags[member] + flags, environment: memberEnvironment)
+    try await node.process?.waitUntilReady()
   }
-
-  deinit { members.withLock { for member in $0 { member.kill() } } }
 
   /// Returns the environment that points clients at a member, and at the test's folder for their files.
   private func environment(_ member: Int) -> [String: String] {
     [
-      "KUBECONFIG": "\(folder.path)/m\(member)/kube/admin.kubeconfig", "HOME": folder.path,
+      "KUBECONFIG": nodes[member].kubeconfig, "HOME": folder.path,
       "KUBECTL_KYAML": "false", "PYTHONDONTWRITEBYTECODE": "1",
     ]
   }
@@ -188,28 +154,20 @@ final class KubernetesCluster: Sendable {
     let dial = program == "etcdctl" ? ["--dial-timeout=10s"] : []
     return try await run(
       program == "etcdctl" ? try Programs.peer("bin/etcdctl") : try Programs.ours(program),
-      ["--endpoints", "127.0.0.1:\(clientPorts[member])"] + dial + words, input: input,
+      ["--endpoints", nodes[member].endpoint] + dial + words, input: input,
       environment: environment, seconds: 60)
   }
 
   /// Returns the index of the leader.
   func leader() async throws -> Int {
-    try await TestSupport.eventually("a leader") { try await currentLeader() }
-  }
-
-  private func currentLeader() async throws -> Int? {
-    for place in clientPorts.indices {
-      let status = try await control(
-        "etcdctl", ["endpoint", "status", "-w", "json"], member: place)
-      let response = try JSONSerialization.jsonObject(with: Data(status.output.utf8))
-      guard let state = (response as? [[String: Any]])?.first?["Status"] as? [String: Any],
-        let header = state["header"] as? [String: Any],
-        let own = header["member_id"] as? UInt64,
-        let leader = (state["leader"] ?? UInt64(0)) as? UInt64
-      else { throw HarnessError("\(status)") }
-      if own == leader { return place }
+    // With a password, a status needs a token, but the metrics need none.
+    try await TestSupport.eventually("a leader") {
+      for (index, node) in nodes.enumerated()
+      where try await node.metric("etcd_server_is_leader") == 1 {
+        return index
+      }
+      return nil
     }
-    return nil
   }
 
   /// Writes a file for the test, and returns its path.

@@ -2,6 +2,7 @@ import Foundation
 import HTTPTransport
 import NIOCore
 import Primitives
+import TestSupport
 import Testing
 
 /// Responds with a description of the request, or in chunks.
@@ -36,34 +37,34 @@ struct ConnectionTests {
   @Test("HTTP/1.1 shares the port: keep-alive, pipelining, chunks, HEAD and 404")
   func http1() async throws {
     let echo = try await EchoServer.start { $0.http = Describe() }
-    let socket = PlainSocket(port: echo.endpoint.port)
+    let socket = try RawSocket(port: echo.endpoint.port)
     socket.write("GET /a?b=c HTTP/1.1\r\nHost: x\r\nX-Test: t\r\n\r\n")
-    #expect(socket.read(until: "GET /a b=c 0 t")?.hasPrefix("HTTP/1.1 200 OK\r\n") == true)
+    #expect(socket.readText(until: "GET /a b=c 0 t")?.hasPrefix("HTTP/1.1 200 OK\r\n") == true)
     socket.write("POST /p HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nhello")
-    #expect(socket.read(until: "POST /p - 5 -") != nil)
+    #expect(socket.readText(until: "POST /p - 5 -") != nil)
     socket.write("GET /pieces HTTP/1.1\r\nHost: x\r\n\r\nGET /1 HTTP/1.1\r\nHost: x\r\n\r\n")
-    let pieces = try #require(socket.read(until: "GET /1 - 0 -"))
+    let pieces = try #require(socket.readText(until: "GET /1 - 0 -"))
     #expect(pieces.contains("transfer-encoding: chunked") && pieces.contains("8\r\npiece 3;\r\n0"))
     socket.write("HEAD /h HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
-    let head = try #require(socket.read())
+    let head = try #require(socket.readText())
     #expect(head.hasSuffix("\r\n\r\n") && head.contains("content-length: 13"))
     await echo.server.shutdown()
 
     let bare = try await EchoServer.start()
-    let other = PlainSocket(port: bare.endpoint.port)
+    let other = try RawSocket(port: bare.endpoint.port)
     other.write("GET / HTTP/1.0\r\n\r\n")
-    #expect(other.read()?.contains("404") == true)
+    #expect(other.readText()?.contains("404") == true)
     await bare.server.shutdown()
   }
 
   @Test("a client that offers a protocol upgrade has to reconnect for its next request")
   func offered() async throws {
     let echo = try await EchoServer.start { $0.http = Describe() }
-    let socket = PlainSocket(port: echo.endpoint.port)
+    let socket = try RawSocket(port: echo.endpoint.port)
     socket.write(
       "GET /a HTTP/1.1\r\nHost: x\r\nConnection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\n"
         + "HTTP2-Settings: AAMAAABk\r\n\r\n")
-    let response = try #require(socket.read())
+    let response = try #require(socket.readText())
     #expect(response.hasPrefix("HTTP/1.1 200 OK\r\n"))
     #expect(response.contains("connection: close\r\n"))
     await echo.server.shutdown()
@@ -75,18 +76,18 @@ struct ConnectionTests {
       $0.http = Describe()
       $0.maxRequestBytes = 1_000
     }
-    let large = PlainSocket(port: echo.endpoint.port)
+    let large = try RawSocket(port: echo.endpoint.port)
     large.write(
       "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 2000\r\n\r\n"
         + String(repeating: "a", count: 2_000))
-    #expect(large.read()?.hasPrefix("HTTP/1.1 413 ") == true)
-    let fields = PlainSocket(port: echo.endpoint.port)
+    #expect(large.readText()?.hasPrefix("HTTP/1.1 413 ") == true)
+    let fields = try RawSocket(port: echo.endpoint.port)
     fields.write(
       "GET / HTTP/1.1\r\nHost: x\r\nX: " + String(repeating: "a", count: 1_000_000) + "\r\n\r\n")
-    #expect(fields.read()?.contains("200 OK") == false)
-    let nonsense = PlainSocket(port: echo.endpoint.port)
+    #expect(fields.readText()?.contains("200 OK") == false)
+    let nonsense = try RawSocket(port: echo.endpoint.port)
     nonsense.write("\u{1}\u{2}\u{3}\r\n\r\n")
-    #expect(nonsense.read()?.contains("200 OK") == false)
+    #expect(nonsense.readText()?.contains("200 OK") == false)
     await echo.server.shutdown()
   }
 
@@ -98,12 +99,12 @@ struct ConnectionTests {
       $0.handshakeSeconds = 2
       $0.tls = certificates.server(.none)
     }
-    let silent = PlainSocket(port: echo.endpoint.port)
-    let halfPreface = PlainSocket(port: echo.endpoint.port)
+    let silent = try RawSocket(port: echo.endpoint.port)
+    let halfPreface = try RawSocket(port: echo.endpoint.port)
     halfPreface.write("PRI * HT")
-    let handshake = PlainSocket(port: secure.endpoint.port)
+    let handshake = try RawSocket(port: secure.endpoint.port)
     let client = try await ClientConnection.connect(to: echo.endpoint, configuration: .patient)
-    #expect(silent.read() == "" && halfPreface.read() == "" && handshake.read() == "")
+    #expect(silent.readText() == "" && halfPreface.readText() == "" && handshake.readText() == "")
     #expect(try await client.unary("/test.Echo/Unary", message: [1]) == [1])
     await client.close()
     await echo.server.shutdown()

@@ -95,7 +95,7 @@ struct HTTP1ConnectionPoolTests {
       "HTTP/1.1 200 OK\r\n\r\na", "HTTP/1.0 200 OK\r\ncontent-length: 1\r\n\r\na",
       "HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 1\r\n\r\na",
     ] {
-      let peer = ScriptedServer([[response]])
+      let peer = try ScriptedServer([[response]])
       #expect(try await Self.sendRequest(connections, peer.endpoint) == "a")
       #expect(connections.count == 0, "\(response)")
     }
@@ -105,7 +105,7 @@ struct HTTP1ConnectionPoolTests {
   func replacement() async throws {
     let response = "HTTP/1.1 200 OK\r\ncontent-length: 1\r\n\r\n"
     // The first connection ends with the second request, as if the server had closed it a moment before.
-    let server = ScriptedServer([[response + "a", ""], [response + "b"]])
+    let server = try ScriptedServer([[response + "a", ""], [response + "b"]])
     let connections = HTTP1ConnectionPool(countMax: 2, idleSeconds: 3_600)
     #expect(try await Self.sendRequest(connections, server.endpoint) == "a")
     #expect(connections.count == 1)
@@ -113,14 +113,16 @@ struct HTTP1ConnectionPoolTests {
     #expect(server.requests == 3)
 
     // A partial response counts as a response, so the request is not sent again.
-    let broken = ScriptedServer([[response + "a", "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nb"]])
+    let broken = try ScriptedServer([
+      [response + "a", "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nb"]
+    ])
     #expect(try await Self.sendRequest(connections, broken.endpoint) == "a")
     await #expect(throws: TransportError.self) {
       try await Self.sendRequest(connections, broken.endpoint)
     }
     #expect(broken.requests == 2)
 
-    let closing = ScriptedServer([[response + "a", ""]])
+    let closing = try ScriptedServer([[response + "a", ""]])
     #expect(try await Self.sendRequest(connections, closing.endpoint) == "a")
     await #expect(throws: TransportError(.closed, "the connection ended without a response")) {
       try await Self.sendRequest(connections, closing.endpoint, isRepeatable: false)
@@ -129,7 +131,7 @@ struct HTTP1ConnectionPoolTests {
 
   @Test("buffer no more of a response than the limit allows")
   func room() async throws {
-    let server = ScriptedServer([["HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\nabc"]])
+    let server = try ScriptedServer([["HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\nabc"]])
     let requested = Atomic<Int>(0)
     var request = HTTP1Request("GET", "/")
     request.room = { count in

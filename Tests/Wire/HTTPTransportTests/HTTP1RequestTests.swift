@@ -82,7 +82,7 @@ struct HTTP1RequestTests {
   func responses(_ response: String) async throws {
     var request = HTTP1Request("POST", "/")
     request.body = Bytes("body".utf8)
-    let server = ScriptedServer([[response]])
+    let server = try ScriptedServer([[response]])
     let found = try await Self.send(request, to: server.endpoint, trusting: nil).get()
     #expect(found.status == 200 && found.body == Bytes("abc".utf8))
   }
@@ -93,8 +93,8 @@ struct HTTP1RequestTests {
       "", "HTTP/1.1 200 OK\r\ncontent-le", "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nabc",
       "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n3\r\nabc\r\n", "220 mail ready\r\n",
     ])
-  func halves(_ response: String) async {
-    let found = await Self.send(
+  func halves(_ response: String) async throws {
+    let found = try await Self.send(
       HTTP1Request("GET", "/"), to: ScriptedServer([[response]]).endpoint, trusting: nil)
     #expect(Self.code(found) == .closed, "\(found)")
   }

@@ -84,7 +84,7 @@ struct HTTP1ResponseTests {
   @Test("thousands of requests pipelined behind a slow one all get responses")
   func pipelined() async throws {
     let echo = try await EchoServer.start { $0.http = Pages() }
-    let client = PlainSocket(port: Self.port(echo.endpoint))
+    let client = try RawSocket(port: Self.port(echo.endpoint))
     let count = 10_000
     client.write(
       "GET /late HTTP/1.1\r\n\r\n" + String(repeating: "GET / HTTP/1.1\r\n\r\n", count: count)
@@ -97,7 +97,7 @@ struct HTTP1ResponseTests {
   @Test("a malformed request is rejected after the responses to all earlier ones")
   func malformed() async throws {
     let echo = try await EchoServer.start { $0.http = Pages() }
-    let client = PlainSocket(port: Self.port(echo.endpoint))
+    let client = try RawSocket(port: Self.port(echo.endpoint))
     client.write("GET /late HTTP/1.1\r\n\r\nGET / HTTP/1.1\r\n\r\nwhat?\r\n\r\n")
     // The rest arrives separately, while the first request is still pending.
     try await Task.sleep(for: .milliseconds(100))
@@ -114,21 +114,21 @@ struct HTTP1ResponseTests {
       $0.http = Pages()
       $0.maxRequestBytes = 1_000
     }
-    let client = PlainSocket(port: Self.port(echo.endpoint))
+    let client = try RawSocket(port: Self.port(echo.endpoint))
     client.write("POST / HTTP/1.1\r\nContent-Length: 1001\r\nExpect: 100-continue\r\n\r\n")
-    #expect(client.read()?.hasPrefix("HTTP/1.1 413 ") == true)
-    let other = PlainSocket(port: Self.port(echo.endpoint))
+    #expect(client.readText()?.hasPrefix("HTTP/1.1 413 ") == true)
+    let other = try RawSocket(port: Self.port(echo.endpoint))
     other.write("POST / HTTP/1.1\r\nContent-Length: 1000\r\nExpect: 100-continue\r\n\r\n")
-    #expect(other.read(until: "\r\n\r\n")?.hasPrefix("HTTP/1.1 100 ") == true)
+    #expect(other.readText(until: "\r\n\r\n")?.hasPrefix("HTTP/1.1 100 ") == true)
     other.write(String(repeating: "a", count: 1_000))
-    #expect(other.read(until: "soon;") != nil)
+    #expect(other.readText(until: "soon;") != nil)
     await echo.server.shutdown()
   }
 
   @Test("a client that has half-closed still gets the rest of a response")
   func halfClosed() async throws {
     let echo = try await EchoServer.start { $0.http = Pages() }
-    let client = PlainSocket(port: Self.port(echo.endpoint))
+    let client = try RawSocket(port: Self.port(echo.endpoint))
     client.write("GET /long HTTP/1.1\r\n\r\n")
     client.endWriting()
     // The client is slow to read, so the server sees the half-close in the middle of its response.

@@ -395,24 +395,24 @@ struct RequestBudgetTests {
     let address = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
     guard case .tcp(_, let port) = address else { fatalError("\(address) has no port") }
-    let responses = await withCheckedContinuation { done in
+    let responses = try await withCheckedThrowingContinuation { done in
       // A thread instead of a task, because concurrent tests may keep the whole cooperative pool busy.
-      Thread.detachNewThread { done.resume(returning: Self.talkWithPauses(port)) }
+      Thread.detachNewThread { done.resume(with: Result { try Self.talkWithPauses(port) }) }
     }
     #expect(responses == ["<0>", "<60000>", "<60000>"])
     await server.shutdown()
   }
 
   /// Returns the responses of two clients: one that pauses before and within a request, and one that waits for budget.
-  private static func talkWithPauses(_ port: Int) -> [String?] {
-    func begin(_ client: PlainSocket, _ path: String) {
+  private static func talkWithPauses(_ port: Int) throws -> [String?] {
+    func begin(_ client: RawSocket, _ path: String) {
       client.write("POST \(path) HTTP/1.1\r\nContent-Length: 60000\r\n\r\n")
     }
-    func response(_ client: PlainSocket) -> String? {
-      client.read(until: ">")?.split(separator: "\r\n").last.map(String.init)
+    func response(_ client: RawSocket) -> String? {
+      client.readText(until: ">")?.split(separator: "\r\n").last.map(String.init)
     }
     let body = String(repeating: "x", count: 60_000)
-    let first = PlainSocket(port: port)
+    let first = try RawSocket(port: port)
     first.write("GET / HTTP/1.1\r\n\r\n")
     let greeting = response(first)
     Thread.sleep(forTimeInterval: 3.5)
@@ -420,7 +420,7 @@ struct RequestBudgetTests {
     Thread.sleep(forTimeInterval: 3.5)
     first.write(body)
     // The first request holds the budget for eight seconds.
-    let second = PlainSocket(port: port)
+    let second = try RawSocket(port: port)
     begin(second, "/")
     second.write(body)
     return [greeting, response(first), response(second)]
@@ -435,28 +435,28 @@ struct RequestBudgetTests {
     let address = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
     guard case .tcp(_, let port) = address else { fatalError("\(address) has no port") }
-    func sendRequest(_ count: Int, lacking: Int = 0, _ fields: String = "") -> PlainSocket {
-      let client = PlainSocket(port: port)
+    func sendRequest(_ count: Int, lacking: Int = 0, _ fields: String = "") throws -> RawSocket {
+      let client = try RawSocket(port: port)
       client.write("POST / HTTP/1.1\r\nHost: a\r\n\(fields)Content-Length: \(count)\r\n\r\n")
       client.write(String(repeating: "x", count: count - lacking))
       return client
     }
-    let idle = sendRequest(390_000, lacking: 1)
+    let idle = try sendRequest(390_000, lacking: 1)
     try await waitUntil("the first body") {
       metrics.receivedBytes.load(ordering: .relaxed) >= 389_999
     }
     let waiting = [
-      sendRequest(20_000), sendRequest(60_000, "Connection: close\r\n"), sendRequest(60_000),
-      sendRequest(100_000),
+      try sendRequest(20_000), try sendRequest(60_000, "Connection: close\r\n"),
+      try sendRequest(60_000), try sendRequest(100_000),
     ]
-    #expect(sendRequest(5_000).read(until: ">")?.hasSuffix("<5000>") == true)
+    #expect(try sendRequest(5_000).readText(until: ">")?.hasSuffix("<5000>") == true)
     for (client, count) in zip(waiting, [20_000, 60_000, 60_000, 100_000]) {
-      #expect(client.read(until: ">")?.hasSuffix("<\(count)>") == true)
+      #expect(client.readText(until: ">")?.hasSuffix("<\(count)>") == true)
     }
     // The short request did not wait.
     let delayed = metrics.delayedRequests.load(ordering: .relaxed)
     #expect((1...waiting.count).contains(delayed))
-    let refusal = idle.read(until: "later\n") ?? ""
+    let refusal = idle.readText(until: "later\n") ?? ""
     #expect(refusal.hasPrefix("HTTP/1.1 429 ") && refusal.contains("retry-after: 1\r\n"))
     await server.shutdown()
   }

@@ -1,6 +1,7 @@
 import Foundation
 import NIOCore
 import Primitives
+import TestSupport
 import Testing
 
 @testable import HTTPTransport
@@ -61,22 +62,11 @@ struct SilentServerTests {
 
   @Test("that accepts connections and sends no settings does not count as connected")
   func acceptsOnly() async throws {
-    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-    defer { close(descriptor) }
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
-    var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-    let isListening = withUnsafeMutablePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { address in
-        bind(descriptor, address, length) == 0 && listen(descriptor, 8) == 0
-          && getsockname(descriptor, address, &length) == 0
-      }
-    }
-    try #require(isListening)
+    let listener = try RawListener()
+    defer { withExtendedLifetime(listener) {} }
     var configuration = ClientConfiguration()
     configuration.connectSeconds = 1
-    let endpoint = Endpoint.tcp(host: "127.0.0.1", port: Int(UInt16(bigEndian: address.sin_port)))
+    let endpoint = Endpoint.tcp(host: "127.0.0.1", port: listener.port)
     let error = await #expect(throws: TransportError.self) {
       try await ClientConnection.connect(to: endpoint, configuration: configuration)
     }

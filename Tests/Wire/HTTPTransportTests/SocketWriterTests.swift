@@ -1,6 +1,7 @@
 import NIOCore
 import NIOPosix
 import Primitives
+import TestSupport
 import Testing
 
 @testable import HTTPTransport
@@ -13,7 +14,7 @@ struct SocketWriterTests {
   @Test("goes to the socket at once, through NIO while the socket is full, and in order")
   func order() async throws {
     let listener = try await Listener.start()
-    let client = PlainSocket(port: listener.port)
+    let client = try RawSocket(port: listener.port)
     let connection = try await listener.connection()
     #expect(try await connection.write(Bytes("at once;".utf8)) == 0)
     #expect(try await connection.write(Self.large) == 1)
@@ -30,7 +31,7 @@ struct SocketWriterTests {
   @Test("is released when the client disconnects, and touches no descriptor afterwards")
   func close() async throws {
     let listener = try await Listener.start()
-    var client: PlainSocket? = PlainSocket(port: listener.port)
+    var client: RawSocket? = try RawSocket(port: listener.port)
     let connection = try await listener.connection()
     #expect(try await connection.write(Self.large) == 1)
     #expect(client != nil)
@@ -38,7 +39,7 @@ struct SocketWriterTests {
     try await connection.channel.closeFuture.get()
     #expect(try await connection.pendingWrites() == 0)
     // This connection probably reuses the descriptor of the closed one.
-    let next = PlainSocket(port: listener.port)
+    let next = try RawSocket(port: listener.port)
     let second = try await listener.connection()
     #expect(try await connection.write(Bytes("to nobody".utf8)) == 0)
     #expect(try await second.write(Bytes("to the second".utf8)) == 0)
@@ -49,7 +50,7 @@ struct SocketWriterTests {
   @Test("that is pending holds no more memory than it has bytes")
   func memory() async throws {
     let listener = try await Listener.start()
-    let client = PlainSocket(port: listener.port)
+    let client = try RawSocket(port: listener.port)
     let connection = try await listener.connection()
     #expect(try await connection.write(Self.large) == 1)
     #expect(try await connection.isFreeAfterWriting())
@@ -58,20 +59,13 @@ struct SocketWriterTests {
     try await listener.stop()
   }
 
-  private func readAsync(_ socket: PlainSocket, count: Int) async throws -> Bytes {
-    let holder = SocketHolder(socket)
-    return await withCheckedContinuation { continuation in
+  private func readAsync(_ socket: RawSocket, count: Int) async throws -> Bytes {
+    await withCheckedContinuation { continuation in
       NIOThreadPool.singleton.submit { _ in
-        continuation.resume(returning: holder.socket.read(count: count))
+        continuation.resume(returning: socket.read(count: count))
       }
     }
   }
-}
-
-/// Passes a socket to the thread that reads it, while no other thread uses it.
-private final class SocketHolder: @unchecked Sendable {
-  let socket: PlainSocket
-  init(_ socket: PlainSocket) { self.socket = socket }
 }
 
 /// A listener that exposes the server side of its connections.

@@ -21,14 +21,14 @@ struct StalledClientMonitorTests {
 
   private static func start(
     _ server: HTTPServer, _ adjust: (inout ServerConfiguration) -> Void = { _ in }
-  ) async throws -> PlainSocket {
+  ) async throws -> RawSocket {
     var configuration = ServerConfiguration()
     configuration.http = LargeResponse()
     adjust(&configuration)
     let address = try await server.bind(
       to: .tcp(host: "127.0.0.1", port: 0), configuration: configuration)
     guard case .tcp(_, let port) = address else { fatalError("\(address) has no port") }
-    return PlainSocket(port: port)
+    return try RawSocket(port: port)
   }
 
   @Test(

@@ -63,8 +63,9 @@ struct AccessChecks {
         requests.append(query.review(of: requester, forWebhook: method == .webhook))
       }
     }
-    let responses = try await KeepAliveConnection.responses(to: requests, port: server.port)
-    for (place, reply) in zip(places, responses) {
+    let connection = try await HTTPConnection(port: server.port)
+    for (place, request) in zip(places, requests) {
+      let reply = try await request.send(over: connection)
       if place.method != .api {
         decisions[place.query][place.method] = reply.body.contains(#""allowed":true"#)
         // Each response has the API version of its request.

@@ -63,11 +63,8 @@ struct EncryptionAtRestTests {
     // A shutdown cancels the first full backup, and gives the last uploads only two seconds.
     let revision = try await cluster.currentRevision()
     try await waitUntil("revision \(revision) in the archive", seconds: 300) {
-      let page = try await HTTPResponse.fetch(
-        "/metrics", from: .tcp(host: "127.0.0.1", port: cluster.clientPorts[0]), seconds: 30)
-      let match = String(decoding: page.body, as: UTF8.self)
-        .firstMatch(of: /\nkeelson_archive_restorable_revision (\d+)/)
-      if match.flatMap({ Int64($0.1) }) ?? 0 >= revision { return true }
+      let archived = try await cluster.nodes[0].metric("keelson_archive_restorable_revision")
+      if archived ?? 0 >= Double(revision) { return true }
       try await Task.sleep(for: .milliseconds(300))
       return false
     }

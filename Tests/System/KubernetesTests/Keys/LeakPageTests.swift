@@ -61,9 +61,7 @@ struct LeakPageTests {
       + "--listen-kube-urls https://127.0.0.1:\(kubePort) --enable-bootstrap-token-auth"
     let member = try ChildProcess(try Programs.ours("keelson"), flags.words, in: path)
     defer { member.kill() }
-    try await waitUntil("the member: \(member.errors)", seconds: 60) {
-      member.errors.contains("ready to serve client requests")
-    }
+    try await member.waitUntilReady()
     try await shell(
       """
       cat pki/ca.crt data/kube/ca.crt > trusted.crt

@@ -59,14 +59,15 @@ struct ReplayedMember: Sendable {
   func call(
     _ method: String, _ path: String, headers: HTTPHeaders = [:], body: Bytes = [],
     as user: String = ""
-  ) async throws -> HTTPCall {
+  ) async throws -> HTTPConnection {
     var headers = headers
     if let token = Self.tokens[user], !headers.contains(name: "Authorization") {
       headers.add(name: "Authorization", value: "Bearer " + token)
     }
-    return try await HTTPCall(
-      method, path, headers: headers, body: body, port: port,
-      user == Self.certified ? certifiedContext : context)
+    let connection = try await HTTPConnection(
+      port: port, tls: user == Self.certified ? certifiedContext : context)
+    connection.send(method, path, headers: headers, body: body)
+    return connection
   }
 
   /// Waits for the last writes of a new member: each aggregated ClusterRole has the rules of all roles that it selects.
@@ -98,24 +99,14 @@ struct ReplayedMember: Sendable {
     }
   }
 
-  /// The response to an administrator's request.
-  struct Response {
-    var status: Int
-    var warnings: [String]
-    /// Null if the body is not JSON.
-    var object: Value
-  }
-
   /// Sends a document, and waits for the response.
   func response(
     to method: String, _ path: String, _ body: Value? = nil,
     contentType: String = "application/json"
-  ) async throws -> Response {
+  ) async throws -> APIResponse {
     let headers: HTTPHeaders = body == nil ? [:] : ["Content-Type": contentType]
     let response = try await call(method, path, headers: headers, body: body?.json ?? [])
       .wait(seconds: 30)
-    return Response(
-      status: response.status, warnings: response.headers["Warning"],
-      object: (try? Value(json: response.body)) ?? .null)
+    return APIResponse(response)
   }
 }

@@ -3,6 +3,7 @@ import KubernetesRecordings
 import NIOHTTP1
 import NIOSSL
 import Primitives
+import ProcessHarness
 import TestSupport
 
 import Documents
@@ -92,7 +93,7 @@ struct SessionReplay {
 
   // MARK: Requests
 
-  private func call(_ exchange: RecordedExchange) async throws -> HTTPCall {
+  private func call(_ exchange: RecordedExchange) async throws -> HTTPConnection {
     var headers = HTTPHeaders()
     for (name, value) in exchange.headers.sorted(by: { $0.key < $1.key })
     where name != "If-None-Match" {
@@ -159,8 +160,8 @@ struct SessionReplay {
 
   /// Makes the changes that a watch should report, and waits until it has reported them.
   private mutating func watched(
-    _ exchange: RecordedExchange, _ call: HTTPCall, _ plan: ReplayPlan
-  ) async throws -> HTTPCall.Response {
+    _ exchange: RecordedExchange, _ call: HTTPConnection, _ plan: ReplayPlan
+  ) async throws -> HTTPConnection.Response {
     _ = try await call.wait(seconds: 30) { $0.status != 0 }
     let events = exchange.line["events"]?.elements ?? []
     for (place, event) in events.enumerated() {

@@ -83,7 +83,7 @@ struct UpdateReplay {
   // MARK: Comparison
 
   private static func differences(
-    _ recording: Value, _ request: Value, _ response: ReplayedMember.Response
+    _ recording: Value, _ request: Value, _ response: APIResponse
   ) -> [ResponseDifference] {
     if let refused = recording["refused"] {
       return refusalDifferences(refused, response.object)

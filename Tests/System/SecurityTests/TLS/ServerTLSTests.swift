@@ -3,6 +3,7 @@ import Foundation
 import HTTPTransport
 import ProcessHarness
 import SwiftProtobuf
+import TestSupport
 import Testing
 
 /// What a member offers and accepts under TLS, tested with openssl as the client.
