@@ -33,12 +33,9 @@ class Client(Server):
     content: JSON = {}
 
     def send(self, method: str, path: str, body: Any = None, user: str = "") -> Response:
-        kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
-        headers = {"Authorization": f"Bearer {self.token}", "Content-Type": kind} | ({"Impersonate-User": user} if user else {})
-        self.connection.request(method, path, None if body is None else json.dumps(body).encode(), headers)
-        response = self.connection.getresponse()
-        self.content = json.loads(response.read())
-        warnings = [text for text in response.headers.get_all("Warning", []) if "PodSecurity" in text or ": privileged" in text]
+        response = self.connection.call(method, path, body, {"Impersonate-User": user} if user else {})
+        self.content = response.content
+        warnings = [text for text in response.warnings if "PodSecurity" in text or ": privileged" in text]
         return Response(response.status, self.content["message"] if response.status >= 400 else "", warnings)
 
     def must(self, method: str, path: str, body: Any = None) -> JSON:

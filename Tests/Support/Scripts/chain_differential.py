@@ -66,8 +66,9 @@ class Chain:
     def outcome(self, client: Server, path: str, body: JSON, verdicts: JSON = None, method: str = "POST") -> JSON:
         self.reviews, self.verdicts = {}, verdicts or {}
         response = client.call(method, path, body, "application/merge-patch+json" if method == "PATCH" else "application/json")
-        outcome = {"request": f"{client.token} {method} {path} {body} {verdicts}", "status": response.status, "reviews": self.reviews,
-                   "warnings": response.warnings, "message": response.body.get("message"), "spec": response.body.get("spec")}
+        outcome = {"request": f"{client.connection.token} {method} {path} {body} {verdicts}", "status": response.status,
+                   "reviews": self.reviews, "warnings": response.warnings,
+                   "message": response.body.get("message"), "spec": response.body.get("spec")}
         self.verdicts = {}
         return json.loads(VARYING.sub("", json.dumps(outcome)))
 

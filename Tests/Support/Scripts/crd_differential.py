@@ -4,19 +4,18 @@ Usage: KUBECONFIG=FILE crd_differential.py KUBECONFIG_OF_THE_APISERVER SEED CRDS
 """
 
 import collections
-import http.client
 import json
 import math
 import os
 import random
 import re
-import ssl
 import sys
 import time
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from crd_cases import JSON, RULES, array, crd, expression, expression_schema, mutated_crd, struct, valid_crd
+from http_client import Connection
 
 PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 RULE_COST_LIMIT = 10_000_000
@@ -43,23 +42,17 @@ def comparable(cause: JSON) -> tuple[str, str, str]:
 class Server:
     def __init__(self, kubeconfig: str) -> None:
         text = Path(kubeconfig).read_text()
-        self.token = re.findall(r'token"?: "?([\w-]+)', text)[0]
-        context = ssl.create_default_context()
-        context.check_hostname = False
-        context.verify_mode = ssl.CERT_NONE
-        port = int(re.findall(r'https://[^\s"]+:(\d+)', text)[0])
-        self.connection = http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=100)
+        token, port = re.findall(r'token"?: "?([\w-]+)', text)[0], re.findall(r'https://[^\s"]+:(\d+)', text)[0]
+        self.connection = Connection(f"https://127.0.0.1:{port}", token)
 
     def call(self, method: str, path: str, body: Any = None) -> tuple[Verdict, JSON]:
         kind = "application/json-patch+json" if method == "PATCH" else "application/json"
-        headers = {"Authorization": f"Bearer {self.token}", "Content-Type": kind}
-        self.connection.request(method, PATH + path, None if body is None else json.dumps(body).encode(), headers)
-        response = self.connection.getresponse()
-        content = json.loads(response.read())
+        response = self.connection.call(method, PATH + path, body, {"Content-Type": kind})
+        content = response.content
         causes = {comparable(cause) for cause in content.get("details", {}).get("causes", [])}
         # Only later versions of kube-apiserver, and the member, add this cause to that of a mistyped number.
         causes = {cause for cause in causes if "Checked value must be" not in cause[2]}
-        return Verdict(response.status, causes, set(response.headers.get_all("Warning") or [])), content
+        return Verdict(response.status, causes, set(response.warnings)), content
 
     def establish(self, definition: JSON) -> None:
         """Creates a CRD, which the other server may already have created in a shared store."""

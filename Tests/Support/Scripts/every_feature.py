@@ -12,7 +12,6 @@ As a program it only restores the members, prints their flags as a line of JSON,
 import argparse
 import base64
 import contextlib
-import http.client
 import http.server
 import json
 import os
@@ -27,6 +26,8 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any, Self, TypeVar
+
+import http_client
 
 ROOT_USER = "root:secret"
 NAME = "allow-everything"
@@ -186,18 +187,9 @@ class Member:
     def call(self, method: str, path: str, body: JSON | None = None) -> Any:
         """Sends an administrator's request to the Kubernetes API, which must succeed."""
         token = re.findall(r"token: (\S+)", self.kubeconfig.read_text())[0]
-        media_type = "application/merge-patch+json" if method == "PATCH" else "application/json"
-        context = ssl.create_default_context(cafile=self.ca_file)
-        connection = http.client.HTTPSConnection(self.url.removeprefix("https://"), context=context, timeout=TIMEOUT_SECONDS)
-        try:
-            headers = {"Authorization": f"Bearer {token}", "Content-Type": media_type}
-            connection.request(method, path, None if body is None else json.dumps(body), headers)
-            response = connection.getresponse()
-            content = response.read()
-        finally:
-            connection.close()
-        assert response.status < 300, f"{method} {path}: {response.status} {content!r}"
-        return json.loads(content)
+        response = http_client.request(self.url, method, path, body, token=token, tls=http_client.tls_context(self.ca_file))
+        assert response.status < 300, f"{method} {path}: {response.status} {response.content!r}"
+        return response.content
 
 
 class Cluster:

@@ -4,12 +4,12 @@ import datetime
 import http.client
 import json
 import re
-import ssl
 import time
 from collections.abc import Iterator
 from typing import NamedTuple
 
 from kind_requests import JSON
+from http_client import Connection
 
 # A kube-apiserver's own controllers write the status of these kinds, at a time of their choice.
 CONTROLLED_KINDS = ("APIService", "CustomResourceDefinition", "FlowSchema")
@@ -45,25 +45,18 @@ def canonical(body: JSON) -> bytes:
 
 class Server:
     def __init__(self, port: int, token: str) -> None:
-        context = ssl.create_default_context()
-        context.check_hostname = False
-        context.verify_mode = ssl.CERT_NONE
-        self.connection = http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=100)
-        self.token = token
+        self.port, self.connection = port, Connection(f"https://127.0.0.1:{port}", token)
 
     def call(self, method: str, path: str, body: JSON = None, media_type: str = "application/json", accept: str = "application/json") -> Response:
-        headers = {"Authorization": f"Bearer {self.token}", "Content-Type": media_type, "Accept": accept}
+        data = body if body is None or isinstance(body, bytes) else canonical(body)
         try:
-            self.connection.request(method, path, body if body is None or isinstance(body, bytes) else canonical(body), headers)
-            response = self.connection.getresponse()
-            content = response.read()
+            response = self.connection.call(method, path, data, {"Content-Type": media_type, "Accept": accept})
         except http.client.RemoteDisconnected:
             # kube-apiserver closes the connection if a handler panics.
             self.connection.close()
             return Response(500, {"message": PANIC}, [])
-        is_json = "json" in response.headers.get("Content-Type", "")
-        warnings = sorted(response.headers.get_all("Warning") or [])
-        return Response(response.status, json.loads(content) if is_json else {"message": content.decode()}, warnings)
+        content = {"message": response.content} if isinstance(response.content, str) else response.content
+        return Response(response.status, content, sorted(response.warnings))
 
 
 def differing_leaves(left: JSON, right: JSON, path: str = "") -> Iterator[tuple[str, JSON, JSON]]:

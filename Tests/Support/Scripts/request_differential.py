@@ -135,7 +135,7 @@ def authorizer_in_policy(server: Server) -> JSON:
     }
     created(server, group + "/validatingadmissionpolicies", {"metadata": {"name": "a"}, "spec": spec})
     created(server, group + "/validatingadmissionpolicybindings", {"metadata": {"name": "a"}, "spec": {"policyName": "a", "validationActions": ["Deny"]}})
-    user = Server(server.connection.port, "plain")
+    user = Server(server.port, "plain")
 
     def outcome(client: Server, index: int) -> tuple[int, bool]:
         response = client.call("POST", NAMESPACE + "/configmaps?dryRun=All", {"metadata": {"name": f"check-{index}"}})

@@ -7,7 +7,6 @@ import os
 import re
 import subprocess
 import unittest
-import urllib.request
 from pathlib import Path
 from typing import Any
 
@@ -41,14 +40,12 @@ class Reports(Case):
         return result.stdout + result.stderr
 
     def metric(self, name: str) -> float:
-        with urllib.request.urlopen(self.member.endpoint + "/metrics") as response:
-            return float(re.findall(rf"\nkeelson_archive_{name} (\S+)", response.read().decode())[0])
+        return float(re.findall(rf"\nkeelson_archive_{name} (\S+)", self.member.etcd("/metrics").content)[0])
 
     def archive(self, value: bytes = b"") -> int:
         """Writes a key, waits until the archive has it, and returns the revision."""
-        body = json.dumps({"key": "aw==", "value": base64.b64encode(value).decode()}).encode()
-        with urllib.request.urlopen(self.member.endpoint + "/v3/kv/put", body) as response:
-            revision = int(json.load(response)["header"]["revision"])
+        response = self.member.etcd("/v3/kv/put", {"key": "aw==", "value": base64.b64encode(value).decode()})
+        revision = int(response.content["header"]["revision"])
         until(lambda: self.metric("restorable_revision") >= revision, "the upload")
         return revision
 

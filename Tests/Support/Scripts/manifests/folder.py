@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 from harness import MAPS, Case, Member, until
-from support import APPLY, config_map, control, leader_of, start_cluster, text
+from support import APPLY, config_map, control, leader_of, start_members, text
 
 
 def publish(folder, **files):
@@ -62,7 +62,7 @@ class Folder(Case):
         folders = [self.folder / f"manifests{index}" for index in range(3)]
         for folder in folders:
             publish(folder, a=[config_map("a", k="old")])
-        members = start_cluster(self, lambda index: [f"--manifests-dir={folders[index]}", "--manifests-interval=1s"])
+        members = start_members(self, lambda index: [f"--manifests-dir={folders[index]}", "--manifests-interval=1s"])
         votes = ["get", "/keelson/kubernetes/manifests/", "--prefix", f"--endpoints={members[0].endpoint}"]
         wait(lambda: len(re.findall(r'\n{"digest":"\S{44}","format":1}', control(*votes))) == 3, "all members to vote")
         wait(lambda: value(members[0], "a") == "old", "the first version")

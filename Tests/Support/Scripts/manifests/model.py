@@ -13,8 +13,8 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
 
-from harness import PROGRAMS, TIMEOUT_SECONDS, Case, Member, run, until
-from support import APPLY, ORDERS, apply, collection, config_map, control, is_leader, leader_of, manifest, must_apply, start_cluster, text
+from harness import PROGRAMS, Case, Member, run, until
+from support import APPLY, ORDERS, apply, collection, config_map, control, is_leader, leader_of, manifest, must_apply, start_members, text
 
 KINDS = ["ConfigMap", "Order"]
 SLOTS = [(kind, namespace, f"o{number}") for kind in KINDS for namespace in ("default", "team") for number in range(5)]
@@ -44,11 +44,8 @@ def read(member):
 
 def watch(member, revision, count):
     """Returns the first events of ConfigMaps after a revision, up to that of the ConfigMap `end`."""
-    connection = http.client.HTTPSConnection(member.host, member.port, context=member.tls, timeout=TIMEOUT_SECONDS)
-    with contextlib.closing(connection):
-        path = f"{collection('ConfigMap')}?watch=1&resourceVersion={revision}"
-        connection.request("GET", path, headers={"Authorization": f"Bearer {member.token}"})
-        response, events = connection.getresponse(), []
+    with contextlib.closing(member.connect()) as connection:
+        response, events = connection.stream("GET", f"{collection('ConfigMap')}?watch=1&resourceVersion={revision}"), []
         while len(events) < count and not is_complete(events):
             events.append(json.loads(response.readline()))
         return events
@@ -62,7 +59,7 @@ class Model(Case):
     def setUp(self):
         super().setUp()
         self.rng = random.Random(os.environ["SEED"])
-        self.members = start_cluster(self)
+        self.members = start_members(self)
         self.versions, self.seen, self.counts = [], [], Counter()
         self.is_done = threading.Event()
 
@@ -191,7 +188,7 @@ class Restores(Case):
 class Limits(Case):
     def test_sizes(self):
         # The members share their processors, and each copies and syncs an entry of 50 MB.
-        members = start_cluster(self, lambda _index: ["--election-timeout=8000"])
+        members = start_members(self, lambda _index: ["--election-timeout=8000"])
         follower = next(member for member in members if not is_leader(member))
         for letter in "ab":
             objects = [config_map(f"m{number}", k=letter * 8400) for number in range(2000)]

@@ -5,7 +5,7 @@ import os
 import subprocess
 
 from every_feature import CLIENT_TIMEOUTS, ELECTION_FLAG
-from harness import PROGRAMS, TIMEOUT_SECONDS, Member, until
+from harness import PROGRAMS, TIMEOUT_SECONDS, Member, start_cluster, until
 
 APPLY = "/apis/keelson.dev/v1/apply"
 RBAC_GROUP = "rbac.authorization.k8s.io"
@@ -64,15 +64,8 @@ def control(*words, stdin="", code=0, env=os.environ, **options):
     return result.stdout
 
 
-def start_cluster(case, flags_of=lambda _index: []):
-    members = [Member(case, ELECTION_FLAG, *flags_of(index), name=f"m{index}") for index in range(3)]
-    peers = ",".join(f"m{index}={member.peer}" for index, member in enumerate(members))
-    for member in members:
-        member.flags += [f"--initial-cluster={peers}", f"--initial-advertise-peer-urls={member.peer}"]
-        member.launch()
-    for member in members:
-        member.wait()
-    return members
+def start_members(case, flags_of=lambda _index: []):
+    return start_cluster([Member(case, ELECTION_FLAG, *flags_of(index), name=f"m{index}") for index in range(3)])
 
 
 def is_leader(member):

@@ -1,13 +1,12 @@
 """A headless Chromium, driven through W3C WebDriver. It connects only to loopback."""
 
 import base64
-import http.client
-import json
 import re
 from pathlib import Path
 from typing import Any
 
-from harness import PORTS, PROGRAMS, TIMEOUT_SECONDS, Case, Process, until
+from harness import PORTS, PROGRAMS, Case, Process, until
+from http_client import request
 
 
 def start_console(case: Case, kubeconfig: Path) -> tuple[Process, str]:
@@ -38,13 +37,9 @@ class Browser:
         case.addCleanup(self.call, "", "DELETE")
 
     def call(self, path: str, method: str = "POST", **body: object) -> Any:
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=TIMEOUT_SECONDS)
-        connection.request(method, f"/session{self.session}{path}", json.dumps(body) if method == "POST" else None)
-        response = connection.getresponse()
-        value = json.load(response)["value"]
-        connection.close()
-        assert response.status == 200, value
-        return value
+        response = request(f"http://127.0.0.1:{self.port}", method, f"/session{self.session}{path}", body if method == "POST" else None)
+        assert response.status == 200, response.content
+        return response.content["value"]
 
     def open(self, url: str) -> None:
         self.call("/url", url=url)

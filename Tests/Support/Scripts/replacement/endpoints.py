@@ -2,7 +2,7 @@
 
 import unittest
 
-from harness import Case, Client, Member, must_run, until
+from harness import Case, Client, Member, must_run, start_cluster, until
 
 ADDRESSES = ["192.0.2.10", "192.0.2.11", "192.0.2.12"]
 
@@ -38,13 +38,9 @@ class Endpoints(Case):
         wait_for(verifying, [ADDRESSES[2]])
 
     def start_cluster(self, *flags: str) -> list[Member]:
-        members = [Member(self, name=f"m{index}", port=6443, host=address) for index, address in enumerate(ADDRESSES)]
-        cluster = ",".join(f"m{index}={member.peer}" for index, member in enumerate(members))
-        for member, address in zip(members, ADDRESSES, strict=True):
+        members = [Member(self, *flags, name=f"m{index}", port=6443, host=address) for index, address in enumerate(ADDRESSES)]
+        for member, address in zip(start_cluster(members), ADDRESSES, strict=True):
             member.host = address
-            member.launch(f"--initial-cluster={cluster}", *flags)
-        for member in members:
-            member.wait()
         wait_for(members[0], ADDRESSES)
         return members
 

@@ -4,7 +4,6 @@ The environment names the folder of our programs (PROGRAMS), that of the peers (
 """
 
 import base64
-import http.client
 import itertools
 import json
 import os
@@ -18,6 +17,8 @@ import unittest
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypeVar
+
+from http_client import Connection, Response, request, tls_context
 
 PROGRAMS = Path(os.environ["PROGRAMS"])
 PEERS = Path(os.environ["PEERS"])
@@ -93,32 +94,24 @@ class Client:
 
     def __init__(self, port: int, token: str = "", pair: Pair | None = None, ca: Path | None = None) -> None:
         self.host, self.port, self.token = "127.0.0.1", port, token
-        self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        self.tls = tls_context(ca)
         # Each request has its own handshake, and this curve is fast also in an unoptimised member.
         self.tls.set_ecdh_curve("prime256v1")
-        if ca:
-            self.tls.load_verify_locations(ca)
-        else:
-            self.tls.check_hostname, self.tls.verify_mode = False, ssl.CERT_NONE
         if pair:
             self.tls.load_cert_chain(pair.certificate, pair.key)
+
+    @property
+    def url(self) -> str:
+        return f"https://{self.host}:{self.port}"
+
+    def connect(self) -> Connection:
+        return Connection(self.url, self.token, self.tls)
 
     def call(
         self, method: str, path: str, body: object = None, headers: Mapping[str, str] | None = None,
     ) -> tuple[int, Any]:
         """Returns the status and the body, which is decoded if it is JSON."""
-        fields = {"Content-Type": "application/merge-patch+json" if method == "PATCH" else "application/json"}
-        if self.token:
-            fields["Authorization"] = f"Bearer {self.token}"
-        connection = http.client.HTTPSConnection(self.host, self.port, context=self.tls, timeout=TIMEOUT_SECONDS)
-        try:
-            text = body if body is None or isinstance(body, str) else json.dumps(body)
-            connection.request(method, path, text, {**fields, **(headers or {})})
-            response = connection.getresponse()
-            content = response.read().decode()
-        finally:
-            connection.close()
-        return response.status, json.loads(content) if "json" in response.getheader("Content-Type", "") else content
+        return request(self.url, method, path, body, headers, self.token, self.tls)[:2]
 
     def status(self, path: str, method: str = "GET", body: object = None) -> int:
         return self.call(method, path, body)[0]
@@ -193,16 +186,7 @@ class Case(unittest.TestCase):
         process = self.start(
             program, "--listen-peer-urls=http://localhost:0", f"--advertise-client-urls={url}", f"--listen-client-urls={url}",
             "--unsafe-no-fsync=true", f"--data-dir={self.folder}/etcd-{url[-5:]}", *flags)
-
-        def is_healthy() -> bool:
-            connection = http.client.HTTPConnection(url.removeprefix("http://"), timeout=TIMEOUT_SECONDS)
-            try:
-                connection.request("GET", "/health")
-                return connection.getresponse().status == 200
-            finally:
-                connection.close()
-
-        process.wait_until(is_healthy, interval=0.002)
+        process.wait_until(lambda: request(url, "GET", "/health").status == 200, interval=0.002)
         return process, url
 
 
@@ -211,7 +195,7 @@ class Member(Client):
 
     def __init__(self, case: Case, *flags: str, name: str = "m", port: int = 0, host: str = "127.0.0.1") -> None:
         super().__init__(port or next(PORTS))
-        self.case, self.data = case, case.folder / name
+        self.case, self.name, self.data = case, name, case.folder / name
         self.endpoint, self.peer = f"http://127.0.0.1:{next(PORTS)}", f"http://127.0.0.1:{next(PORTS)}"
         self.kubeconfig = self.data / "kube/admin.kubeconfig"
         self.wrapper: list[str] = []
@@ -234,6 +218,21 @@ class Member(Client):
     def restart(self, *flags: str) -> None:
         self.process.stop()
         self.start(*flags)
+
+    def etcd(self, path: str, body: object = None, headers: Mapping[str, str] | None = None) -> Response:
+        """Gets a page from the port of the etcd API, or posts a body to its JSON gateway."""
+        return request(self.endpoint, "GET" if body is None else "POST", path, body, headers)
+
+
+def start_cluster(members: list[Member]) -> list[Member]:
+    """Starts members as one new cluster, and waits until all serve."""
+    peers = ",".join(f"{member.name}={member.peer}" for member in members)
+    for member in members:
+        member.flags += [f"--initial-cluster={peers}", f"--initial-advertise-peer-urls={member.peer}"]
+        member.launch()
+    for member in members:
+        member.wait()
+    return members
 
 
 def kubeconfig(path: Path, port: int, ca: Path, pair: Pair) -> Path:

@@ -1,30 +1,19 @@
 """What members report and do while their Kubernetes API does not serve, and while they shut down."""
 
 import base64
-import http.client
 import json
 import re
 import time
 import unittest
 from pathlib import Path
 
-from harness import MAPS, PROGRAMS, TIMEOUT_SECONDS, Case, Member, must_run, named, until
+from harness import MAPS, PROGRAMS, TIMEOUT_SECONDS, Case, Member, must_run, named, start_cluster, until
 
 BOTH_READY = "/readyz?include=kubernetes"
 
 
-def page(member: Member, path: str) -> tuple[int, str]:
-    connection = http.client.HTTPConnection(member.endpoint.removeprefix("http://"), timeout=TIMEOUT_SECONDS)
-    try:
-        connection.request("GET", path)
-        response = connection.getresponse()
-        return response.status, response.read().decode()
-    finally:
-        connection.close()
-
-
 def problems(member: Member) -> list[str]:
-    return re.findall(r'keelson_problem{problem="(\w+)"} 1', page(member, "/metrics")[1])
+    return re.findall(r'keelson_problem{problem="(\w+)"} 1', member.etcd("/metrics").content)
 
 
 def write_key(path: Path, name: str) -> str:
@@ -41,7 +30,7 @@ class Problems(Case):
         keys = self.folder / "keys"
         member = Member(self, write_key(keys, "original")).start()
         self.assertEqual(problems(member), [])
-        self.assertIn("[+]kubernetes ok", page(member, BOTH_READY + "&verbose")[1])
+        self.assertIn("[+]kubernetes ok", member.etcd(BOTH_READY + "&verbose").content)
         member.process.stop()
         write_key(keys, "other")
         member.start()
@@ -49,47 +38,42 @@ class Problems(Case):
         expected = ["kubernetes_unavailable", "key_mismatch", "controllers_stalled"]
         until(lambda: all(name in member.process.log.read_text() for name in expected), "the log")
         self.assertEqual(problems(member), expected)
-        recent = page(member, "/metrics/recent")[1]
-        self.assertEqual([problem["name"] for problem in json.loads(recent)["problems"]], expected)
-        status, checks = page(member, BOTH_READY)
+        recent = member.etcd("/metrics/recent").content
+        self.assertEqual([problem["name"] for problem in recent["problems"]], expected)
+        status, checks, _ = member.etcd(BOTH_READY)
         self.assertEqual(status, 503)
         self.assertIn("[-]kubernetes failed", checks)
         for path in ("/livez", "/health", "/readyz"):
-            self.assertEqual(page(member, path)[0], 200, path)
+            self.assertEqual(member.etcd(path).status, 200, path)
 
         # Key names are not for clients without credentials.
         self.assertIn("original", member.process.log.read_text())
-        self.assertNotIn("original", recent + checks)
+        self.assertNotIn("original", json.dumps(recent) + checks)
 
         write_key(keys, "original")
         until(lambda: not problems(member), "the recovery")
-        self.assertEqual(page(member, BOTH_READY)[0], 200)
+        self.assertEqual(member.etcd(BOTH_READY).status, 200)
         self.assertEqual(member.status(MAPS), 200)
 
     def test_leader_without_keys_hands_over(self) -> None:
-        members = [Member(self, name=f"m{index}") for index in range(3)]
-        cluster = ",".join(f"m{index}={member.peer}" for index, member in enumerate(members))
-        for member in members:
-            member.launch(f"--initial-cluster={cluster}")
-        for member in members:
-            member.wait()
+        members = start_cluster([Member(self, name=f"m{index}") for index in range(3)])
 
         # The restart moves the leadership to the others, which then lack the key.
         able, *others = members
         able.restart(write_key(self.folder / "keys", "original"))
-        until(lambda: all(page(member, "/readyz/kubernetes")[0] == 503 for member in others), "the mismatch")
-        until(lambda: "etcd_server_is_leader 1" in page(able, "/metrics")[1], "the transfer", interval=0.5)
+        until(lambda: all(member.etcd("/readyz/kubernetes").status == 503 for member in others), "the mismatch")
+        until(lambda: "etcd_server_is_leader 1" in able.etcd("/metrics").content, "the transfer", interval=0.5)
         able.create("/api/v1/namespaces", named("shop"))
         until(lambda: able.status("/api/v1/namespaces/shop/serviceaccounts/default") == 200, "the controllers")
         for member in members:
-            self.assertEqual(page(member, "/readyz")[0], 200, "the etcd API stays ready")
+            self.assertEqual(member.etcd("/readyz").status, 200, "the etcd API stays ready")
 
     def test_member_serves_during_the_shutdown_delay(self) -> None:
         member = Member(self).start("--shutdown-delay-duration=1h")
         member.process.child.terminate()
-        until(lambda: "[-]shutdown failed" in page(member, "/readyz")[1], "the probe")
+        until(lambda: "[-]shutdown failed" in member.etcd("/readyz").content, "the probe")
         self.assertIn("[-]shutdown failed", member.call("GET", "/readyz")[1])
-        self.assertEqual((page(member, "/livez")[0], member.status("/livez")), (200, 200))
+        self.assertEqual((member.etcd("/livez").status, member.status("/livez")), (200, 200))
         member.create(MAPS, named("late"))
         must_run(PROGRAMS / "keelsonctl", "--endpoints", member.endpoint, "put", "late", "yes")
         self.assertEqual(member.process.stop(), 1, "a second signal ends the delay")
@@ -97,20 +81,19 @@ class Problems(Case):
     def test_open_request_completes_after_the_delay(self) -> None:
         member = Member(self).start("--shutdown-delay-duration=1s")
         body = json.dumps(named("last")).encode()
-        connection = http.client.HTTPSConnection(member.host, member.port, context=member.tls, timeout=TIMEOUT_SECONDS)
+        connection = member.connect()
         self.addCleanup(connection.close)
-        headers = {"Authorization": f"Bearer {member.token}", "Content-Type": "application/json", "Content-Length": str(len(body))}
-        connection.request("POST", MAPS, body[:1], headers)
+        connection.send("POST", MAPS, body[:1], {"Content-Length": str(len(body))})
 
         start = time.monotonic()
         member.process.child.terminate()
         with self.assertRaises(OSError):
             while time.monotonic() < start + TIMEOUT_SECONDS:
-                page(member, "/livez")
+                member.etcd("/livez")
                 time.sleep(0.02)
         self.assertGreaterEqual(time.monotonic() - start, 1)
-        connection.send(body[1:])
-        self.assertEqual(connection.getresponse().status, 201)
+        connection.socket.send(body[1:])
+        self.assertEqual(connection.socket.getresponse().status, 201)
         connection.close()
         self.assertEqual(member.process.child.wait(TIMEOUT_SECONDS), 0)
 

@@ -4,11 +4,11 @@ A mock plays the kubelet: it requests a pod's token with the node's credentials,
 """
 
 import base64
-import http.client
 import json
 import unittest
 
 from harness import Case, Client, Pair, must_run, named, pod, until
+from http_client import Connection
 from mock_server import MockServer
 from support import GROUP, Cluster, binding, core, manifest, rbac, rule
 
@@ -127,11 +127,10 @@ class Escalation(Case):
         yield self.output_of_exec("debugger")
 
     def output_of_exec(self, token):
-        connection = http.client.HTTPSConnection("127.0.0.1", self.cluster.port, context=self.cluster.tls, timeout=60)
+        connection = Connection(self.cluster.url, token, self.cluster.tls)
         self.addCleanup(connection.close)
-        headers = {"Authorization": f"Bearer {token}", "Connection": "Upgrade", "Upgrade": "SPDY/3.1"}
-        connection.request("POST", core("pods/resident/exec?command=cat&stdout=true", "ops"), headers=headers)
-        response = connection.getresponse()
+        headers = {"Connection": "Upgrade", "Upgrade": "SPDY/3.1"}
+        response = connection.stream("POST", core("pods/resident/exec?command=cat&stdout=true", "ops"), headers=headers)
         self.assertEqual(response.status, 101)
         return json.loads(response.fp.readline())
 

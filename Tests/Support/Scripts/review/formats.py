@@ -4,7 +4,6 @@ It has the writes of `kube user carol --group devs`, and then those of one versi
 The clock stood at 2090, so the certificate is dated after any revocation. Nobody has its key.
 """
 
-import http.client
 import json
 import unittest
 from pathlib import Path
@@ -17,12 +16,10 @@ class Formats(Case):
     def test_format_1(self):
         # Other controllers would write between the records of the batch.
         cluster = Cluster(self, "--kube-controllers=namespace")
-        connection = http.client.HTTPConnection(cluster.endpoint.removeprefix("http://"), timeout=60)
-        self.addCleanup(connection.close)
         *others, index = json.loads(Path(__file__).with_name("records-1.json").read_text())
         for records in [others, [index]]:
-            connection.request("POST", "/v3/kv/txn", json.dumps({"success": [{"request_put": each} for each in records]}))
-            revision = int(json.load(connection.getresponse())["header"]["revision"])
+            response = cluster.etcd("/v3/kv/txn", {"success": [{"request_put": each} for each in records]})
+            revision = int(response.content["header"]["revision"])
 
         entry = cluster.get(f"/apis/keelson.dev/v1/history?namespace=default&resource=configmaps&before={revision + 1}")["items"][0]
         self.assertEqual((entry["applySet"]["name"], entry["applySet"]["version"]), ("shop", 1))

@@ -1,12 +1,12 @@
 """The routes for history, search and health, and the guards of `keelsonctl ui`."""
 
 import base64
-import http.client
 import json
 import re
 import unittest
 
 from harness import PROGRAMS, Case, encryption, named, pod, until
+from http_client import request
 from support import Cluster, core, manifest, rule
 
 HISTORY, SEARCH = "/apis/keelson.dev/v1/history?", "/apis/keelson.dev/v1/search?"
@@ -109,14 +109,11 @@ class History(Case):
         host, token = until(lambda: re.search(r"http://(127.0.0.1:\d+)/#token=(\w+)\n", console.log.read_text()), "the URL").groups()
 
         def call(path, method="GET", **headers):
-            connection = http.client.HTTPConnection(host, timeout=60)
-            self.addCleanup(connection.close)
-            connection.request(method, path, headers={"Authorization": f"Bearer {token}", **headers})
-            return connection.getresponse()
+            return request(f"http://{host}", method, path, headers=headers, token=token)
 
         secret = "/api/object?apiVersion=v1&plural=secrets&namespace=default&name=db"
-        self.assert_masked(json.load(call(secret)))
-        self.assertIn("default-src 'none'", call("/").getheader("Content-Security-Policy"))
+        self.assert_masked(call(secret).content)
+        self.assertIn("default-src 'none'", call("/").headers["Content-Security-Policy"])
         self.assertEqual(call(secret, Authorization="Bearer wrong").status, 401)
         self.assertEqual(call(secret, Host="rebound.test").status, 403)
         self.assertEqual(call(secret, Origin="http://127.0.0.1:1").status, 403)

@@ -2,8 +2,6 @@
 
 import base64
 import collections
-import http.client
-import json
 import os
 import random
 import unittest
@@ -45,13 +43,9 @@ def random_key():
 
 class WhoCan(Case):
     def etcd(self, token, path, **body):
-        connection = http.client.HTTPConnection(self.cluster.endpoint.removeprefix("http://"), timeout=60)
-        connection.request("POST", f"/v3/{path}", json.dumps(body), {"Authorization": token} if token else {})
-        response = connection.getresponse()
-        content = json.load(response)
-        connection.close()
-        self.assertIn(response.status, (200, 403) if path.startswith("kv/") else (200,), content)
-        return content if response.status == 200 else None
+        status, content, _ = self.cluster.etcd(f"/v3/{path}", body, {"Authorization": token} if token else {})
+        self.assertIn(status, (200, 403) if path.startswith("kv/") else (200,), content)
+        return content if status == 200 else None
 
     def log_in(self, name):
         return self.etcd("", "auth/authenticate", name=name, password="secret")["token"]
