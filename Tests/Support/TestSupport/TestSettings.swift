@@ -36,6 +36,19 @@ public enum TestSettings {
     variable("KEELSON_TEST_DATA").map { $0 + "/" + name }
   }
 
+  /// The Python tests that `FILTER` has selected, as `SCRIPT:Class.test_name`; nil if it selects Swift tests.
+  private static let pythonTests = variable("KEELSON_TEST_PYTHON")?.split(separator: " ")
+
+  /// Whether `FILTER` has selected Python tests.
+  public static var selectsPythonTests: Bool { pythonTests != nil }
+
+  /// Returns the arguments of `unittest` that limit a script to the tests that `FILTER` has selected in it.
+  public static func pythonSelection(in script: String) -> [String] {
+    (pythonTests ?? []).filter { $0.hasPrefix(script + ":") }.flatMap {
+      ["-k", "*." + $0.dropFirst(script.count + 1)]
+    }
+  }
+
   /// Why a test that needs external data is skipped.
   public static let dataReason = "KEELSON_TEST_DATA names no folder of external test data"
 }

@@ -137,9 +137,12 @@ final class KubernetesCluster: Sendable {
   func python(_ script: String, _ words: [String] = [], seconds: Double = 600) async throws
     -> Finished
   {
-    try await run(
-      try Programs.peer("python/bin/python3"), [Self.scripts + script] + words,
+    let selection = TestSettings.pythonSelection(in: Self.scripts + script)
+    let outcome = try await run(
+      try Programs.peer("python/bin/python3"), [Self.scripts + script] + words + selection,
       environment: environment(0), seconds: seconds)
+    if !selection.isEmpty { print(outcome.errors) }
+    return outcome
   }
 
   private static let scripts = Programs.packageRoot + "/Tests/Support/Scripts/"

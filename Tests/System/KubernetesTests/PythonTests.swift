@@ -1,5 +1,6 @@
 import Foundation
 import ProcessHarness
+import TestSupport
 import Testing
 
 /// Runs a script below `Tests/Support/Scripts` that uses `replacement/harness.py`.
@@ -9,7 +10,9 @@ func runPythonTests(
 ) async throws {
   let python = try Programs.peer("python/bin/python3")
   let scripts = Programs.packageRoot + "/Tests/Support/Scripts"
-  let command = wrapper + [python, "\(scripts)/\(name).py"] + arguments
+  let selection = TestSettings.pythonSelection(in: "\(scripts)/\(name).py")
+  if TestSettings.selectsPythonTests, selection.isEmpty { return }
+  let command = wrapper + [python, "\(scripts)/\(name).py"] + arguments + selection
   let folder = try TemporaryDirectory()
   let common = [
     "PROGRAMS": URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent().path,
@@ -21,6 +24,7 @@ func runPythonTests(
   let outcome = try await run(
     command[0], Array(command.dropFirst()), environment: common.merging(environment) { $1 },
     seconds: 420)
+  if !selection.isEmpty { print(outcome.errors) }
   #expect(outcome.code == 0, "\(outcome.output)\(outcome.errors)\(replay)")
   withExtendedLifetime(folder) {}
 }
