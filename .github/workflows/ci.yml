@@ -14,6 +14,10 @@ concurrency:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: [quick, release]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
@@ -30,4 +34,12 @@ jobs:
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      # Build folders are left out: a checkout gives every source a new time, so all would be compiled again.
+      - name: Cache the peers and the Swift packages
+        uses: actions/cache@v4
+        with:
+          path: |
+            .peers
+            ~/.cache/org.swift.swiftpm
+          key: downloads-${{ hashFiles('scripts/install-host-packages', 'Package.swift') }}
+      - run: .ci/run ${{ matrix.tier }}
