@@ -388,9 +388,31 @@ let package = Package(
         "Controllers", "APIMachinery", "Admission", "Registry", "Requests", "Storage",
         .product(name: "Logging", package: "swift-log"),
       ], settings: unoptimized),
+    module(
+      "Programs/CommandRuntime",
+      ["Primitives", "Descriptors", "KeelsonClient", "KubernetesConnection"], settings: unoptimized),
+    module(
+      "Programs/StoreMigration",
+      [
+        "Primitives", "Authorization", "Controllers", "Encryption", "KeelsonClient",
+        "CommandRuntime",
+      ], settings: unoptimized),
+    module(
+      "Programs/CARotation",
+      [
+        "Primitives", "Certificates", "Documents", "APIMachinery", "Serialization", "Authorization",
+        "CommandRuntime",
+      ], settings: unoptimized),
+    module(
+      "Programs/PodBootstrap",
+      [
+        "Primitives", "Descriptors", "Environment", "LinuxEnvironment", "Processes", "Storage",
+        "Documents", "KeelsonClient", "KubernetesConnection", "CommandRuntime",
+      ], settings: unoptimized),
     program(
       "Programs/keelsonctl",
       [
+        "CommandRuntime", "StoreMigration", "CARotation", "PodBootstrap",
         "AccessReview", "Access", "CConsole", "KubernetesConnection", "Processes", "URLs",
         "ReplicaCore",
         "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member",
@@ -562,7 +584,7 @@ let package = Package(
       "Programs/keelsonctl",
       [
         "keelsonctl", "KeelsonClient", "TestPeers", "ProcessHarness", "EtcdProtocol", "Primitives",
-        "ServiceRecords",
+        "ServiceRecords", "PodBootstrap",
         protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], exclude: ["Tables"]),

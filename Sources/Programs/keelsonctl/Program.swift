@@ -1,5 +1,6 @@
+// Every command needs failures and output.
+@_exported public import CommandRuntime
 internal import ArgumentParser
-internal import Descriptors
 internal import Glibc
 internal import Primitives
 
@@ -62,24 +63,6 @@ enum Program {
       let failure = Failure(error)
       return report([failure.message], failure.status.rawValue)
     }
-  }
-}
-
-/// Unbuffered writes to standard output and standard error.
-enum Output {
-  /// Writes to standard output, and exits on failure: silently for a broken pipe, otherwise with the reason.
-  static func write(_ bytes: Bytes) {
-    if Descriptor.write(bytes, to: STDOUT_FILENO) { return }
-    if errno == EPIPE { _exit(ExitStatus.error.rawValue) }
-    let reason = unsafe String(cString: strerror(errno)).lowercased()
-    writeError("Error: standard output cannot be written: \(reason)\n")
-    _exit(ExitStatus.inputOutput.rawValue)
-  }
-
-  static func write(_ text: String) { write(Bytes(text.utf8)) }
-
-  static func writeError(_ text: String) {
-    _ = Descriptor.write(Bytes(text.utf8), to: STDERR_FILENO)
   }
 }
 

@@ -3,6 +3,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
+@testable import PodBootstrap
 @testable import keelsonctl
 
 /// Returns settings as the chart writes them. A later line overrides an earlier one.

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Glibc
 internal import KeelsonClient
 internal import Primitives
+internal import StoreMigration
 internal import Synchronization
 
 struct MakeMirror: AsyncParsableCommand {

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
+internal import StoreMigration
 
 struct MigrateFrom: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

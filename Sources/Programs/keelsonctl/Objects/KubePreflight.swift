@@ -4,6 +4,7 @@ internal import KeelsonClient
 internal import Manifests
 internal import Primitives
 internal import Serialization
+internal import StoreMigration
 
 struct KubePreflight: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,22 +1,33 @@
-internal import KeelsonClient
+internal import CommandRuntime
+package import KeelsonClient
 internal import Primitives
 internal import Processes
 
 /// One attempt to prepare a pod's member: it has data, joins, bootstraps, or must wait.
-struct PodStartup {
-  enum Outcome: Equatable {
+package struct PodStartup: Sendable {
+  package enum Outcome: Equatable {
     case start(addingFlags: [String])
     case wait(reason: String)
   }
 
-  let pod: PodSettings
-  let serverFlags: [String]
-  let connection: Settings
+  private let pod: PodSettings
+  private let serverFlags: [String]
+  private let connect: @Sendable (_ url: String) throws -> StoreClient
+
+  /// - Parameter connect: returns a client of another member.
+  package init(
+    pod: PodSettings, serverFlags: [String],
+    connect: @escaping @Sendable (_ url: String) throws -> StoreClient
+  ) {
+    self.pod = pod
+    self.serverFlags = serverFlags
+    self.connect = connect
+  }
 
   private var volume: PodVolume { PodVolume(pod) }
   private static let existing = "--initial-cluster-state=existing"
 
-  func attempt() async throws -> Outcome {
+  package func attempt() async throws -> Outcome {
     try volume.checkPeerScheme()
     let isForced = try volume.take(.forceNewCluster)
     if try volume.hasMember() {
@@ -43,7 +54,9 @@ struct PodStartup {
         + problems.map { "\n  " + $0 }.joined())
   }
 
-  func log(_ text: String) { Output.writeError("start: \(pod.name(of: pod.ordinal)) \(text)\n") }
+  package func log(_ text: String) {
+    Output.writeError("start: \(pod.name(of: pod.ordinal)) \(text)\n")
+  }
 
   private func memberLists() async -> [(String, Result<MembersResponse, any Error>)] {
     let urls = pod.ordinals.filter { $0 != pod.ordinal }.map(pod.clientURL)
@@ -54,7 +67,7 @@ struct PodStartup {
     _ url: String, _ request: (StoreClient) async throws -> Response
   ) async -> Result<Response, any Error> {
     do {
-      let client = try connection.client(of: [url])
+      let client = try connect(url)
       defer { Task { await client.shutdown() } }
       return .success(try await request(client))
     } catch { return .failure(error) }
@@ -116,7 +129,7 @@ struct PodStartup {
     // A misspelled flag must not use up the ticket.
     try run(["keelson"] + serverFlags + ["--version"], to: "check the flags")
     let restore = pod.restoreArguments(
-      size: size, serverFlags: serverFlags, environment: Session.environment)
+      size: size, serverFlags: serverFlags, environment: Subprocess.environment)
     if let restore {
       try run(["keelsonctl"] + restore, to: "restore the backup")
     } else {

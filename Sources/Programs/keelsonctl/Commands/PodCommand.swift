@@ -3,6 +3,7 @@ internal import Descriptors
 internal import Glibc
 internal import HTTPTransport
 internal import Member
+internal import PodBootstrap
 internal import Processes
 
 struct PodCommand: AsyncParsableCommand {
@@ -50,7 +51,7 @@ struct PodStart: AsyncParsableCommand {
       guard let text = Descriptor.contents(of: path) else { throw Failure.ofSystem(path) }
       let pod = try PodSettings(
         String(decoding: text, as: UTF8.self), podName: environment["POD_NAME"] ?? "")
-      let startup = PodStartup(pod: pod, serverFlags: flags, connection: connection)
+      let startup = PodStartup(pod: pod, serverFlags: flags) { try connection.client(of: [$0]) }
       switch try await startup.attempt() {
       case .start(let added): try Subprocess.replaceThisProcess(with: ["keelson"] + flags + added)
       case .wait(let reason):

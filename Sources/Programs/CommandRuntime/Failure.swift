@@ -3,7 +3,7 @@ internal import KeelsonClient
 internal import KubernetesConnection
 
 /// The exit codes, which are the same as etcdctl's.
-enum ExitStatus: Int32 {
+package enum ExitStatus: Int32, Sendable {
   /// A request failed.
   case error = 1
   /// The connection failed.
@@ -21,24 +21,24 @@ enum ExitStatus: Int32 {
 }
 
 /// A command's error: a one-line message, and the exit status.
-struct Failure: Error, Equatable {
-  var status: ExitStatus
-  var message: String
+package struct Failure: Error, Equatable {
+  package var status: ExitStatus
+  package var message: String
 
-  init(_ status: ExitStatus, _ message: String) {
+  package init(_ status: ExitStatus, _ message: String) {
     self.status = status
     self.message = message
   }
 
   /// Returns the failure for the current `errno` of a file operation.
-  static func ofSystem(_ path: String) -> Failure {
+  package static func ofSystem(_ path: String) -> Failure {
     Failure(.inputOutput, "\(path): \(unsafe String(cString: strerror(errno)).lowercased())")
   }
 
-  static func badArguments(_ message: String) -> Failure { Failure(.badArguments, message) }
+  package static func badArguments(_ message: String) -> Failure { Failure(.badArguments, message) }
 
   /// Maps any error that a command throws to a message and an exit status.
-  init(_ error: any Error) {
+  package init(_ error: any Error) {
     switch error {
     case let failure as Failure: self = failure
     case let error as KeelsonError:

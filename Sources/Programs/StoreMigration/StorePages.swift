@@ -1,9 +1,9 @@
-internal import KeelsonClient
+package import KeelsonClient
 internal import Primitives
 
-struct StorePage {
+package struct StorePage {
   /// The records, sorted by key.
-  var records: [KeyValue]
+  package var records: [KeyValue]
   /// The key range that the page covers completely.
   var keys: KeySelection
 
@@ -11,7 +11,7 @@ struct StorePage {
 }
 
 /// Reads a store page by page, as of one revision: that of the first page.
-struct StorePages {
+package struct StorePages {
   private static let firstLimit: Int64 = 200
   private static let longest: Int64 = 10_000
 
@@ -24,7 +24,7 @@ struct StorePages {
   private(set) var revision = Revision.zero
 
   /// Creates a reader whose pages have a target size of `bytes`.
-  init(_ store: StoreClient, bytes: Int, keys: KeySelection = .all) {
+  package init(_ store: StoreClient, bytes: Int, keys: KeySelection = .all) {
     self.store = store
     self.bytes = bytes
     next = keys.key
@@ -32,7 +32,7 @@ struct StorePages {
   }
 
   /// Returns the next page; nil after the last. An empty store has one page, without records.
-  mutating func next() async throws(KeelsonError) -> StorePage? {
+  package mutating func next() async throws(KeelsonError) -> StorePage? {
     guard let first = next else { return nil }
     var request = RangeRequest(KeySelection(key: first, rangeEnd: end), revision: revision)
     request.limit = limit

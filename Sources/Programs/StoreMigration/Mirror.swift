@@ -1,11 +1,12 @@
 internal import Authorization
-internal import KeelsonClient
-internal import Primitives
-internal import Synchronization
+internal import CommandRuntime
+package import KeelsonClient
+package import Primitives
+package import Synchronization
 
 /// Copies keys from one store to another, and then replicates their changes. Waits while the destination is
 /// unavailable.
-final class Mirror: Sendable {
+package final class Mirror: Sendable {
   private let source: StoreClient
   private let destination: StoreClient
   private let prefix: Bytes
@@ -13,7 +14,7 @@ final class Mirror: Sendable {
   private let operationsMax: Int
   private let reserved: ReservedKeys
   /// The number of keys written to the destination.
-  let written = Atomic<Int>(0)
+  package let written = Atomic<Int>(0)
   private struct State {
     /// Whether the destination has ever responded.
     var hasResponded = false
@@ -26,7 +27,7 @@ final class Mirror: Sendable {
   private static let pageBytes = 1_048_576
   private static let pause = Duration.milliseconds(500)
 
-  init(
+  package init(
     source: StoreClient, destination: StoreClient, prefix: Bytes, newPrefix: Bytes,
     operationsMax: Int
   ) async throws(KeelsonError) {
@@ -43,11 +44,11 @@ final class Mirror: Sendable {
   }
 
   /// The first revision not yet applied to the destination; nil until the initial copy is complete.
-  var nextRevision: Revision? { state.withLock { $0.nextRevision } }
+  package var nextRevision: Revision? { state.withLock { $0.nextRevision } }
 
   /// Copies all existing keys, and returns the revision of the copy.
   /// - Parameter prunes: whether to delete destination keys that the source does not have.
-  func copyAll(prunes: Bool) async throws(KeelsonError) -> Revision {
+  package func copyAll(prunes: Bool) async throws(KeelsonError) -> Revision {
     var pages = StorePages(source, bytes: Self.pageBytes, keys: .prefix(prefix))
     while let page = try await pages.next() {
       for record in page.records where !reserved.contains(renamed(record.key)) {
@@ -86,7 +87,7 @@ final class Mirror: Sendable {
   }
 
   /// Replicates the source's changes until the watch ends.
-  func follow(after revision: Revision) async throws(KeelsonError) {
+  package func follow(after revision: Revision) async throws(KeelsonError) {
     state.withLock { $0.nextRevision = revision.next }
     var request = WatchRequest(.prefix(prefix), startRevision: revision.next)
     request.notifiesProgress = true

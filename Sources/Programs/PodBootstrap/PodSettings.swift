@@ -1,5 +1,7 @@
+package import CommandRuntime
+
 /// What the Helm chart tells a pod about its release, as lines of the form `name=value`.
-struct PodSettings {
+package struct PodSettings: Sendable {
   enum State: String {
     /// Pods may bootstrap a cluster, if the `BootstrapRecord` agrees.
     case new
@@ -17,7 +19,7 @@ struct PodSettings {
   private let ordinalMax: Int
   private let values: [Substring: Substring]
 
-  init(_ text: String, podName: String) throws(Failure) {
+  package init(_ text: String, podName: String) throws(Failure) {
     let pairs = text.split(separator: "\n").map { $0.split(separator: "=", maxSplits: 1) }
     let values = Dictionary(pairs.filter { $0.count == 2 }.map { ($0[0], $0[1]) }) { $1 }
     func required<Value>(_ name: Substring, _ parse: (String) -> Value?) throws(Failure) -> Value {

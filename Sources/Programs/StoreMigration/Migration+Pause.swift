@@ -8,7 +8,7 @@ extension Migration {
   private static let pauseSeconds: Int64 = 10
 
   /// Runs `body` while the destination's controllers are paused.
-  func pausingControllers(_ body: () async throws -> Void) async throws {
+  package func pausingControllers(_ body: () async throws -> Void) async throws {
     let lease = try await destination.grantLease(seconds: Self.pauseSeconds).lease
     let pause = Transaction().then(.put(PutRequest(ControllerPause.key, Bytes(), lease: lease)))
     do {

@@ -1,3 +1,4 @@
+internal import CommandRuntime
 internal import Descriptors
 internal import Documents
 internal import KubernetesConnection

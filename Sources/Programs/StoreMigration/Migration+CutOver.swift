@@ -1,7 +1,8 @@
+internal import CommandRuntime
 internal import KeelsonClient
 internal import Primitives
 
-struct MigrationVerdict {
+package struct MigrationVerdict {
   struct Side {
     var revision = Revision.zero
     var keys = 0
@@ -28,7 +29,7 @@ struct MigrationVerdict {
   var destination = Side()
   var differences: [String] = []
 
-  var isEqual: Bool {
+  package var isEqual: Bool {
     source.keys == destination.keys && source.hash == destination.hash && differences.isEmpty
   }
 
@@ -40,7 +41,7 @@ struct MigrationVerdict {
     if differences.count < Self.differencesMax { differences.append(difference) }
   }
 
-  var text: String {
+  package var text: String {
     var lines = ["source:      \(source.text)", "destination: \(destination.text)"]
     lines += differences.map { "different: \($0)" }
     if isEqual {
@@ -62,7 +63,7 @@ struct MigrationVerdict {
 extension Migration {
   /// Replicates changes until the source has had no writes for `quiet`, then copies users and leases, and compares the
   /// stores.
-  func cutOver(quiet: Duration, limit: Duration?, copiesUsers: Bool) async throws
+  package func cutOver(quiet: Duration, limit: Duration?, copiesUsers: Bool) async throws
     -> MigrationVerdict
   {
     let begin = ContinuousClock.now

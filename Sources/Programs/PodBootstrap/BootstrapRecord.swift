@@ -1,3 +1,5 @@
+internal import CommandRuntime
+
 /// Decides which volumes may bootstrap a release's cluster (ADR 23). It is kept outside of them.
 ///
 /// Each pod with an empty volume enters a random ticket that it keeps in that volume. The last of

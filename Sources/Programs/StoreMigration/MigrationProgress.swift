@@ -1,3 +1,4 @@
+internal import CommandRuntime
 internal import Glibc
 internal import KeelsonClient
 internal import Primitives

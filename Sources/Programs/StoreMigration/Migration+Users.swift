@@ -6,7 +6,7 @@ extension Migration {
   /// not enable authentication.
   ///
   /// Does nothing if the source has no users or roles, or denies listing them.
-  func copyUsers() async throws {
+  package func copyUsers() async throws {
     let (roles, users): ([String], [String])
     do throws(KeelsonError) {
       roles = try await source.roles().names

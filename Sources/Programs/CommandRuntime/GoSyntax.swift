@@ -1,9 +1,9 @@
-internal import Primitives
+package import Primitives
 
 /// Parses and formats numbers, durations and quoted strings as Go does. Users of etcdctl, and scripts that read its
 /// output, rely on that syntax.
-enum GoSyntax {
-  static func integer(_ text: String, radix: Int = 10) throws(Failure) -> Int64 {
+package enum GoSyntax {
+  package static func integer(_ text: String, radix: Int = 10) throws(Failure) -> Int64 {
     if let number = Int64(text, radix: radix) { return number }
     let digits = text.drop { $0 == "-" || $0 == "+" }
     let isNumber =
@@ -13,7 +13,7 @@ enum GoSyntax {
   }
 
   /// Parses a boolean in Go's syntax; nil for anything else.
-  static func boolean(_ text: String) -> Bool? {
+  package static func boolean(_ text: String) -> Bool? {
     switch text {
     case "1", "t", "T", "true", "TRUE", "True": true
     case "0", "f", "F", "false", "FALSE", "False": false
@@ -22,7 +22,7 @@ enum GoSyntax {
   }
 
   /// Reads a duration such as `1m30s`, `1.5h` or `300ms`; nil for anything else, and beyond 100 years.
-  static func duration(_ text: String) -> Duration? {
+  package static func duration(_ text: String) -> Duration? {
     guard let nanoseconds = GoDuration.nanoseconds(ByteString(text)),
       nanoseconds.magnitude < 100 * 365 * 86_400 * 1_000_000_000
     else { return nil }
@@ -30,7 +30,7 @@ enum GoSyntax {
   }
 
   /// Formats a duration as Go does: `4.356722ms`, `1.5s`, `1m0.5s`.
-  static func text(_ duration: Duration) -> String {
+  package static func text(_ duration: Duration) -> String {
     let (seconds, attoseconds) = duration.components
     let total = seconds * 1_000_000_000 + attoseconds / 1_000_000_000
     if total == 0 { return "0s" }
@@ -59,7 +59,7 @@ enum GoSyntax {
   }
 
   /// Quotes bytes like Go's `%q`, escaping unprintable characters.
-  static func quoted(_ bytes: Bytes) -> String {
+  package static func quoted(_ bytes: Bytes) -> String {
     var text = "\""
     var position = 0
     while position < bytes.count {
@@ -105,7 +105,7 @@ enum GoSyntax {
   }
 
   /// Decodes the UTF-8 scalar at `position`, and returns it with its length; nil if the bytes are invalid.
-  static func scalar(_ bytes: Bytes, at position: Int) -> (Unicode.Scalar?, length: Int) {
+  package static func scalar(_ bytes: Bytes, at position: Int) -> (Unicode.Scalar?, length: Int) {
     let length =
       switch bytes[position] {
       case ..<0x80: 1
@@ -121,7 +121,7 @@ enum GoSyntax {
   }
 
   /// Formats a number in lowercase hexadecimal with at least `width` digits.
-  static func hexadecimal(_ number: UInt32, width: Int) -> String {
+  package static func hexadecimal(_ number: UInt32, width: Int) -> String {
     let digits = String(number, radix: 16)
     return String(repeating: "0", count: max(0, width - digits.count)) + digits
   }

@@ -1,10 +1,11 @@
-internal import KeelsonClient
-internal import Primitives
+internal import CommandRuntime
+package import KeelsonClient
+package import Primitives
 
 /// Migrates the contents of a running store to another store.
 ///
 /// Used from one task. Progress is derived by comparing the stores, so a migration can be restarted at any time.
-final class Migration {
+package final class Migration {
   /// The target size of a page read from either store.
   private static let pageBytes = 2 << 20
   /// The approximate size of a transaction on the destination, below any server's request limit.
@@ -24,14 +25,14 @@ final class Migration {
   private var reconciles = false
   private(set) var reserved = ReservedKeys()
 
-  init(source: StoreClient, destination: StoreClient, operationsMax: Int) {
+  package init(source: StoreClient, destination: StoreClient, operationsMax: Int) {
     self.source = source
     self.destination = destination
     self.operationsMax = operationsMax
   }
 
   /// Checks both stores, and rejects a non-empty destination unless `overwrites` is set.
-  func prepare(overwrites: Bool) async throws {
+  package func prepare(overwrites: Bool) async throws {
     let (there, here) = (try await count(source), try await count(destination))
     let held = here.count - (try await count(destination, .prefix(ReservedKeys.prefix)).count)
     guard overwrites || held <= 0 else {
@@ -71,7 +72,7 @@ final class Migration {
 
   /// Makes the destination equal to the source at one revision. If the source compacts that revision during the copy,
   /// restarts at a later one and writes only the differences.
-  func synchronize() async throws {
+  package func synchronize() async throws {
     for _ in 0..<Self.attemptsMax {
       do {
         try await copyAll()
@@ -174,7 +175,7 @@ final class Migration {
   /// watch response, and twice a second when idle.
   ///
   /// If the source has compacted the next revision, the stores are compared again.
-  func follow(until isDone: (Revision) async throws -> Bool) async throws {
+  package func follow(until isDone: (Revision) async throws -> Bool) async throws {
     while true {
       do {
         try await followOnce(until: isDone)
