@@ -34,13 +34,15 @@ struct MergeTests {
     #expect(catalog.losses.map(\.gapStart) == [Revision(4)])
   }
 
-  @Test("does not promise an object that the leader could not read, but tries it")
+  @Test("does not promise an object that the leader could not read, and tries it only if asked to")
   func badMark() throws {
     let sample = try SampleArchive()
-    try sample.backup(at: 1)
+    let backup = try sample.backup(at: 1)
     try sample.target.put(sample.segment(2...3).replacing("changes/", with: "marks/bad_"), [])
     #expect(try sample.archive.catalogs()[0].ranges.map(\.end.revision) == [Revision(1)])
-    #expect(try sample.restore().records.count == 3)
+    #expect(sample.failure().contains("give --backup \(backup.id)"))
+    let plan = try sample.archive.plan(to: .latest, from: backup.id)
+    #expect(try sample.archive.moment(of: plan).revision == Revision(3))
   }
 
   @Test("reads and writes the names of mark format 1")

@@ -134,15 +134,6 @@ struct RestorePlanTests {
     #expect(megabytes == [4, 8, 12])
   }
 
-  @Test("tries an object that the leader could not read only if asked to")
-  func markedObject() throws {
-    let sample = try SampleArchive()
-    let backup = try sample.backup(at: 2)
-    try sample.archive.add([.bad(backup.dataFileName)], to: SampleArchive.timeline)
-    #expect(sample.failure().contains("give --backup \(backup.id)"))
-    #expect(try sample.archive.plan(to: .latest, from: backup.id).base == backup)
-  }
-
   @Test("does not silently fall back to an old state when the newest manifest is damaged")
   func damagedManifest() throws {
     let sample = try SampleArchive()
