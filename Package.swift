@@ -249,15 +249,35 @@ let package = Package(
         heap,
       ]),
     module(
+      "Kubernetes/ObjectClient",
+      [
+        "APIMachinery", "Admission", "Controllers", "Documents", "Kinds", "Primitives", "Registry",
+        "Requests", "Serialization",
+      ]),
+    module(
+      "Kubernetes/ObjectPrinting",
+      ["APIMachinery", "Documents", "Kinds", "ObjectClient", "Primitives", "Serialization"]),
+    module(
+      "Kubernetes/ObjectRecovery",
+      [
+        "APIMachinery", "Documents", "Kinds", "ObjectClient", "ObjectPrinting", "Primitives",
+        "Registry", "Serialization",
+      ]),
+    module(
+      "Kubernetes/TakeoverPreflight",
+      ["APIMachinery", "Certificates", "Documents", "Primitives", "Registry", "Serialization"]),
+    module(
       "Kubernetes/Manifests",
       [
-        "APITypes", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "ObjectClient", "ObjectPrinting", "APITypes", "Primitives", "Documents", "APIMachinery",
+        "Kinds", "Serialization", "Requests",
         "FieldManager", "Admission", "Registry", "Controllers", "Authorization", "Certificates",
       ]),
     module(
       "Kubernetes/AccessReview",
       [
-        "Primitives", "Access", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
+        "ObjectPrinting", "Primitives", "Access", "Documents", "APIMachinery", "Kinds",
+        "Serialization", "Requests",
         "Authorization", "Manifests",
       ]),
 
@@ -334,7 +354,8 @@ let package = Package(
     module(
       "Edges/KubernetesAPI",
       [
-        "Primitives", "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member",
+        "ObjectClient", "ObjectPrinting", "Primitives", "Environment", "LinuxEnvironment", "Access",
+        "MVCC", "ReplicaCore", "Member",
         "Identity", "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents",
         "APIMachinery", "Serialization", "Requests", "FieldManager", "Encoding", "Authorization",
         "Admission", "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption", "Manifests",
@@ -413,7 +434,8 @@ let package = Package(
       "Programs/keelsonctl",
       [
         "CommandRuntime", "StoreMigration", "CARotation", "PodBootstrap",
-        "AccessReview", "Access", "CConsole", "KubernetesConnection", "Processes", "URLs",
+        "ObjectClient", "ObjectPrinting", "ObjectRecovery", "TakeoverPreflight", "AccessReview",
+        "Access", "CConsole", "KubernetesConnection", "Processes", "URLs",
         "ReplicaCore",
         "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member",
         "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs",
@@ -520,7 +542,8 @@ let package = Package(
     tests(
       "Edges/KubernetesAPI",
       [
-        "KubernetesAPI", "HTTPTransport", "Member", "MVCC", "Raft", "ReplicaCore", "Registry",
+        "ObjectClient", "KubernetesAPI", "HTTPTransport", "Member", "MVCC", "Raft", "ReplicaCore",
+        "Registry",
         "Identity", "Primitives", "ProcessHarness", "Telemetry", "Access", "Certificates",
         "EtcdAPI", "EtcdProtocol", "Environment", "Documents", "APIMachinery", "Serialization",
         "Requests", "Encoding", "Authorization", "Admission", "Controllers", "FieldManager",
@@ -538,13 +561,15 @@ let package = Package(
     tests(
       "Kubernetes/APIMachinery",
       [
-        "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "FieldManager",
+        "ObjectClient", "ObjectPrinting", "Primitives", "Documents", "APIMachinery", "Kinds",
+        "Serialization", "FieldManager",
         "Admission", "Manifests",
       ]),
     tests(
       "Kubernetes/Manifests",
       [
-        "APITypes", "Registry", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization",
+        "ObjectClient", "ObjectPrinting", "APITypes", "Registry", "Primitives", "Documents",
+        "APIMachinery", "Kinds", "Serialization",
         "Requests",
         "FieldManager", "Authorization", "Admission", "Manifests",
       ],
@@ -555,7 +580,8 @@ let package = Package(
     tests(
       "Kubernetes/Registry",
       [
-        "APITypes", "Registry", "Primitives", "Certificates", "KubernetesRecordings", "Documents",
+        "ObjectClient", "APITypes", "Registry", "Primitives", "Certificates",
+        "KubernetesRecordings", "Documents",
         "APIMachinery", "Kinds", "CoreKinds", "Serialization", "Requests", "FieldManager",
         "Encoding",
         "Authorization", "Admission", "Controllers", "Manifests",

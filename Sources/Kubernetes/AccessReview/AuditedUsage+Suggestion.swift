@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import Authorization
 internal import Documents
-internal import Manifests
+internal import ObjectPrinting
 package import Primitives
 
 extension AuditedUsage {

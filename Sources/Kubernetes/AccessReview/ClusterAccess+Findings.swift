@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import Access
 internal import Authorization
 internal import Documents
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 
 /// Something in a cluster's RBAC that an administrator should look at.

@@ -1,7 +1,7 @@
 package import APIMachinery
 internal import Authorization
 package import Documents
-internal import Manifests
+internal import ObjectPrinting
 package import Primitives
 
 extension ClusterAccess {

@@ -1,5 +1,5 @@
 package import Documents
-internal import Manifests
+internal import ObjectPrinting
 package import Primitives
 
 /// The result of a review, for people and for programs.

@@ -1,4 +1,4 @@
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 
 // Arguments and files are `String`s, and the Kubernetes modules return `ByteString`s. Both get printed.

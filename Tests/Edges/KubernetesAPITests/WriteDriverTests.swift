@@ -8,7 +8,7 @@ import Testing
 @testable import Documents
 @testable import FieldManager
 @testable import KubernetesAPI
-@testable import Manifests
+@testable import ObjectClient
 @testable import Registry
 @testable import Requests
 @testable import Serialization

@@ -32,7 +32,10 @@ struct KubernetesStructureTests {
   /// Modules whose job is about particular resources, as that of an admission plugin or a controller is. They may match a
   /// `ResourceType` against constants such as `.pods`. All others must use `ResourceStrategy`.
   private static let resourceSpecificModules =
-    kindModules + ["Admission", "Authorization", "Controllers", "Manifests", "AccessReview"]
+    kindModules + [
+      "Admission", "Authorization", "Controllers", "Manifests", "AccessReview", "ObjectClient",
+      "ObjectPrinting", "ObjectRecovery", "TakeoverPreflight",
+    ]
 
   /// Exceptions in the other modules.
   private static let allowedTypeComparisons = [

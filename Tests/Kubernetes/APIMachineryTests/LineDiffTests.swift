@@ -2,7 +2,7 @@ import Foundation
 import Primitives
 import Testing
 
-@testable import Manifests
+@testable import ObjectPrinting
 
 @Suite("Line diffs")
 struct LineDiffTests {

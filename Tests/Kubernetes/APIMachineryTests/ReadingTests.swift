@@ -4,7 +4,8 @@ import Testing
 @testable import APIMachinery
 @testable import Documents
 @testable import Kinds
-@testable import Manifests
+@testable import ObjectClient
+@testable import ObjectPrinting
 @testable import Serialization
 
 @Suite("Reading objects")

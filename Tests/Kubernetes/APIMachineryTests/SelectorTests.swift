@@ -4,7 +4,7 @@ import Testing
 
 @testable import APIMachinery
 @testable import Documents
-@testable import Manifests
+@testable import ObjectPrinting
 
 @Suite("Selectors")
 struct SelectorTests {

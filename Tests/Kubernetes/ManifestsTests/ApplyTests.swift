@@ -7,6 +7,7 @@ import Synchronization
 import Testing
 
 @testable import Manifests
+@testable import ObjectClient
 
 /// Returns a manifest with the label `app: shop`.
 func manifest(

@@ -6,6 +6,7 @@ import Testing
 @testable import Admission
 @testable import Documents
 @testable import Manifests
+@testable import ObjectClient
 @testable import Registry
 @testable import Serialization
 

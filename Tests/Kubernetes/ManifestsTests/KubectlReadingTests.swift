@@ -4,7 +4,8 @@ import Testing
 
 @testable import APIMachinery
 @testable import Documents
-@testable import Manifests
+@testable import ObjectClient
+@testable import ObjectPrinting
 @testable import Serialization
 
 /// Compares kubectl's output for a list from an API server with ours for the same stored objects. The default columns

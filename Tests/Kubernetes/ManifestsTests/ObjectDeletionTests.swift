@@ -4,7 +4,7 @@ import Testing
 
 @testable import APIMachinery
 @testable import Documents
-@testable import Manifests
+@testable import ObjectClient
 @testable import Serialization
 
 @Suite("Deleting objects")

@@ -3,7 +3,7 @@ import Testing
 
 @testable import APIMachinery
 @testable import Documents
-@testable import Manifests
+@testable import ObjectClient
 @testable import Serialization
 
 @Suite("Reading objects of a store")

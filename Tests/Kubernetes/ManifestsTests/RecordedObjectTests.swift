@@ -7,6 +7,7 @@ import Testing
 @testable import APIMachinery
 @testable import Documents
 @testable import Manifests
+@testable import ObjectClient
 @testable import Serialization
 
 /// Manifests, and kube-apiserver's result for each: lines of JSON with `name` and `input`, then `stored`, or `refused`

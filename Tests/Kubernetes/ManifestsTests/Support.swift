@@ -4,6 +4,7 @@ import Synchronization
 @testable import Admission
 @testable import Documents
 @testable import Manifests
+@testable import ObjectClient
 @testable import Registry
 @testable import Serialization
 

@@ -7,7 +7,7 @@ import Testing
 @testable import Admission
 @testable import Documents
 @testable import FieldManager
-@testable import Manifests
+@testable import ObjectClient
 @testable import Registry
 @testable import Requests
 @testable import Serialization

@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import MVCC
-internal import Manifests
 internal import Member
+internal import ObjectClient
 internal import Primitives
 internal import Registry
 internal import ReplicaCore

@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import Admission
 internal import Authorization
-internal import Manifests
+internal import ObjectClient
 internal import Primitives
 internal import Registry
 internal import Requests

@@ -3,6 +3,7 @@ internal import Authorization
 internal import Environment
 internal import LinuxEnvironment
 internal import Manifests
+internal import ObjectClient
 
 /// An atomic apply by a member, on behalf of a user.
 struct ServerApply: Sendable {

@@ -1,7 +1,6 @@
 internal import APIMachinery
 internal import Documents
 internal import MVCC
-internal import Manifests
 internal import Member
 internal import Primitives
 internal import Registry

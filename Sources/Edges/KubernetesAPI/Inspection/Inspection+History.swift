@@ -2,8 +2,9 @@ internal import APIMachinery
 internal import Documents
 internal import Environment
 internal import MVCC
-internal import Manifests
 internal import Member
+internal import ObjectClient
+internal import ObjectPrinting
 internal import Primitives
 internal import Requests
 internal import Serialization

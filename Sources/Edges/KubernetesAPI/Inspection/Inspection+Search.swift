@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import Documents
 internal import MVCC
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 internal import Requests
 internal import Serialization

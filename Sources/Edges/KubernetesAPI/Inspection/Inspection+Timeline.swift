@@ -5,6 +5,7 @@ internal import Environment
 internal import MVCC
 internal import Manifests
 internal import Member
+internal import ObjectPrinting
 internal import Primitives
 internal import Requests
 

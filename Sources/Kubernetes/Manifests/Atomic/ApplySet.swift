@@ -1,6 +1,7 @@
 package import APIMachinery
 internal import Certificates
 internal import Documents
+package import ObjectClient
 package import Primitives
 
 /// A named set of applied objects, by Kubernetes' ApplySet convention (KEP-3659): a parent object

@@ -1,6 +1,7 @@
 package import APIMachinery
 internal import Authorization
 package import Documents
+package import ObjectClient
 package import Primitives
 internal import Registry
 internal import Serialization

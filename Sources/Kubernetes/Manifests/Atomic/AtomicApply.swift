@@ -1,5 +1,7 @@
 package import APIMachinery
 internal import Documents
+package import ObjectClient
+internal import ObjectPrinting
 package import Primitives
 internal import Registry
 internal import Serialization

@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Documents
+internal import ObjectPrinting
 public import Primitives
 
 public struct ManifestError: Error, Hashable, Sendable, ByteStringConvertible {

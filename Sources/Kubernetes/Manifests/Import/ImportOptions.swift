@@ -1,6 +1,8 @@
 package import APIMachinery
 internal import Authorization
 package import Documents
+package import ObjectClient
+internal import ObjectPrinting
 package import Primitives
 
 package struct ImportOptions: Sendable {

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Admission
 internal import Kinds
+internal import ObjectClient
 internal import Primitives
 internal import Registry
 internal import Serialization

@@ -1,5 +1,6 @@
 internal import Admission
 internal import Documents
+internal import ObjectClient
 internal import Primitives
 internal import Registry
 internal import Serialization

@@ -1,4 +1,5 @@
 public import Documents
+internal import ObjectClient
 public import Primitives
 
 /// A source of manifests that can be read more than once.

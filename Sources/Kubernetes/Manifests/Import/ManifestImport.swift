@@ -1,6 +1,8 @@
 internal import APIMachinery
 internal import Admission
 internal import Documents
+package import ObjectClient
+internal import ObjectPrinting
 internal import Primitives
 internal import Registry
 package import Serialization

@@ -2,6 +2,8 @@ internal import APIMachinery
 internal import Admission
 internal import Documents
 internal import FieldManager
+internal import ObjectClient
+internal import ObjectPrinting
 package import Primitives
 internal import Registry
 internal import Requests

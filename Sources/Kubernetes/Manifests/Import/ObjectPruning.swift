@@ -1,5 +1,7 @@
 internal import APIMachinery
 internal import Documents
+internal import ObjectClient
+internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
 

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import ObjectClient
 internal import Primitives
 internal import Serialization
 

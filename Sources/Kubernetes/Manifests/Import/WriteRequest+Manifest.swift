@@ -1,5 +1,6 @@
 public import APIMachinery
 internal import Documents
+internal import ObjectClient
 internal import Primitives
 public import Registry
 public import Requests

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Admission
 package import Documents
+package import ObjectClient
 package import Primitives
 package import Serialization
 

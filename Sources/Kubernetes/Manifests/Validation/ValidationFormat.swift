@@ -1,4 +1,5 @@
 internal import Documents
+internal import ObjectPrinting
 package import Primitives
 
 /// The output formats of `keelsonctl validate`.

@@ -2,7 +2,7 @@ internal import Archive
 internal import ArgumentParser
 internal import Documents
 internal import Environment
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 
 struct BackupList: AsyncParsableCommand {

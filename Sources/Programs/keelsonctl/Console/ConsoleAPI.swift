@@ -3,7 +3,7 @@ internal import AccessReview
 internal import Authorization
 internal import Documents
 internal import KubernetesConnection
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 internal import Requests
 internal import URLs

@@ -4,6 +4,7 @@ internal import Documents
 internal import Glibc
 internal import KubernetesConnection
 internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
 

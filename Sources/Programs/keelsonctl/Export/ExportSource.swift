@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import Documents
 internal import KubernetesConnection
-internal import Manifests
+internal import ObjectClient
 internal import Primitives
 internal import Serialization
 internal import URLs

@@ -1,6 +1,8 @@
 internal import Documents
 internal import Glibc
 internal import Manifests
+internal import ObjectClient
+internal import ObjectPrinting
 internal import Primitives
 
 /// Prints the result for each object, and shows the progress of a long import on a terminal.

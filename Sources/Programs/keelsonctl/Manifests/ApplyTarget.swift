@@ -5,6 +5,8 @@ internal import Glibc
 internal import KeelsonClient
 internal import KubernetesConnection
 internal import Manifests
+internal import ObjectClient
+internal import ObjectPrinting
 internal import Primitives
 internal import Requests
 internal import Serialization

@@ -3,6 +3,7 @@ internal import ArgumentParser
 internal import Authorization
 internal import Encryption
 internal import Manifests
+internal import ObjectClient
 internal import Primitives
 internal import Serialization
 internal import SnapshotFile

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 
 struct Rollback: AsyncParsableCommand {

@@ -1,7 +1,6 @@
 internal import APIMachinery
 internal import Documents
 internal import KeelsonClient
-internal import Manifests
 internal import Primitives
 internal import Serialization
 

@@ -1,5 +1,5 @@
 internal import KeelsonClient
-internal import Manifests
+internal import ObjectPrinting
 internal import Serialization
 internal import Primitives
 internal import ArgumentParser

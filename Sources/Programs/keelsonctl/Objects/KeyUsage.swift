@@ -1,7 +1,7 @@
 internal import Archive
 internal import Encryption
 internal import KeelsonClient
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
 internal import SnapshotFile

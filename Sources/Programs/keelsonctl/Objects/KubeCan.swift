@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import ArgumentParser
 internal import Authorization
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
 

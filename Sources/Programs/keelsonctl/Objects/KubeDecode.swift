@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import Documents
 internal import Encryption
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
 

@@ -1,7 +1,8 @@
 internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
-internal import Manifests
+internal import ObjectClient
+internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
 

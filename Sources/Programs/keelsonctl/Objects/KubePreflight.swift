@@ -1,10 +1,11 @@
 internal import ArgumentParser
 internal import Encryption
 internal import KeelsonClient
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
 internal import StoreMigration
+internal import TakeoverPreflight
 
 struct KubePreflight: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

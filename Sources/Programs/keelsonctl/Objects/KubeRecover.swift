@@ -5,7 +5,9 @@ internal import Documents
 internal import Encryption
 internal import Environment
 internal import KeelsonClient
-internal import Manifests
+internal import ObjectClient
+internal import ObjectPrinting
+internal import ObjectRecovery
 internal import Primitives
 internal import Serialization
 internal import SnapshotFile

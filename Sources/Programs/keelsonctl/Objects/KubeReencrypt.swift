@@ -3,7 +3,7 @@ internal import Archive
 internal import ArgumentParser
 internal import Encryption
 internal import KeelsonClient
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
 

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import ArgumentParser
-internal import Manifests
+internal import ObjectClient
+internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
 

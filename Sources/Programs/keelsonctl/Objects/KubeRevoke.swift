@@ -5,7 +5,8 @@ internal import Authorization
 internal import Documents
 internal import Glibc
 internal import KeelsonClient
-internal import Manifests
+internal import ObjectClient
+internal import ObjectPrinting
 internal import Primitives
 internal import Registry
 internal import Serialization

@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import CARotation
 internal import KeelsonClient
-internal import Manifests
+internal import ObjectClient
 internal import Primitives
 internal import Registry
 internal import Serialization

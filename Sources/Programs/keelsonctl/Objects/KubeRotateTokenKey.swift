@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import Authorization
 internal import Identity
-internal import Manifests
+internal import ObjectClient
 internal import Primitives
 internal import Registry
 internal import Serialization

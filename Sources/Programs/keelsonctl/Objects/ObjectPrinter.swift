@@ -1,5 +1,6 @@
 internal import Documents
-internal import Manifests
+internal import ObjectClient
+internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
 

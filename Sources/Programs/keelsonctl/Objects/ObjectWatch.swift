@@ -1,6 +1,6 @@
 internal import APIMachinery
 internal import KeelsonClient
-internal import Manifests
+internal import ObjectClient
 internal import Primitives
 internal import Serialization
 

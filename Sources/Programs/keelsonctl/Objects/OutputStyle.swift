@@ -1,6 +1,6 @@
 internal import Documents
 internal import ManifestFolders
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 
 /// The output format of `-o`.

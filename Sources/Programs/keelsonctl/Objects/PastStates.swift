@@ -2,7 +2,7 @@ internal import Archive
 internal import Encryption
 internal import EtcdProtocol
 internal import KeelsonClient
-internal import Manifests
+internal import ObjectRecovery
 internal import Primitives
 internal import Serialization
 internal import SnapshotFile

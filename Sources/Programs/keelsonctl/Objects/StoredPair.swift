@@ -1,7 +1,7 @@
 internal import Encryption
 internal import Documents
 internal import EtcdProtocol
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
 internal import SnapshotFile

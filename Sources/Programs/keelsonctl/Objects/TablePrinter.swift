@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Documents
-internal import Manifests
+internal import ObjectClient
+internal import ObjectPrinting
 internal import Primitives
 
 /// Prints objects as tables: one per kind, or a single one with custom columns.

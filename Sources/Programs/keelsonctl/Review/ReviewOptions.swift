@@ -2,7 +2,7 @@ internal import APIMachinery
 internal import AccessReview
 internal import ArgumentParser
 internal import Documents
-internal import Manifests
+internal import ObjectPrinting
 internal import Primitives
 
 /// The flags that all commands of the access review have.

@@ -7,6 +7,8 @@ internal import Encryption
 internal import KeelsonClient
 internal import KubernetesConnection
 internal import Manifests
+internal import ObjectClient
+internal import ObjectPrinting
 internal import Primitives
 internal import ReplicaCore
 internal import Serialization

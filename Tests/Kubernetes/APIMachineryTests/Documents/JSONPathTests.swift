@@ -3,7 +3,7 @@ import Primitives
 import Testing
 
 @testable import Documents
-@testable import Manifests
+@testable import ObjectPrinting
 
 @Suite("Paths and columns")
 struct JSONPathTests {

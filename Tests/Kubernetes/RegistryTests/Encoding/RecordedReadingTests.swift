@@ -6,7 +6,6 @@ import Testing
 @testable import APIMachinery
 @testable import Documents
 @testable import Encoding
-@testable import Manifests
 @testable import Requests
 @testable import Serialization
 

@@ -1,6 +1,7 @@
 public import APIMachinery
 internal import Documents
 internal import Kinds
+public import ObjectClient
 public import Primitives
 internal import Serialization
 

@@ -1,11 +1,14 @@
 internal import APIMachinery
-internal import Documents
-internal import Primitives
+package import Documents
+package import ObjectClient
+package import Primitives
 
 /// Renders the changes of an apply as a unified diff of YAML.
-enum ObjectDifference {
+package enum ObjectDifference {
   /// Returns the diff between two states of an object, where nil means that it does not exist.
-  static func text(_ object: ObjectReference, _ before: Value?, _ after: Value?) -> ByteString {
+  package static func text(_ object: ObjectReference, _ before: Value?, _ after: Value?)
+    -> ByteString
+  {
     let type = object.type
     let path = [type.group, object.version, type.kind, object.namespace ?? "", object.name]
       .filter { !$0.isEmpty }.joined(separator: ".")
@@ -15,7 +18,7 @@ enum ObjectDifference {
   }
 
   /// Returns the object's content, with the data of a Secret masked.
-  static func shown(_ object: Value) -> Value {
+  package static func shown(_ object: Value) -> Value {
     guard object["kind"] == "Secret", let data = object["data"]?.object else {
       return content(of: object)
     }
@@ -23,7 +26,7 @@ enum ObjectDifference {
   }
 
   /// Removes the last-applied annotation, `managedFields` and `resourceVersion`.
-  static func content(of object: Value) -> Value {
+  package static func content(of object: Value) -> Value {
     guard object["metadata"]?.object != nil else { return object }
     return object.withMetadata { metadata in
       let annotations = metadata["annotations"]?.with(LastApplied.annotation, nil)

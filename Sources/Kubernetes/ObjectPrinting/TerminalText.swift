@@ -20,7 +20,7 @@ public enum TerminalText {
   }
 
   /// Escapes control characters, and truncates the string to `charactersMax`.
-  static func message(_ text: ByteString) -> ByteString {
+  package static func message(_ text: ByteString) -> ByteString {
     let head = text.prefix(charactersMax)
     return printable(ByteString(head)) + (head.endIndex < text.endIndex ? "…" : "")
   }

@@ -1,4 +1,5 @@
 public import APIMachinery
+public import ObjectClient
 internal import Primitives
 internal import Registry
 public import Serialization

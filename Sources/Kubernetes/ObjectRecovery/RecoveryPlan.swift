@@ -1,5 +1,7 @@
 internal import APIMachinery
 internal import Documents
+public import ObjectClient
+internal import ObjectPrinting
 public import Primitives
 internal import Registry
 public import Serialization

@@ -1,6 +1,7 @@
 internal import APIMachinery
 public import Documents
 internal import Kinds
+public import ObjectClient
 public import Primitives
 internal import Serialization
 

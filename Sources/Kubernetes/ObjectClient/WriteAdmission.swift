@@ -4,36 +4,24 @@ package import Documents
 package import Primitives
 package import Registry
 internal import Requests
-internal import Serialization
-
-/// An object's identity, and the API version in which it is written.
-package struct ObjectReference: Hashable, Sendable {
-  package var type: ResourceType
-  package var version: ByteString
-  package var namespace: ByteString?
-  /// Empty for the whole collection.
-  package var name: ByteString
-
-  init(_ type: ResourceType, version: ByteString? = nil, namespace: ByteString?, name: ByteString) {
-    (self.type, self.version, self.name) = (type, version ?? type.versions[0], name)
-    self.namespace = type.isNamespaced ? namespace : nil
-  }
-
-  package var key: Bytes { type.key(namespace: namespace, name: name) }
-  package var title: ByteString { type.title(of: name) }
-
-  /// The namespace whose RoleBindings apply. A Namespace counts as being in itself.
-  package var authorizationScope: ByteString { type.isA(.namespaces) ? name : namespace ?? "" }
-}
+package import Serialization
 
 /// A write that is about to be admitted.
 package struct ObjectWrite: Sendable {
+  package typealias Confirmation = @Sendable (WritePlan, StoredRecord) throws(APIError) -> Bool
+
   package var request: WriteRequest
   package var object: ObjectReference
   /// The manifest; nil for a deletion.
   package var body: Value?
   /// Decides, for every plan that would change a stored object, whether to go through with it.
-  var confirm: (@Sendable (WritePlan, StoredRecord) throws(APIError) -> Bool)?
+  package var confirm: Confirmation?
+
+  package init(
+    request: WriteRequest, object: ObjectReference, body: Value? = nil, confirm: Confirmation? = nil
+  ) {
+    (self.request, self.object, self.body, self.confirm) = (request, object, body, confirm)
+  }
 }
 
 /// What differs between a write by keelsonctl and one by an API server: the user, RBAC, webhooks
@@ -69,7 +57,7 @@ package struct DirectAdmission: WriteAdmission {
   package var policies: AdmissionPolicies?
   package let serviceRanges: ServiceRanges.Flags? = nil
   /// Where to look for the parameters of policies that the store lacks.
-  var parameters: (any WritableObjectStore)?
+  package var parameters: (any WritableObjectStore)?
 
   package init() {}
 

@@ -1,14 +1,15 @@
 internal import APIMachinery
-internal import Admission
+package import Admission
 internal import Controllers
-internal import Documents
-internal import Primitives
-internal import Registry
-internal import Serialization
+package import Documents
+package import Primitives
+package import Registry
+package import Serialization
 
 extension WritableObjectStore {
   /// Reads the records at `requiredKeys`, and adds the implied system objects that are missing.
-  func admissionRecords(_ requiredKeys: [Bytes]) async throws(StoreFailure) -> [Bytes: StoredRecord]
+  package func admissionRecords(_ requiredKeys: [Bytes]) async throws(StoreFailure) -> [Bytes:
+    StoredRecord]
   {
     if requiredKeys.isEmpty { return [:] }
     var others = try await recordsByKey(at: requiredKeys)
@@ -16,19 +17,21 @@ extension WritableObjectStore {
     return others
   }
 
-  func policies() async throws(StoreFailure) -> AdmissionPolicies {
+  package func policies() async throws(StoreFailure) -> AdmissionPolicies {
     AdmissionPolicies().updated(try await records(at: AdmissionPolicies.prefixes))
   }
 
-  func crds() async throws(StoreFailure) -> [Value] { try await ObjectReader(self).definitions() }
+  package func crds() async throws(StoreFailure) -> [Value] {
+    try await ObjectReader(self).definitions()
+  }
 
-  func recordsByKey(at keys: [Bytes]) async throws(StoreFailure) -> [Bytes: StoredRecord] {
+  package func recordsByKey(at keys: [Bytes]) async throws(StoreFailure) -> [Bytes: StoredRecord] {
     Dictionary(try await records(at: keys).map { ($0.key, $0) }) { $1 }
   }
 
   /// Builds an allocator by reading all Services. Returns nil if the store defines no ClusterIP range,
   /// and there are no `flags` of a server.
-  func allocator(_ flags: ServiceRanges.Flags? = nil) async throws(StoreFailure)
+  package func allocator(_ flags: ServiceRanges.Flags? = nil) async throws(StoreFailure)
     -> ServiceAllocator?
   {
     // Read the ranges first: if they are unchanged at commit time, no allocation was missed.

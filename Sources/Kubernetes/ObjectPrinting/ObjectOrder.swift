@@ -1,4 +1,5 @@
 public import Documents
+public import ObjectClient
 public import Primitives
 internal import Serialization
 

@@ -199,7 +199,7 @@ package final class StagedStore: WritableObjectStore {
   }
 
   /// Returns all staged writes as one transaction for the underlying store.
-  func transaction() throws(StoreFailure) -> RecordTransaction {
+  package func transaction() throws(StoreFailure) -> RecordTransaction {
     let entries = state.withLock { $0.entries }.sorted { $0.value.order ?? 0 < $1.value.order ?? 0 }
     var transaction = RecordTransaction()
     transaction.isBatch = true
@@ -222,7 +222,7 @@ package final class StagedStore: WritableObjectStore {
 
   /// Finds the keys that others have changed, reads them anew, and drops their staged writes.
   /// - Returns: these keys; nil if other writes depend on them, so that the whole plan is void.
-  func refresh() async throws(StoreFailure) -> [Bytes]? {
+  package func refresh() async throws(StoreFailure) -> [Bytes]? {
     let keys = state.withLock { $0.entries.keys.filter { $0.last != Self.slash } }
     let current = try await base?.recordsByKey(at: keys) ?? [:]
     return state.withLock { state in
@@ -245,7 +245,7 @@ extension StoreFailure {
       + "objects and \(BatchLimits.bytesMax >> 20) MiB as they are stored: split the input",
     isFinal: true)
 
-  static let tooManyValues = StoreFailure(
+  package static let tooManyValues = StoreFailure(
     "nothing was written, because parsing needs more than \(ApplyLimits.applyParsingSteps) steps "
       + "of work (applyParsingSteps): split the input",
     isFinal: true)

@@ -1,10 +1,10 @@
 internal import APIMachinery
-internal import Primitives
-internal import Registry
-internal import Serialization
+package import Primitives
+package import Registry
+package import Serialization
 
 /// Drives a `WriteMachine` on an asynchronous store: the etcd API, or a `StagedStore`.
-struct ObjectWriter: Sendable {
+package struct ObjectWriter: Sendable {
   private let store: any WritableObjectStore
   private let admission: any WriteAdmission
   /// Nil if the writes of custom resources do not depend on their schema.
@@ -13,7 +13,7 @@ struct ObjectWriter: Sendable {
   /// Returns seconds since 1970.
   private let now: @Sendable () -> Int64
 
-  init(
+  package init(
     _ store: any WritableObjectStore, admission: any WriteAdmission = DirectAdmission(),
     checksCRDs: Bool, now: @escaping @Sendable () -> Int64
   ) {
@@ -37,7 +37,7 @@ struct ObjectWriter: Sendable {
   /// Admits and commits a write.
   /// - Parameter current: if it is unread, a create is tried, and a conflict returns the record.
   /// - Parameter others: the records at the request's `requiredKeys`, or nil to read them.
-  func execute(
+  package func execute(
     _ write: ObjectWrite, replacing current: WriteMachine.CurrentRecord,
     among others: [Bytes: StoredRecord]? = nil
   ) async throws(WriteFailure) -> WriteMachine.Completion {
@@ -54,7 +54,7 @@ struct ObjectWriter: Sendable {
     }
   }
 
-  func record(_ key: Bytes) async throws(WriteFailure) -> StoredRecord? {
+  package func record(_ key: Bytes) async throws(WriteFailure) -> StoredRecord? {
     do throws(StoreFailure) { return try await store.record(key) } catch { throw .store(error) }
   }
 

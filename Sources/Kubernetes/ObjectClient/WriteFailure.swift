@@ -1,9 +1,9 @@
-internal import APIMachinery
+package import APIMachinery
 internal import Documents
-internal import Primitives
-internal import Serialization
+package import Primitives
+package import Serialization
 
-enum WriteFailure: Error {
+package enum WriteFailure: Error {
   /// The write is invalid or denied, with the error that an API server would return.
   case rejected(APIError)
   /// The stored object cannot be decoded, so overwriting it could lose data.
@@ -11,7 +11,7 @@ enum WriteFailure: Error {
   case store(StoreFailure)
 
   /// The message, without the object's name.
-  var explanation: ByteString {
+  package var explanation: ByteString {
     switch self {
     case .rejected(let error): return error.explanation
     case .store(let error): return error.message
@@ -27,7 +27,7 @@ enum WriteFailure: Error {
   }
 
   /// The HTTP status code.
-  var code: Int {
+  package var code: Int {
     switch self {
     case .rejected(let error): error.code
     case .store: 422
@@ -38,7 +38,7 @@ enum WriteFailure: Error {
 
 extension APIError {
   /// The message without the object's name, for callers that print the name themselves.
-  var explanation: ByteString {
+  package var explanation: ByteString {
     let kind = details.map { $0.group.isEmpty ? $0.kind : "\($0.kind).\($0.group)" } ?? ""
     let title = "\(kind) \"\(details?.name ?? "")\""
     for start in [

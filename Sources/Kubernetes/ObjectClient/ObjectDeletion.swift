@@ -3,7 +3,7 @@ internal import Admission
 internal import Documents
 public import Primitives
 internal import Registry
-internal import Requests
+package import Requests
 public import Serialization
 internal import Synchronization
 
@@ -118,7 +118,7 @@ public struct ObjectDeletion<Store: WritableObjectStore>: Sendable {
 
 extension WriteRequest {
   /// Creates a deletion that leaves dependents to the garbage collector, and needs no conversion.
-  init(
+  package init(
     deleting object: ObjectReference, options: WriteOptions, kinds: ResourceTable,
     at stamp: RequestStamp
   ) throws(APIError) {

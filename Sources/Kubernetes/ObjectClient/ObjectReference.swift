@@ -1,0 +1,24 @@
+package import APIMachinery
+package import Primitives
+
+/// An object's identity, and the API version in which it is written.
+package struct ObjectReference: Hashable, Sendable {
+  package var type: ResourceType
+  package var version: ByteString
+  package var namespace: ByteString?
+  /// Empty for the whole collection.
+  package var name: ByteString
+
+  package init(
+    _ type: ResourceType, version: ByteString? = nil, namespace: ByteString?, name: ByteString
+  ) {
+    (self.type, self.version, self.name) = (type, version ?? type.versions[0], name)
+    self.namespace = type.isNamespaced ? namespace : nil
+  }
+
+  package var key: Bytes { type.key(namespace: namespace, name: name) }
+  package var title: ByteString { type.title(of: name) }
+
+  /// The namespace whose RoleBindings apply. A Namespace counts as being in itself.
+  package var authorizationScope: ByteString { type.isA(.namespaces) ? name : namespace ?? "" }
+}
