@@ -270,15 +270,14 @@ let package = Package(
       "Kubernetes/Manifests",
       [
         "ObjectClient", "ObjectPrinting", "APITypes", "Primitives", "Documents", "APIMachinery",
-        "Kinds", "Serialization", "Requests",
-        "FieldManager", "Admission", "Registry", "Controllers", "Authorization", "Certificates",
+        "Kinds", "Serialization", "Requests", "FieldManager", "Admission", "Registry",
+        "Controllers", "Authorization", "Certificates",
       ]),
     module(
       "Kubernetes/AccessReview",
       [
         "ObjectPrinting", "Primitives", "Access", "Documents", "APIMachinery", "Kinds",
-        "Serialization", "Requests",
-        "Authorization", "Manifests",
+        "Serialization", "Requests", "Authorization", "Manifests",
       ]),
 
     // Wire: transports and protocol encodings, without API semantics.
@@ -352,13 +351,54 @@ let package = Package(
         "Serialization", "Requests", "Encoding", "Authorization", "Controllers", "HTTPTransport",
       ]),
     module(
+      "Edges/KubernetesRuntime",
+      [
+        "APIMachinery", "Access", "Controllers", "Encoding", "Encryption", "Environment",
+        "LinuxEnvironment", "MVCC", "Member", "Primitives", "ReplicaCore", "Serialization", deque,
+      ]),
+    module(
+      "Edges/KubernetesMetrics",
+      [
+        "APIMachinery", "Admission", "Environment", "HTTPTransport", "KubernetesRuntime",
+        "LinuxEnvironment", "Member", "Primitives", "Requests", "Telemetry",
+      ]),
+    module(
+      "Edges/KubernetesCaches",
+      [
+        "APIMachinery", "Admission", "Authorization", "Controllers", "Documents", "Encoding",
+        "Environment", "HTTPTransport", "Kinds", "KubernetesRuntime", "LinuxEnvironment", "MVCC",
+        "Member", "Primitives", "Registry", "Requests", "Serialization", deque,
+      ]),
+    module(
+      "Edges/KubernetesWebhooks",
+      [
+        "APIMachinery", "Admission", "Environment", "HTTPTransport", "KubernetesMetrics",
+        "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member", "Primitives", "Registry",
+        "Requests", "Serialization", deque,
+      ]),
+    module(
+      "Edges/KubernetesAuthentication",
+      [
+        "APIMachinery", "Authorization", "Certificates", "Documents", "Encoding", "Encryption",
+        "Environment", "HTTPTransport", "Identity", "KubernetesCaches", "KubernetesMetrics",
+        "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member", "Primitives", "ReplicaCore",
+        "Requests", "Serialization",
+      ]),
+    module(
+      "Edges/KubernetesKeyAccess",
+      [
+        "APIMachinery", "Access", "Authorization", "Documents", "Encryption", "KubernetesCaches",
+        "KubernetesRuntime", "Member", "Primitives", "Serialization",
+      ]),
+    module(
       "Edges/KubernetesAPI",
       [
-        "ObjectClient", "ObjectPrinting", "Primitives", "Environment", "LinuxEnvironment", "Access",
-        "MVCC", "ReplicaCore", "Member",
-        "Identity", "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents",
-        "APIMachinery", "Serialization", "Requests", "FieldManager", "Encoding", "Authorization",
-        "Admission", "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption", "Manifests",
+        "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess", "KubernetesMetrics",
+        "KubernetesRuntime", "KubernetesWebhooks", "ObjectClient", "ObjectPrinting", "Primitives",
+        "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member", "Identity",
+        "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents", "APIMachinery",
+        "Serialization", "Requests", "FieldManager", "Encoding", "Authorization", "Admission",
+        "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption", "Manifests",
         "ManifestFolders", "Proxy", deque,
       ]),
     module(
@@ -370,8 +410,9 @@ let package = Package(
     module(
       "Edges/JobObjects",
       [
-        "Primitives", "Environment", "LinuxEnvironment", "MVCC", "Documents", "CEL", "APIMachinery",
-        "Kinds", "Serialization", "Controllers", "Member", "Archive", "Jobs", "KubernetesAPI",
+        "KubernetesRuntime", "Primitives", "Environment", "LinuxEnvironment", "MVCC", "Documents",
+        "CEL", "APIMachinery", "Kinds", "Serialization", "Controllers", "Member", "Archive", "Jobs",
+        "KubernetesAPI",
       ]),
     module(
       "Edges/KeelsonClient",
@@ -402,11 +443,13 @@ let package = Package(
     program(
       "Programs/keelson",
       nio + [
-        "Primitives", "MVCC", "Member", "EtcdAPI", "HTTPTransport", "PeerTransport", "Telemetry",
-        "Jobs", "JobObjects", "Archive", "S3", "Identity", "Certificates", "ServiceRecords",
-        "KeelsonClient", "KubernetesAPI", "Encryption", "Proxy", "URLs",
-        "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore", "Documents", "Authorization",
-        "Controllers", "APIMachinery", "Admission", "Registry", "Requests", "Storage",
+        "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess", "KubernetesMetrics",
+        "KubernetesRuntime", "Primitives", "MVCC", "Member", "EtcdAPI", "HTTPTransport",
+        "PeerTransport", "Telemetry", "Jobs", "JobObjects", "Archive", "S3", "Identity",
+        "Certificates", "ServiceRecords", "KeelsonClient", "KubernetesAPI", "Encryption", "Proxy",
+        "URLs", "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore", "Documents",
+        "Authorization", "Controllers", "APIMachinery", "Admission", "Registry", "Requests",
+        "Storage",
         .product(name: "Logging", package: "swift-log"),
       ], settings: unoptimized),
     module(
@@ -433,15 +476,14 @@ let package = Package(
     program(
       "Programs/keelsonctl",
       [
-        "CommandRuntime", "StoreMigration", "CARotation", "PodBootstrap",
-        "ObjectClient", "ObjectPrinting", "ObjectRecovery", "TakeoverPreflight", "AccessReview",
-        "Access", "CConsole", "KubernetesConnection", "Processes", "URLs",
-        "ReplicaCore",
-        "Primitives", "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member",
-        "Certificates", "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs",
-        "Archive", "S3", "Environment", "LinuxEnvironment", "Encryption", "Ciphers",
-        "Documents", "APIMachinery", "Serialization", "Authorization", "Controllers", "Manifests",
-        "ManifestFolders", "Requests", "HTTPTransport", "Storage", protobuf,
+        "CommandRuntime", "StoreMigration", "CARotation", "PodBootstrap", "ObjectClient",
+        "ObjectPrinting", "ObjectRecovery", "TakeoverPreflight", "AccessReview", "Access",
+        "CConsole", "KubernetesConnection", "Processes", "URLs", "ReplicaCore", "Primitives",
+        "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member", "Certificates",
+        "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs", "Archive", "S3",
+        "Environment", "LinuxEnvironment", "Encryption", "Ciphers", "Documents", "APIMachinery",
+        "Serialization", "Authorization", "Controllers", "Manifests", "ManifestFolders", "Requests",
+        "HTTPTransport", "Storage", protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
     program(
@@ -542,36 +584,35 @@ let package = Package(
     tests(
       "Edges/KubernetesAPI",
       [
-        "ObjectClient", "KubernetesAPI", "HTTPTransport", "Member", "MVCC", "Raft", "ReplicaCore",
-        "Registry",
-        "Identity", "Primitives", "ProcessHarness", "Telemetry", "Access", "Certificates",
-        "EtcdAPI", "EtcdProtocol", "Environment", "Documents", "APIMachinery", "Serialization",
-        "Requests", "Encoding", "Authorization", "Admission", "Controllers", "FieldManager",
-        "Manifests", protobuf,
+        "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess", "KubernetesMetrics",
+        "KubernetesRuntime", "KubernetesWebhooks", "ObjectClient", "KubernetesAPI", "HTTPTransport",
+        "Member", "MVCC", "Raft", "ReplicaCore", "Registry", "Identity", "Primitives",
+        "ProcessHarness", "Telemetry", "Access", "Certificates", "EtcdAPI", "EtcdProtocol",
+        "Environment", "Documents", "APIMachinery", "Serialization", "Requests", "Encoding",
+        "Authorization", "Admission", "Controllers", "FieldManager", "Manifests", protobuf,
       ], exclude: ["Golden"]),
     tests("Services/ServiceRecords", ["ServiceRecords"]),
     tests(
       "Programs/Keelson",
       [
-        "keelson", "Member", "HTTPTransport", "Telemetry", "Jobs", "ServiceRecords", "Certificates",
-        "KubernetesAPI", "MVCC", "Primitives", "ProcessHarness", "ReplicaCore", "EtcdAPI",
-        "Documents", "Authorization", "APIMachinery", "Admission", "Registry",
+        "KubernetesAuthentication", "keelson", "Member", "HTTPTransport", "Telemetry", "Jobs",
+        "ServiceRecords", "Certificates", "KubernetesAPI", "MVCC", "Primitives", "ProcessHarness",
+        "ReplicaCore", "EtcdAPI", "Documents", "Authorization", "APIMachinery", "Admission",
+        "Registry",
         .product(name: "Logging", package: "swift-log"),
       ]),
     tests(
       "Kubernetes/APIMachinery",
       [
         "ObjectClient", "ObjectPrinting", "Primitives", "Documents", "APIMachinery", "Kinds",
-        "Serialization", "FieldManager",
-        "Admission", "Manifests",
+        "Serialization", "FieldManager", "Admission", "Manifests",
       ]),
     tests(
       "Kubernetes/Manifests",
       [
         "ObjectClient", "ObjectPrinting", "APITypes", "Registry", "Primitives", "Documents",
-        "APIMachinery", "Kinds", "Serialization",
-        "Requests",
-        "FieldManager", "Authorization", "Admission", "Manifests",
+        "APIMachinery", "Kinds", "Serialization", "Requests", "FieldManager", "Authorization",
+        "Admission", "Manifests",
       ],
       exclude: ["Broken"]),
     support(
@@ -581,10 +622,9 @@ let package = Package(
       "Kubernetes/Registry",
       [
         "ObjectClient", "APITypes", "Registry", "Primitives", "Certificates",
-        "KubernetesRecordings", "Documents",
-        "APIMachinery", "Kinds", "CoreKinds", "Serialization", "Requests", "FieldManager",
-        "Encoding",
-        "Authorization", "Admission", "Controllers", "Manifests",
+        "KubernetesRecordings", "Documents", "APIMachinery", "Kinds", "CoreKinds", "Serialization",
+        "Requests", "FieldManager", "Encoding", "Authorization", "Admission", "Controllers",
+        "Manifests",
       ]),
     support("TestPeers", ["ProcessHarness", "TestSupport"]),
     tests(

@@ -5,6 +5,7 @@ internal import Environment
 internal import Jobs
 internal import Kinds
 internal import KubernetesAPI
+internal import KubernetesRuntime
 internal import LinuxEnvironment
 internal import MVCC
 internal import Member

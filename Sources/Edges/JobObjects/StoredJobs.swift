@@ -1,5 +1,6 @@
 internal import APIMachinery
-public import KubernetesAPI
+internal import KubernetesAPI
+public import KubernetesRuntime
 internal import MVCC
 public import Archive
 internal import CEL

@@ -1,5 +1,6 @@
 internal import Dispatch
 public import Encryption
+internal import KubernetesRuntime
 internal import MVCC
 public import Member
 package import Primitives

@@ -2,6 +2,8 @@ public import APIMachinery
 internal import Dispatch
 public import Documents
 internal import FieldManager
+internal import KubernetesCaches
+internal import KubernetesRuntime
 internal import Member
 public import Primitives
 internal import Registry

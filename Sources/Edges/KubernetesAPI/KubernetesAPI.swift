@@ -4,6 +4,10 @@ internal import APIMachinery
 public import Controllers
 internal import Encoding
 public import HTTPTransport
+public import KubernetesAuthentication
+public import KubernetesKeyAccess
+public import KubernetesMetrics
+public import KubernetesRuntime
 public import Member
 public import Primitives
 internal import Proxy

@@ -3,6 +3,10 @@ internal import APIMachinery
 internal import Authorization
 internal import Encoding
 internal import HTTPTransport
+internal import KubernetesAuthentication
+internal import KubernetesCaches
+internal import KubernetesMetrics
+internal import KubernetesRuntime
 internal import MVCC
 internal import Manifests
 internal import Member

@@ -3,6 +3,8 @@ internal import Glibc
 internal import HTTPTransport
 internal import Identity
 internal import KubernetesAPI
+internal import KubernetesAuthentication
+internal import KubernetesKeyAccess
 internal import LinuxEnvironment
 internal import Logging
 internal import MVCC

@@ -5,6 +5,8 @@ import Primitives
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesAuthentication
+@testable import KubernetesRuntime
 
 @Suite("Authorization of object requests", .serialized)
 struct AccessTests {

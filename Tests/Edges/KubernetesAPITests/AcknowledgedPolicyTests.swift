@@ -4,6 +4,7 @@ import Primitives
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesCaches
 
 @Suite("A policy that was acknowledged")
 struct AcknowledgedPolicyTests {

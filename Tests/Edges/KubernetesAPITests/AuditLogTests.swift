@@ -11,6 +11,7 @@ import Testing
 @testable import Authorization
 @testable import Documents
 @testable import KubernetesAPI
+@testable import KubernetesRuntime
 @testable import Requests
 
 @Suite("The audit log", .serialized)

@@ -9,6 +9,8 @@ import Testing
 
 @testable import APIMachinery
 @testable import KubernetesAPI
+@testable import KubernetesCaches
+@testable import KubernetesRuntime
 
 /// A cluster-scoped CRD for tests, whose `spec` has the given string fields.
 enum Safes {

@@ -7,6 +7,7 @@ import Testing
 @testable import APIMachinery
 @testable import Authorization
 @testable import KubernetesAPI
+@testable import KubernetesAuthentication
 
 @Suite("Client certificates")
 struct ClientCertificateTests {

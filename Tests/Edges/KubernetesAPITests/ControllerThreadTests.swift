@@ -3,6 +3,7 @@ import Primitives
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesRuntime
 
 @Suite("Controllers of a member", .serialized)
 struct ControllerThreadTests {

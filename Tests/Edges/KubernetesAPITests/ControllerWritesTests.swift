@@ -5,6 +5,7 @@ import Testing
 @testable import Controllers
 @testable import Documents
 @testable import KubernetesAPI
+@testable import KubernetesRuntime
 @testable import Registry
 @testable import Requests
 

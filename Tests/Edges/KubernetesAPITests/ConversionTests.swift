@@ -7,6 +7,9 @@ import TestSupport
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesMetrics
+@testable import KubernetesRuntime
+@testable import KubernetesWebhooks
 
 @Suite("Objects that a webhook converts", .serialized)
 struct ConversionTests {

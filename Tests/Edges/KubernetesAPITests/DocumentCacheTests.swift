@@ -6,6 +6,7 @@ import Testing
 @testable import Documents
 @testable import Encoding
 @testable import KubernetesAPI
+@testable import KubernetesCaches
 @testable import Requests
 
 @Suite("Cached documents")

@@ -7,6 +7,8 @@ import TestSupport
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesMetrics
+@testable import KubernetesRuntime
 
 @Suite("Fair queuing")
 struct FairQueueTests {

@@ -4,6 +4,7 @@ import Synchronization
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesRuntime
 
 @Suite("A keyed mutex")
 struct KeyedMutexTests {

@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesRuntime
 @testable import Serialization
 
 @Suite("Lists of objects", .serialized)

@@ -7,6 +7,7 @@ import ProcessHarness
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesKeyAccess
 
 @Suite("The access of kubelets", .serialized)
 struct NodeTests {

@@ -10,6 +10,7 @@ import Testing
 
 @testable import Authorization
 @testable import KubernetesAPI
+@testable import KubernetesAuthentication
 
 /// A local OpenID Connect issuer, with a certificate from its own CA.
 private final class TestIssuer: HTTPHandler {

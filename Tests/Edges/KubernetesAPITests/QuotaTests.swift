@@ -5,6 +5,8 @@ import TestSupport
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesCaches
+@testable import KubernetesRuntime
 
 @Suite("Resource quotas under concurrent writes", .serialized)
 struct QuotaTests {

@@ -5,6 +5,8 @@ import Testing
 
 @testable import APIMachinery
 @testable import KubernetesAPI
+@testable import KubernetesCaches
+@testable import KubernetesMetrics
 @testable import Requests
 
 @Suite("Metrics of requests")

@@ -4,6 +4,7 @@ import Primitives
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesRuntime
 
 @Suite("The time of a request")
 struct RequestStampTests {

@@ -3,6 +3,7 @@ import Testing
 
 @testable import APIMachinery
 @testable import KubernetesAPI
+@testable import KubernetesCaches
 
 @Suite("The served kinds")
 struct ResourceTableCacheTests {

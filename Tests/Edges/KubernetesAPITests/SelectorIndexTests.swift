@@ -9,6 +9,8 @@ import TestSupport
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesCaches
+@testable import KubernetesRuntime
 
 @Suite("Selector indexes", .serialized)
 struct SelectorIndexTests {

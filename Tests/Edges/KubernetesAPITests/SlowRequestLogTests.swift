@@ -4,6 +4,8 @@ import Primitives
 import Testing
 
 @testable import KubernetesAPI
+@testable import KubernetesMetrics
+@testable import KubernetesRuntime
 
 @Suite("Slow Kubernetes requests in the log")
 struct SlowRequestLogTests {

@@ -10,6 +10,8 @@ import Testing
 @testable import APIMachinery
 @testable import Authorization
 @testable import KubernetesAPI
+@testable import KubernetesCaches
+@testable import KubernetesRuntime
 
 @Suite("Indexes of stored objects")
 struct StoredIndexTests {

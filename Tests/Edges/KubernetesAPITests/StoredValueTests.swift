@@ -6,6 +6,7 @@ import Testing
 
 @testable import Documents
 @testable import KubernetesAPI
+@testable import KubernetesMetrics
 @testable import Serialization
 
 @Suite("Unusual stored values")

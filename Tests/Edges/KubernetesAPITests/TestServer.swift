@@ -11,6 +11,9 @@ import TestSupport
 
 @testable import Controllers
 @testable import KubernetesAPI
+@testable import KubernetesAuthentication
+@testable import KubernetesKeyAccess
+@testable import KubernetesMetrics
 
 /// An HTTP response.
 struct Response {

@@ -10,6 +10,7 @@ import Testing
 @testable import Authorization
 @testable import Documents
 @testable import KubernetesAPI
+@testable import KubernetesAuthentication
 
 @Suite("Service account tokens on a server", .serialized)
 struct TokenTests {

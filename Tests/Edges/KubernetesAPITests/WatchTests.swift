@@ -5,6 +5,8 @@ import Testing
 
 @testable import Documents
 @testable import KubernetesAPI
+@testable import KubernetesAuthentication
+@testable import KubernetesRuntime
 
 @Suite("Watches of objects", .serialized)
 struct WatchTests {

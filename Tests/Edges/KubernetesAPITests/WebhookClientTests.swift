@@ -10,6 +10,9 @@ import Testing
 @testable import Admission
 @testable import Documents
 @testable import KubernetesAPI
+@testable import KubernetesMetrics
+@testable import KubernetesRuntime
+@testable import KubernetesWebhooks
 @testable import Registry
 @testable import Requests
 @testable import Serialization

@@ -10,6 +10,12 @@ struct ImportDirectionTests {
     "C", "Base", "Core", "Services", "Kubernetes", "Wire", "Runtime", "Edges", "Programs",
   ]
 
+  /// The modules that serve the Kubernetes API in a member.
+  static let kubernetesServer = [
+    "KubernetesAPI", "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess",
+    "KubernetesMetrics", "KubernetesRuntime", "KubernetesWebhooks",
+  ]
+
   /// The modules and layers that a module or layer must not import, although they are below it.
   static let forbidden: [String: Set<String>] = [
     "Raft": ["Environment", "WriteAheadLog", "Engine", "MVCC"],
@@ -49,14 +55,15 @@ struct ImportDirectionTests {
   ]
 
   /// Modules that must stay free of Foundation.
-  static let core = [
-    "Primitives", "Descriptors", "Environment", "LinuxEnvironment", "Raft", "WriteAheadLog",
-    "Engine", "MVCC",
-    "Access", "Certificates", "Identity", "ReplicaCore", "Storage", "Simulation", "ClientHistory",
-    "Member",
-    "Telemetry", "SnapshotFile", "Jobs", "HTTPTransport", "PeerTransport", "EtcdAPI",
-    "ServiceRecords", "KubernetesAPI",
-  ]
+  static let core =
+    [
+      "Primitives", "Descriptors", "Environment", "LinuxEnvironment", "Raft", "WriteAheadLog",
+      "Engine", "MVCC",
+      "Access", "Certificates", "Identity", "ReplicaCore", "Storage", "Simulation", "ClientHistory",
+      "Member",
+      "Telemetry", "SnapshotFile", "Jobs", "HTTPTransport", "PeerTransport", "EtcdAPI",
+      "ServiceRecords",
+    ] + kubernetesServer
 
   static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
     .appending(path: "../../..").standardized
@@ -128,7 +135,8 @@ struct ImportDirectionTests {
       let own = try #require(modules[each.module])
       #expect(below < own, "\(each.file) imports \(each.imported), which does not lie below it")
       let forbidden = Self.forbidden[each.module, default: []].union(
-        Self.forbidden[each.layer] ?? [])
+        Self.forbidden[Self.kubernetesServer.contains(each.module) ? "KubernetesAPI" : each.layer]
+          ?? [])
       #expect(
         forbidden.isDisjoint(with: [each.imported, Self.layers[below.layer]]),
         "\(each.file) imports \(each.imported), which its module must not know")

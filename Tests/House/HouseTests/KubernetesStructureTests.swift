@@ -44,8 +44,9 @@ struct KubernetesStructureTests {
 
   private static func sources() throws -> [SourceFile] {
     let root = ImportDirectionTests.root.appending(path: "Sources")
+    let serverFolders = ImportDirectionTests.kubernetesServer.map { "Edges/\($0)/" }
     return try FileManager.default.subpathsOfDirectory(atPath: root.path).sorted().filter {
-      ($0.hasPrefix("Kubernetes/") || $0.hasPrefix("Edges/KubernetesAPI/"))
+      ($0.hasPrefix("Kubernetes/") || serverFolders.contains(where: $0.hasPrefix))
         && $0.hasSuffix(".swift") && !$0.hasSuffix("+Data.swift") && !$0.contains("/Generated/")
     }.map { path in
       let parts = path.dropLast(".swift".count).split(separator: "/").map(String.init)

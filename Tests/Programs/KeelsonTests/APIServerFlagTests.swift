@@ -5,6 +5,7 @@ import Primitives
 import Registry
 import Testing
 
+@testable import KubernetesAuthentication
 @testable import keelson
 
 @Suite("The flags of kube-apiserver")

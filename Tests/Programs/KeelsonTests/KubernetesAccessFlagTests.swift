@@ -5,6 +5,7 @@ import Testing
 
 @testable import Authorization
 @testable import Documents
+@testable import KubernetesAuthentication
 @testable import keelson
 
 @Suite("The access flags of the Kubernetes API")

@@ -1,4 +1,6 @@
 internal import APIMachinery
+internal import KubernetesCaches
+internal import KubernetesRuntime
 internal import MVCC
 internal import Member
 internal import ObjectClient

@@ -1,6 +1,9 @@
 internal import APIMachinery
 internal import Admission
 internal import Authorization
+internal import KubernetesCaches
+internal import KubernetesRuntime
+internal import KubernetesWebhooks
 internal import ObjectClient
 internal import Primitives
 internal import Registry

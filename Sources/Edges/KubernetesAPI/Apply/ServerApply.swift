@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Authorization
 internal import Environment
+internal import KubernetesRuntime
 internal import LinuxEnvironment
 internal import Manifests
 internal import ObjectClient

@@ -2,6 +2,8 @@ internal import APIMachinery
 public import Access
 internal import Authorization
 internal import Documents
+internal import KubernetesKeyAccess
+internal import KubernetesRuntime
 internal import Primitives
 internal import Requests
 

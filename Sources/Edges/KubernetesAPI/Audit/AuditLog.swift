@@ -1,5 +1,6 @@
 public import Authorization
 internal import Glibc
+internal import KubernetesRuntime
 public import Member
 internal import Primitives
 internal import Synchronization

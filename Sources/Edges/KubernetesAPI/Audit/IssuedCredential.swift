@@ -3,6 +3,7 @@ internal import Authorization
 internal import Certificates
 internal import Documents
 internal import Identity
+internal import KubernetesRuntime
 internal import Primitives
 internal import Requests
 

@@ -1,6 +1,9 @@
 internal import APIMachinery
 internal import Authorization
 internal import HTTPTransport
+internal import KubernetesAuthentication
+internal import KubernetesCaches
+internal import KubernetesRuntime
 internal import MVCC
 internal import Member
 internal import Primitives

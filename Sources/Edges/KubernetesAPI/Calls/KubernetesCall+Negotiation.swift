@@ -1,6 +1,8 @@
 internal import APIMachinery
 internal import Encoding
 internal import HTTPTransport
+internal import KubernetesAuthentication
+internal import KubernetesMetrics
 internal import Primitives
 internal import Requests
 

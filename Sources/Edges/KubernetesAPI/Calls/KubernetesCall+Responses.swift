@@ -1,6 +1,8 @@
 internal import APIMachinery
 internal import Encoding
 internal import HTTPTransport
+internal import KubernetesMetrics
+internal import KubernetesRuntime
 internal import Member
 internal import Primitives
 internal import Requests

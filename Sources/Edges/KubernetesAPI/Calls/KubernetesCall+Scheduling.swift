@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import HTTPTransport
+internal import KubernetesRuntime
 internal import Member
 internal import Primitives
 

@@ -40,13 +40,3 @@ extension KubernetesCall {
     responder.write(messages: messages, isText: isText)
   }
 }
-
-extension WebSocket {
-  /// The bearer token that a browser sends as a subprotocol, because it cannot set headers. A malformed one is empty.
-  var token: ByteString? {
-    protocols.first { $0.hasPrefix(ByteString(Self.tokenPrefix)) }.map {
-      let bytes = Base64.urlDecoded(Bytes($0.utf8).dropFirst(Self.tokenPrefix.utf8.count))
-      return ByteString(decoding: bytes ?? [])
-    }
-  }
-}

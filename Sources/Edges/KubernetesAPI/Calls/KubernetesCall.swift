@@ -2,6 +2,11 @@ internal import APIMachinery
 internal import Encoding
 internal import Environment
 internal import HTTPTransport
+internal import KubernetesAuthentication
+internal import KubernetesCaches
+internal import KubernetesMetrics
+internal import KubernetesRuntime
+internal import KubernetesWebhooks
 internal import MVCC
 internal import Member
 internal import Primitives

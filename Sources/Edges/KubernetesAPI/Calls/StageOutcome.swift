@@ -2,6 +2,8 @@ internal import APIMachinery
 internal import Authorization
 internal import Encoding
 internal import HTTPTransport
+internal import KubernetesCaches
+internal import KubernetesMetrics
 internal import MVCC
 internal import Primitives
 internal import Registry

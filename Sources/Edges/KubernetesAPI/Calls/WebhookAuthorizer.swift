@@ -2,6 +2,9 @@ internal import APIMachinery
 internal import Authorization
 internal import Dispatch
 internal import Documents
+internal import KubernetesAuthentication
+internal import KubernetesCaches
+internal import KubernetesRuntime
 internal import Primitives
 internal import Requests
 internal import Synchronization

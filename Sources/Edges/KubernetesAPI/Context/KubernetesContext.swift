@@ -3,6 +3,12 @@ internal import Encryption
 internal import APIMachinery
 internal import Authorization
 internal import HTTPTransport
+internal import KubernetesAuthentication
+internal import KubernetesCaches
+internal import KubernetesKeyAccess
+internal import KubernetesMetrics
+internal import KubernetesRuntime
+internal import KubernetesWebhooks
 internal import MVCC
 internal import Member
 public import Primitives

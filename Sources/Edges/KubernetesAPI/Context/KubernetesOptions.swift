@@ -2,6 +2,7 @@ public import APIMachinery
 public import Admission
 public import Controllers
 package import Documents
+package import KubernetesAuthentication
 public import Primitives
 package import Proxy
 public import Registry

@@ -1,4 +1,6 @@
 internal import APIMachinery
+internal import KubernetesCaches
+internal import KubernetesRuntime
 internal import Member
 internal import Primitives
 internal import Proxy

@@ -1,4 +1,6 @@
 internal import Authorization
+internal import KubernetesAuthentication
+internal import KubernetesCaches
 internal import Member
 package import Primitives
 

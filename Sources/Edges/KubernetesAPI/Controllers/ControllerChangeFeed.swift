@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Controllers
+internal import KubernetesRuntime
 internal import MVCC
 internal import Primitives
 internal import Serialization

@@ -5,6 +5,9 @@ internal import APIMachinery
 internal import Controllers
 internal import DequeModule
 internal import Environment
+internal import KubernetesAuthentication
+internal import KubernetesMetrics
+internal import KubernetesRuntime
 internal import LinuxEnvironment
 internal import MVCC
 internal import Member

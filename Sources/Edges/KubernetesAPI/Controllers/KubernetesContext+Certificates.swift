@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Authorization
+internal import KubernetesRuntime
 internal import MVCC
 internal import Member
 internal import Primitives

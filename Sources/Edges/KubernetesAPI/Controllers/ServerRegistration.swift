@@ -1,5 +1,6 @@
 internal import Controllers
 internal import Encryption
+internal import KubernetesRuntime
 internal import MVCC
 internal import Member
 internal import Primitives

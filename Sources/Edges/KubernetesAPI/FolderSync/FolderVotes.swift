@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Documents
+internal import KubernetesRuntime
 internal import MVCC
 internal import Member
 internal import Primitives

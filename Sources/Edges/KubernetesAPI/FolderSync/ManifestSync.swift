@@ -2,6 +2,8 @@ internal import APIMachinery
 internal import Authorization
 internal import Controllers
 internal import Documents
+internal import KubernetesCaches
+internal import KubernetesRuntime
 internal import MVCC
 internal import Manifests
 package import Member

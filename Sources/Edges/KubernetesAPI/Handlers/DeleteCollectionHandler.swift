@@ -2,6 +2,8 @@ internal import APIMachinery
 internal import Documents
 internal import Encoding
 internal import HTTPTransport
+internal import KubernetesRuntime
+internal import KubernetesWebhooks
 internal import MVCC
 internal import Member
 internal import Primitives

@@ -1,5 +1,7 @@
 internal import Encryption
 internal import HTTPTransport
+internal import KubernetesMetrics
+internal import KubernetesRuntime
 internal import Primitives
 internal import Requests
 

@@ -1,6 +1,8 @@
 internal import APIMachinery
 internal import Documents
 internal import HTTPTransport
+internal import KubernetesAuthentication
+internal import KubernetesRuntime
 internal import Manifests
 internal import Primitives
 internal import Requests

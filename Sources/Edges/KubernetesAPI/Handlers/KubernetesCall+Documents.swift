@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Encoding
 internal import HTTPTransport
+internal import KubernetesCaches
 internal import Primitives
 internal import Proxy
 internal import Requests

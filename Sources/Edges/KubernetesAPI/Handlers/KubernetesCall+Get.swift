@@ -1,5 +1,7 @@
 internal import APIMachinery
 internal import Encoding
+internal import KubernetesRuntime
+internal import KubernetesWebhooks
 internal import MVCC
 internal import Member
 internal import Primitives

@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Authorization
 internal import Documents
 internal import HTTPTransport
+internal import KubernetesRuntime
 internal import MVCC
 internal import Member
 internal import Primitives

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import HTTPTransport
+internal import KubernetesRuntime
 internal import Primitives
 internal import Proxy
 internal import Requests

@@ -3,6 +3,8 @@ internal import Authorization
 internal import Documents
 internal import Encoding
 internal import HTTPTransport
+internal import KubernetesAuthentication
+internal import KubernetesRuntime
 internal import MVCC
 internal import Member
 internal import Primitives

@@ -4,6 +4,8 @@ internal import Documents
 internal import Encoding
 internal import HTTPTransport
 internal import Identity
+internal import KubernetesAuthentication
+internal import KubernetesRuntime
 internal import Member
 internal import Primitives
 internal import Registry

@@ -1,5 +1,8 @@
 internal import APIMachinery
 internal import Encoding
+internal import KubernetesCaches
+internal import KubernetesRuntime
+internal import KubernetesWebhooks
 internal import MVCC
 internal import Member
 internal import Primitives

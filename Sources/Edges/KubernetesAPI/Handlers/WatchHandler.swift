@@ -1,6 +1,9 @@
 internal import APIMachinery
 internal import Encoding
 internal import HTTPTransport
+internal import KubernetesCaches
+internal import KubernetesRuntime
+internal import KubernetesWebhooks
 internal import MVCC
 internal import Member
 internal import Primitives

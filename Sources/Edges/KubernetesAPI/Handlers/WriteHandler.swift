@@ -3,6 +3,7 @@ internal import Documents
 internal import Encoding
 internal import FieldManager
 internal import HTTPTransport
+internal import KubernetesRuntime
 internal import Member
 internal import Primitives
 internal import Registry

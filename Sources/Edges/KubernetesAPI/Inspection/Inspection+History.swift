@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Documents
 internal import Environment
+internal import KubernetesRuntime
 internal import MVCC
 internal import Member
 internal import ObjectClient

@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Authorization
 internal import Documents
 internal import Environment
+internal import KubernetesRuntime
 internal import MVCC
 internal import Manifests
 internal import Member

@@ -1,6 +1,8 @@
 internal import APIMachinery
 internal import Authorization
 internal import Documents
+internal import KubernetesCaches
+internal import KubernetesRuntime
 internal import MVCC
 internal import Primitives
 internal import Requests

@@ -1,6 +1,8 @@
 internal import APIMachinery
 internal import Admission
 internal import Encryption
+internal import KubernetesCaches
+internal import KubernetesRuntime
 internal import MVCC
 internal import Member
 internal import Primitives

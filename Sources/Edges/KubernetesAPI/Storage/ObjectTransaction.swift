@@ -3,6 +3,9 @@ internal import Admission
 internal import Authorization
 internal import Controllers
 internal import HTTPTransport
+internal import KubernetesCaches
+internal import KubernetesRuntime
+internal import KubernetesWebhooks
 internal import MVCC
 internal import Member
 internal import Primitives

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Environment
 internal import HTTPTransport
+internal import KubernetesRuntime
 internal import Member
 internal import Primitives
 

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import CPrefetch
 internal import Encoding
+internal import KubernetesRuntime
 internal import MVCC
 internal import Primitives
 internal import Requests

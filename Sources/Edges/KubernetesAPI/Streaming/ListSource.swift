@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import KubernetesRuntime
 internal import MVCC
 internal import Primitives
 

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import KubernetesWebhooks
 internal import MVCC
 internal import Primitives
 

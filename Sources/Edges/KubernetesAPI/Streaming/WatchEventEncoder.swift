@@ -1,5 +1,7 @@
 internal import APIMachinery
 internal import Encoding
+internal import KubernetesCaches
+internal import KubernetesRuntime
 internal import MVCC
 internal import Primitives
 internal import Requests

@@ -1,3 +1,4 @@
+internal import KubernetesRuntime
 internal import Primitives
 internal import Synchronization
 

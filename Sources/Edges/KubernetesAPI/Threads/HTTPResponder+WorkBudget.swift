@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Documents
 internal import HTTPTransport
+internal import KubernetesRuntime
 internal import Primitives
 
 extension HTTPResponder {

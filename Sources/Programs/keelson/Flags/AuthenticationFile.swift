@@ -2,6 +2,7 @@ internal import Authorization
 internal import EtcdAPI
 internal import HTTPTransport
 internal import KubernetesAPI
+internal import KubernetesAuthentication
 internal import Logging
 internal import Primitives
 

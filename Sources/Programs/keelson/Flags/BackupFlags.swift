@@ -3,6 +3,7 @@ internal import Encryption
 internal import Archive
 internal import JobObjects
 internal import Jobs
+internal import KubernetesRuntime
 internal import Member
 internal import Primitives
 internal import S3

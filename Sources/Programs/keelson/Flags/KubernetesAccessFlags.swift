@@ -2,6 +2,7 @@ internal import Authorization
 internal import Documents
 internal import Identity
 internal import KubernetesAPI
+internal import KubernetesAuthentication
 internal import Primitives
 
 /// The authentication and authorization flags of the Kubernetes API.

@@ -5,6 +5,7 @@ internal import EtcdAPI
 internal import HTTPTransport
 internal import Identity
 internal import JobObjects
+internal import KubernetesRuntime
 internal import LinuxEnvironment
 internal import Member
 internal import Primitives

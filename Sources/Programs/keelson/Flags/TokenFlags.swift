@@ -3,6 +3,7 @@ internal import Authorization
 internal import Documents
 internal import HTTPTransport
 internal import KubernetesAPI
+internal import KubernetesAuthentication
 internal import Primitives
 
 /// Parses the Kubernetes API's token flags: `--service-account-…`, `--api-audiences` and `--oidc-…`.

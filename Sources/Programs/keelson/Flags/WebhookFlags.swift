@@ -1,6 +1,7 @@
 internal import Documents
 internal import HTTPTransport
 internal import KubernetesAPI
+internal import KubernetesAuthentication
 internal import Primitives
 internal import URLs
 

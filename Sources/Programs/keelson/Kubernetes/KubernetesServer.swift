@@ -1,4 +1,9 @@
 internal import Admission
+internal import KubernetesAuthentication
+internal import KubernetesCaches
+internal import KubernetesKeyAccess
+internal import KubernetesMetrics
+internal import KubernetesRuntime
 internal import Proxy
 internal import Registry
 internal import Encryption

@@ -1,5 +1,6 @@
 public import EtcdAPI
-public import KubernetesAPI
+internal import KubernetesAPI
+internal import KubernetesAuthentication
 
 /// Lets `keelsonctl kube revoke` reach the etcd API.
 extension RevokedCredentials: CertificateRevocations {}

@@ -1,3 +1,4 @@
+internal import KubernetesAuthentication
 internal import Member
 internal import Admission
 internal import Controllers

@@ -1,0 +1,12 @@
+package import APIMachinery
+internal import KubernetesRuntime
+package import MVCC
+internal import Primitives
+internal import Registry
+
+extension CRDRevision {
+  /// Throws `crdChanged` if the CRD has been changed or deleted. Cheap enough for an event loop.
+  package func check(in store: Store) throws(APIError) {
+    if store.get(key, in: 0..<key.count).record?.revision.main != modRevision { throw .crdChanged }
+  }
+}

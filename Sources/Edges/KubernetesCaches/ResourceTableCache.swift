@@ -1,0 +1,172 @@
+package import APIMachinery
+internal import Controllers
+internal import Documents
+internal import Kinds
+package import KubernetesRuntime
+internal import MVCC
+internal import Member
+package import Primitives
+package import Registry
+package import Serialization
+internal import Synchronization
+
+/// Caches the table of served resources: the built-in ones, and those of the stored CRDs.
+///
+/// CRDs are large and rarely change, so they are read on demand. After a change, only that CRD is read and compiled again.
+package final class ResourceTableCache: Sendable {
+  /// An immutable resource table, which many requests share.
+  package final class Version: Sendable {
+    package let table: ResourceTable
+    /// All stored CRDs, by key.
+    fileprivate let crds: [Bytes: Entry]
+    /// The revision at which the CRDs were listed.
+    fileprivate let revision: Revision
+
+    fileprivate init(_ table: ResourceTable, _ crds: [Bytes: Entry], at revision: Revision) {
+      self.revision = revision
+      self.table = table
+      self.crds = crds
+    }
+
+    /// The resource table without CRDs.
+    package static let kubernetes = Version(.kubernetes, [:], at: .zero)
+
+    /// Returns the revision of the CRD that a type of this table comes from; nil for a built-in type.
+    package func crd(of type: ResourceType) -> CRDRevision? {
+      guard type.isCustom else { return nil }
+      let key = crdPrefix + type.qualifiedName.utf8
+      return crds[key].map { CRDRevision(key: key, modRevision: $0.modRevision) }
+    }
+  }
+
+  fileprivate struct Entry {
+    var modRevision: Revision
+    /// The compiled CRD; nil if it is not served.
+    var type: ResourceType?
+    var rank = ""
+    /// The API group, if the crash guard has skipped the CRD.
+    var skippedGroup: ByteString?
+  }
+
+  private static let crdPrefix = ResourceType.builtIn("customresourcedefinitions").prefix()
+  private static let ownGroups = Set(ResourceTable.kubernetes.types.map(\.group))
+
+  package let cache: PrefixCache<Version>
+  private let store: DecryptingStore
+  private let onRemoval: @Sendable (ResourceTable) -> Void
+
+  /// - Parameter onRemoval: gets each new table that may lack resources of the previous one.
+  package init(
+    _ store: DecryptingStore, _ runtimeConfig: RuntimeConfig = RuntimeConfig(),
+    onRemoval: @escaping @Sendable (ResourceTable) -> Void = { _ in }
+  ) {
+    self.onRemoval = onRemoval
+    self.store = store
+    var builtIn = ResourceTable.kubernetes
+    builtIn.runtimeConfig = runtimeConfig
+    cache = PrefixCache(store, prefixes: [Self.crdPrefix], empty: Version(builtIn, [:], at: .zero))
+  }
+
+  /// Returns a resource table that can resolve `path`, or nil if CRDs must be read first. Does not block.
+  package func version(for path: ByteString) -> Version? {
+    Self.isBuiltInGroup(path) ? cache.last : cache.current
+  }
+
+  /// Reads the CRDs if they have changed. May be slow, and block on disk I/O.
+  /// - Throws: if the store cannot be read. A stale resource table would make callers overlook objects.
+  package func refresh() throws(APIError) -> Version {
+    try cache.rebuild { (last) throws(APIError) in
+      let changes = try list(from: last.revision.next)
+      var (table, crds) = (last.table, last.crds)
+      var needsRebuild = false
+      for record in changes.records {
+        let key = record.key
+        let old = crds[key]
+        let new = try read(key, replacing: old)
+        crds[key] = new
+        if !needsRebuild { needsRebuild = !Self.replace(old, with: new, in: &table) }
+      }
+      if Int64(crds.count) != changes.count {
+        let live = Set(try list(from: .zero).records.map(\.key))
+        crds = crds.filter { live.contains($0.key) }
+        needsRebuild = true
+      }
+      if needsRebuild {
+        table = ResourceTable(adding: crds.values.sorted { $0.rank < $1.rank }.compactMap(\.type))
+        table.runtimeConfig = last.table.runtimeConfig
+        onRemoval(table)
+      }
+      table.skippedGroups = Set(crds.values.compactMap(\.skippedGroup))
+      return Version(table, crds, at: changes.revision)
+    }
+  }
+
+  /// Lists the keys of the CRDs that have changed since a revision, and counts all CRDs.
+  private func list(from revision: Revision) throws(APIError) -> RangeResult {
+    var listing = RangeOperation(.prefix(Self.crdPrefix))
+    listing.keysOnly = true
+    listing.minModRevision = revision
+    return try store.range(listing)
+  }
+
+  /// Updates one CRD in a resource table. Returns false if the table must be rebuilt, because the change removes a name
+  /// or can decide a conflict between CRDs.
+  private static func replace(_ old: Entry?, with new: Entry?, in table: inout ResourceTable)
+    -> Bool
+  {
+    guard let before = old?.type else { return new?.type.map { table.define($0) } ?? true }
+    guard let after = new?.type, old?.rank == new?.rank, before.kind == after.kind,
+      before.schemas.keys.allSatisfy({ after.schemas[$0] != nil })
+    else { return false }
+    // An unchanged table keeps the caches that depend on it valid.
+    return before == after || table.define(after)
+  }
+
+  /// Reads a CRD, and compiles it unless the type of `old` is still valid. Returns nil if it no longer exists.
+  private func read(_ key: Bytes, replacing old: Entry?) throws(APIError) -> Entry? {
+    guard let record = try store.range(RangeOperation(KeyRange(key))).records.first else {
+      return nil
+    }
+    let group = key.dropFirst(Self.crdPrefix.count).drop { $0 != UInt8(ascii: ".") }.dropFirst()
+    return CrashGuard.schema.run(for: key) { Self.compile(record, replacing: old) }
+      ?? Entry(modRevision: record.revision.main, skippedGroup: ByteString(decoding: group))
+  }
+
+  private static func compile(_ record: Record, replacing old: Entry?) -> Entry {
+    var entry = Entry(modRevision: record.revision.main)
+    guard let crd = StoredCRDs.served(StoredValue(record.value), at: record.key) else {
+      return entry
+    }
+    let isSame =
+      old?.type?.specDigest == ResourceType.specDigest(of: crd)
+      && old?.type?.isTerminating == (crd[path: "metadata", "deletionTimestamp"] != nil)
+    entry.type = isSame ? old?.type : ResourceType(crd: crd)
+    entry.rank = StoredCRDs.rank(of: crd)
+    return entry
+  }
+
+  /// Returns the current resource table for the controllers, which restart if it throws.
+  package func current() throws(StoreFailure) -> ResourceTable {
+    do throws(APIError) { return try refresh().table } catch {
+      throw StoreFailure(error.message, isFinal: true)
+    }
+  }
+
+  /// Returns whether a path is in a built-in API group, which CRDs cannot change.
+  static func isBuiltInGroup(_ path: ByteString) -> Bool {
+    if path.hasPrefix("/api/v1/") { return true }
+    var rest = path.utf8[...]
+    /// Returns the next path segment, or an empty string.
+    func next() -> ByteString {
+      rest = rest.drop { $0 == UInt8(ascii: "/") }
+      let part = rest.prefix { $0 != UInt8(ascii: "/") }
+      rest = rest[part.endIndex...]
+      return ByteString(ByteSubstring(part))
+    }
+    switch next() {
+    case "api": return !next().isEmpty
+    case "apis": return ownGroups.contains(next()) && !next().isEmpty
+    default: return false
+    }
+  }
+}

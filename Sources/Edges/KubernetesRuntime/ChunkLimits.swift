@@ -1,0 +1,14 @@
+package enum ChunkLimits {
+  /// The size in bytes at which a chunk is sent.
+  package static let bytes = 262_144
+  /// The number of records in one batch.
+  package static let records = 500
+  /// The number of batches after which a reader thread yields.
+  package static let batchesPerSlice = 8
+  /// The delay before a retry if the reader queue is full.
+  package static let retrySeconds = 0.1
+  /// The maximum number of bytes that one response, and all responses together, may buffer during webhook conversion.
+  /// Beyond it, streaming starts.
+  package static let bufferedBytes = 32 * 1024 * 1024
+  package static let totalBufferedBytes = 128 * 1024 * 1024
+}

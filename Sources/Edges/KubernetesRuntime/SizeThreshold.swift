@@ -1,0 +1,25 @@
+/// Sizes that select where and how a request is processed.
+package enum SizeThreshold {
+  /// The maximum size of an object that is encoded or partly updated on the event loop, which takes less than a millisecond.
+  package static let inlineRead = 8_192
+  /// The maximum size of a write that is admitted on the event loop. A node's Lease is smaller, and a Pod is larger.
+  package static let inlineWrite = 1_536
+  /// The maximum number of objects, and their total size, of a list that is served on the event loop.
+  package static let inlineListObjects = 128
+  package static let inlineListBytes = 98_304
+  /// The response size from which gzip is used if the client accepts it, as in kube-apiserver.
+  package static let compression = 131_072
+  /// The number of keys to count, and of objects to scan, that takes about 50 ms and so is a long read.
+  package static let longCountKeys = 100_000
+  package static let longReadObjects = 5_000
+  /// The number of objects from which a selector uses an index. Scanning fewer takes about two milliseconds.
+  package static let indexedObjects = 1_000
+  /// The number of matches in an index beyond which a list scans, because each page would sort them all.
+  package static let indexCandidates = 10_000
+  /// The maximum size of a custom resource, and of a built-in object, whose events reach only the watches that select it.
+  /// Writes wait while it is read, and JSON must be parsed whole.
+  package static let classifiedJSON = 32_768
+  package static let classifiedProtobuf = 262_144
+  /// The maximum number of values in `label in (…)` for which a watch is indexed.
+  package static let watchedValues = 32
+}

@@ -1,0 +1,44 @@
+internal import Access
+package import MVCC
+internal import Member
+package import Primitives
+package import ReplicaCore
+internal import Serialization
+
+extension Store {
+  /// Returns the number of keys with a prefix, or nil if the store cannot be read.
+  package func count(below prefix: Bytes) -> Int? {
+    var count = RangeOperation(.prefix(prefix))
+    count.countOnly = true
+    return (try? range(count)).map { Int($0.count) }
+  }
+
+  /// Returns whether no key has the prefix, and false if the store cannot be read.
+  package func hasNoKeys(below prefix: Bytes) -> Bool { count(below: prefix) == 0 }
+}
+
+extension Record {
+  package func isBelow(_ prefix: Bytes) -> Bool {
+    unsafe withKey { unsafe $0.starts(with: prefix) }
+  }
+
+  package func replacing(key: Bytes, value: Bytes) -> Record {
+    Record.make(
+      revision: revision, createRevision: createRevision, version: version, lease: lease, key: key,
+      value: value, previous: nil)
+  }
+}
+
+extension StoredRecord {
+  package init(_ record: Record) {
+    self.init(key: record.key, value: record.value, modRevision: record.revision.main)
+  }
+}
+
+extension Member {
+  /// The etcd user that writes Kubernetes objects: root if etcd authentication is enabled, and otherwise none.
+  package var administrator: CommandAuthor {
+    guard access.isEnabled else { return .unknown }
+    return .user(Caller(user: "root", revision: access.revision))
+  }
+}

@@ -1,0 +1,38 @@
+package import APIMachinery
+internal import KubernetesRuntime
+package import Registry
+
+/// The webhook calls of one write, which share a deadline and a memory reservation.
+package struct WebhookSession: Sendable {
+  private let client: WebhookClient
+  private let memory: ByteBudget.Share
+  private let deadline = ContinuousClock.now + .seconds(KubernetesLimits.webhookSeconds)
+
+  package init(_ client: WebhookClient) {
+    self.client = client
+    memory = client.share()
+  }
+
+  /// May block on disk I/O. `completion` is called once, on any thread.
+  package func call(
+    _ calls: WebhookCalls,
+    completion: @escaping @Sendable (Result<WebhookReplies, APIError>) -> Void
+  ) {
+    let seconds = (deadline - .now) / .seconds(1)
+    guard seconds > 0 else { return completion(.failure(.requestTimeout)) }
+    do throws(APIError) {
+      switch calls {
+      case .admission(let calls):
+        try client.invoke(calls, seconds: seconds, holding: memory) {
+          completion($0.map(WebhookReplies.admission))
+        }
+      case .conversion(let call):
+        try client.invoke(call, seconds: seconds, holding: memory) {
+          completion($0.map(WebhookReplies.conversion))
+        }
+      }
+    } catch {
+      completion(.failure(error))
+    }
+  }
+}
