@@ -1,5 +1,6 @@
 internal import Descriptors
 internal import Glibc
+internal import LinuxEnvironment
 internal import Primitives
 internal import Synchronization
 
@@ -38,7 +39,7 @@ package final class DownloadCache: Sendable {
 
     func add(_ bytes: Bytes, for request: Request) {
       // A member may use the same disk, so take at most half of its free space.
-      let free = (FileTarget.freeBytes(at: directory) ?? 0) - FileTarget.reserveBytes
+      let free = (LinuxFileSystem.freeBytes(at: directory) ?? 0) - FileTarget.reserveBytes
       index.withLock { index in
         guard free > index.end + bytes.count,
           unsafe pwrite(descriptor, bytes, bytes.count, index.end) == bytes.count

@@ -21,13 +21,6 @@ public struct FileTarget: BackupTarget {
   public var clockSkew: Int64 { 0 }
   public var isVersioned: Bool { false }
 
-  /// Returns the free bytes of the file system that holds a directory, or nil with the reason in `errno`.
-  package static func freeBytes(at path: String) -> Int64? {
-    var system = statvfs()
-    guard unsafe statvfs(path, &system) == 0 else { return nil }
-    return Int64(clamping: UInt64(system.f_bavail) * UInt64(system.f_frsize))
-  }
-
   public func upload(_ name: String) throws -> any TargetUpload {
     let parts = name.split(separator: "/").map(String.init)
     let directory = ([root] + parts.dropLast()).joined(separator: "/")
@@ -111,7 +104,7 @@ public struct FileTarget: BackupTarget {
     }
 
     func append(_ bytes: Bytes) throws {
-      if let free = FileTarget.freeBytes(at: directory),
+      if let free = LinuxFileSystem.freeBytes(at: directory),
         free - Int64(bytes.count) < FileTarget.reserveBytes
       {
         throw BackupFailure(description: "no room in \(directory): \(free) bytes are free")

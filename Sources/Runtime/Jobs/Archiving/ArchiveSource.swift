@@ -34,7 +34,7 @@ protocol ArchiveSource: Sendable {
 extension Member: ArchiveSource {
   var otherMembers: [MemberID] { members.map(\.id).filter { $0 != id } }
   var leadingTerm: Term? { isReady && !isQuarantined && isServingLeader ? term : nil }
-  var freeBytes: Int64 { FileTarget.freeBytes(at: configuration.dataDirectory) ?? 0 }
+  var freeBytes: Int64 { LinuxFileSystem.freeBytes(at: configuration.dataDirectory) ?? 0 }
 
   func pinRecords() throws -> Pinned {
     let pinned = try pinState()

@@ -1,6 +1,7 @@
 internal import Archive
 internal import Descriptors
 internal import Glibc
+internal import LinuxEnvironment
 
 struct BackupFolder: Sendable {
   let path: String
@@ -45,7 +46,9 @@ struct BackupFolder: Sendable {
 
   /// Checks that there is space for `byteCount` bytes, plus `reserveBytes` if the store is on the same file system.
   func checkFreeSpace(for byteCount: Int64, dataDirectory: String) throws(BackupFailure) {
-    guard let free = FileTarget.freeBytes(at: path) else { throw BackupFailure("look at", path) }
+    guard let free = LinuxFileSystem.freeBytes(at: path) else {
+      throw BackupFailure("look at", path)
+    }
     let reserve = sharesFileSystem(with: dataDirectory) ? FileTarget.reserveBytes : 0
     if free - reserve < byteCount {
       throw BackupFailure(
