@@ -23,12 +23,6 @@ struct ObjectCreation: Sendable {
         target.type, proposed.object.string("metadata", "name"),
         "create not allowed while custom resource definition is terminating")
     }
-    let version = proposed.object.string("metadata", "resourceVersion")
-    // kube-apiserver's storage layer makes this check, which a dry run does not reach. It ignores
-    // a version that is not a number.
-    if version != "", !version.hasPrefix("+"), UInt64(version) ?? 0 != 0, !target.options.isDryRun {
-      throw .unknown("resourceVersion should not be set on objects to be created")
-    }
     var (object, fields) = try completed(proposed)
     let unavailable =
       try allocator?.complete(&object, replacing: nil, requested: proposed.object, target) ?? []
@@ -46,6 +40,12 @@ struct ObjectCreation: Sendable {
       + (try admission.validate(object))
       + (try admission.validateDynamically(.create, shown, replacing: nil))
     let quotas = try admission.chargeQuotas(object, replacing: nil)
+    let version = proposed.object.string("metadata", "resourceVersion")
+    // kube-apiserver's storage layer makes this check, after admission, and a dry run does not reach
+    // it. It ignores a version that is not a number.
+    if version != "", !version.hasPrefix("+"), UInt64(version) ?? 0 != 0, !target.options.isDryRun {
+      throw .unknown("resourceVersion should not be set on objects to be created")
+    }
     if let current {
       var error = APIError.alreadyExists(target.type, target.name)
       let isDeleted =

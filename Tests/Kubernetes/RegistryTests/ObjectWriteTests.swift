@@ -49,6 +49,15 @@ struct ObjectWriteTests {
     #expect(outcome.received.string("metadata", "resourceVersion") != version)
   }
 
+  @Test("a create is validated before its resourceVersion is refused")
+  func versionAfterValidation() throws {
+    var server = ObjectServer()
+    let metadata: ByteString = "resourceVersion: '5', labels: {'not a key': x}"
+    let outcome = server.handle(
+      try .post("/api/v1/namespaces/default/configmaps", "", metadata: metadata))
+    #expect(outcome.status == 422)
+  }
+
   @Test("a new object gets a UID, a timestamp and its defaults, and a duplicate is rejected")
   func create() throws {
     var store = ObjectServer()
