@@ -204,7 +204,9 @@ final class KubernetesServer: Sendable {
     tls.namesClientCAs = true
     tls.namedAuthorityFile = self.options.proxy.frontProxyCAFile.map(String.init)
     var address = first.reachable.split(separator: "/").last.map(String.init) ?? ""
-    if let host = advertisedAddress, case .tcp(_, let port) = first.address {
+    // Other machines reach a wildcard listener at the address that the Service `kubernetes` lists.
+    let routed = first.host == nil ? endpoint.map { String($0.address) } : nil
+    if let host = advertisedAddress ?? routed, case .tcp(_, let port) = first.address {
       address = "\(host.contains(":") ? "[\(host)]" : host):\(port)"
     }
     var options = options

@@ -33,6 +33,8 @@ class Endpoints(Case):
         verifying = Client(member.port, member.token, ca=member.data / "kube/ca.crt")
         verifying.host = ADDRESSES[1]
         wait_for(verifying, [ADDRESSES[1]])
+        keys = verifying.get("/.well-known/openid-configuration")["jwks_uri"]
+        self.assertEqual(keys, f"https://{ADDRESSES[1]}:{member.port}/openid/v1/jwks")
         member.restart(f"--advertise-address={ADDRESSES[2]}")
         verifying.host = ADDRESSES[2]
         wait_for(verifying, [ADDRESSES[2]])
