@@ -132,14 +132,20 @@ package final class ReviewWebhook: Sendable {
     }
   }
 
+  private func lifetime(of status: Value) -> Duration {
+    // The next request asks again after a token webhook's error. The entry must still replace an
+    // earlier success, or a watch with a revoked token would go on.
+    if status["authenticated"] != true, !status.string("error").isEmpty { return .zero }
+    return status["allowed"] == true ? options.allowedLifetime : options.otherLifetime
+  }
+
   private func finish(_ key: Bytes, _ result: Result<Value, APIError>) {
     let waiting = state.withLock { state in
       if case .success(let status) = result {
         if state.recentBytes > KubernetesLimits.cachedReviewBytes / 2 {
           (state.older, state.recent, state.recentBytes) = (state.recent, [:], 0)
         }
-        let lifetime = status["allowed"] == true ? options.allowedLifetime : options.otherLifetime
-        state.recent[key] = Entry(status: status, expiry: .now + lifetime)
+        state.recent[key] = Entry(status: status, expiry: .now + lifetime(of: status))
         state.recentBytes += 256 + status.json.count
       }
       let waiting = state.calls.removeValue(forKey: key) ?? []

@@ -102,6 +102,7 @@ class SignIn(Case):
                 "authenticated": word in ("good", "flaky", "foreign"),
                 "user": HOOK_USER,
                 "audiences": ["other"] * (word == "foreign"),
+                "error": "the directory is unreachable" * (word == "unchecked"),
             }
         else:
             status = DECISIONS.get(word, {"allowed": attributes.get("namespace") == "kube-public"})
@@ -205,6 +206,7 @@ class SignIn(Case):
             ("foreign", False, 1),
             ("flaky", True, 2),
             ("broken", False, 2),
+            ("unchecked", False, 2),
         ]:
             for _ in range(2):
                 self.assertEqual(self.user(server, token), HOOK_USER | {"groups": ["g", "system:authenticated"]} if is_valid else None)
