@@ -15,7 +15,7 @@ struct KindModuleTests {
     for strategy in Strategies.all {
       let module = String(String(reflecting: type(of: strategy)).prefix { $0 != "." })
       // The strategy of Events serves two groups, and follows the first.
-      let kind = type(of: strategy).kinds[0]
+      guard let kind = type(of: strategy).kinds.first else { continue }
       let group = ByteString(kind.prefix { $0 != "/" })
       #expect(Self.module(ofGroup: group) == module, "\(kind)")
     }
