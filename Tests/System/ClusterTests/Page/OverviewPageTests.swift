@@ -27,6 +27,10 @@ struct OverviewPageTests {
       #expect(text.split(separator: "Leader").count == 2)
       try await look(at: browser, "three", for: cluster.nodes.map(\.name))
 
+      // The first sample may precede the connections. An outage has a start only after a later one.
+      try await waitUntil("a sample with both connections") {
+        try await browser.text.matches(of: /Connected/).count == 2
+      }
       third.process?.kill()
       try await browser.waits(for: "m3 cannot be reached", refreshing: true)
       // If it led, the others elect a leader first.
