@@ -102,12 +102,19 @@ struct RemedyTests {
 
   @Test("a disk was restored from an older image: start the member, and again if it stops")
   func olderImage() async throws {
-    let cluster = try await TestCluster.withData(3)
-    let leader = try await cluster.leader()
-    let node = try #require(cluster.nodes.first { $0 !== leader })
+    // By the image's own member list, the others would not be a majority.
+    let cluster = try await TestCluster.withData(2, spares: 1)
+    let (other, node) = (cluster.nodes[0], cluster.nodes[1])
     let image = node.dataDirectory + ".image"
     try await node.terminate()
     try FileManager.default.copyItem(atPath: node.dataDirectory, toPath: image)
+    try cluster.start(node)
+    try await cluster.servesData([other, node])
+    _ = try await cluster.join(cluster.nodes[2], by: other)
+    try await cluster.servesData()
+
+    // A stop hands over the leadership, and the leader must see the member's next acknowledgement.
+    try await node.terminate()
     try cluster.start(node)
     try await cluster.servesData()
     try node.wipe()

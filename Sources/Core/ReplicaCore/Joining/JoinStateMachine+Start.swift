@@ -65,7 +65,20 @@ extension JoinStateMachine {
     return .propose
   }
 
-  /// Decides for a member whose data is damaged or outdated, and returns the members to get it from.
+  /// Decides for a running member that its peers have found to be an older copy, and returns the
+  /// members to get the data from.
+  ///
+  /// Its member list is as old as its data, so it cannot tell whether the others are a majority.
+  /// The member waits for them, and reports what their current lists say.
+  package func replaceOlderCopy(of member: MemberID, listing list: ClusterState)
+    throws(JoinAdvice) -> ClusterState
+  {
+    // Without another voter to wait for, the emptied member would bootstrap a cluster.
+    guard list.voters.contains(where: { $0 != member }) else { throw .moveAside }
+    return list
+  }
+
+  /// Decides for a member whose data is damaged or missing, and returns the members to get it from.
   /// - Parameters:
   ///   - saved: the copy of the member list, which is written at each change.
   ///   - flushed: the list in the engine, which may be thousands of entries older.

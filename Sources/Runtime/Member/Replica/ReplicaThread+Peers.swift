@@ -242,7 +242,8 @@ extension ReplicaThread {
   func reinitialize(_ reason: String) {
     let cluster: ClusterState
     do throws(JoinAdvice) {
-      cluster = try JoinStateMachine().repair(shared.id, saved: shared.cluster.withLock { $0 })
+      let list = shared.cluster.withLock { $0 }
+      cluster = try JoinStateMachine().replaceOlderCopy(of: shared.id, listing: list)
     } catch { return shared.fail("\(reason); \(error)") }
     do throws(StorageError) { try directory.noteReinitialization(cluster) } catch {
       return shared.fail("\(reason); recording that failed: \(MemberError(error))")
