@@ -18,6 +18,8 @@ struct RunbookTests {
       #expect(block.1.split(separator: "\n").filter { $0.contains(/\S/) }.count <= 5)
       let commands = block.1.replacing(/\ (\/etc\/|\/var\/)/) { " $ROOT\($0.1)" }
         .replacing("https://10.0.0.2:2380", with: "$PEER_URL").replacing(" m2 ", with: " $NAME ")
+        .replacing("m3=10.0.0.5", with: "$MOVED").replacing("d713ac56fc94e2db", with: "$ID")
+        .replacing("https://10.0.0.5:2380", with: "$PEER_URL")
       return "\(name)\(number + 1)() {\n\(commands)\n}\n"
     }.joined()
   }
@@ -49,6 +51,7 @@ struct RunbookTests {
           UPLOAD_INTERVAL=100ms >> "$ROOT/etc/keelson/keelson.env"
       }
       ADDED=\(members[3])
+      MOVED=\(members[3].replacing("m4=", with: "m3="))
       keelsonctl cluster bootstrap \(members.prefix(3).joined(separator: " ")) --dir new --install /etc/keelson --encrypt
       each install
       \(setup)
@@ -64,6 +67,8 @@ struct RunbookTests {
       + recipes("lost", "backups.md", "I lost the cluster")
       + recipes("quorum", "backups.md", "I lost the quorum")
       + recipes("full", "backups.md", "The disk is full")
+      + recipes("move", "clusters.md", "Moving a member")
+      + recipes("remove", "clusters.md", "Removing a member")
 
     let folders = try [Programs.ours("keelson"), Programs.peer("bin/kubectl")].map {
       URL(filePath: $0).deletingLastPathComponent().path
@@ -123,6 +128,55 @@ struct RunbookTests {
       done
       await 'a restore drill passed' m1/log
       [ "$(on m1 control backup list | grep -c '^Timeline')" -ge 2 ]
+      """)
+  }
+
+  @Test("replace a disk, move a member, end a second history, and remove a member")
+  func maintenance() async throws {
+    try await run(
+      """
+      healthy() {
+        for _ in $(seq 300); do if on m2 control endpoint health --cluster; then return; fi; sleep 0.2; done
+        false
+      }
+      has_votes() {
+        for _ in $(seq 600); do if ! on m2 control member list | grep 'true$'; then return; fi; sleep 0.1; done
+        false
+      }
+      with_settings() { set -a; . "$ROOT/etc/keelson/keelson.env"; set +a; "$@"; }
+      ID=$(on m1 control member list | grep ', m3, ' | cut -d, -f1)
+
+      on m1 systemctl stop keelson
+      rm -r m1/var/lib/keelson/*
+      on m1 systemctl start keelson
+      on m1 has_shop
+      has_votes
+
+      PEER_URL=https://127.0.0.1:$(echo $MOVED | cut -d, -f3)
+      on m1 with_settings move1
+      on m3 systemctl stop keelson
+      rm -r m3/etc
+      on m3 install
+      on m3 systemctl start keelson
+      on m3 has_shop
+      healthy
+
+      each systemctl stop keelson
+      on m1 quorum1
+      on m2 systemctl start --no-block keelson
+      on m3 systemctl start --no-block keelson
+      await 'two members have different histories' m2/log
+      on m2 ready
+      on m1 systemctl stop keelson
+      mv m1/var/lib/keelson m1/aside
+      on m1 systemctl start keelson
+      on m1 has_shop
+      has_votes
+      healthy
+
+      on m1 with_settings remove1
+      await 'permanently removed' m3/log
+      healthy
       """)
   }
 
