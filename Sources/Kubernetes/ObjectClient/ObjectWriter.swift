@@ -42,7 +42,8 @@ package struct ObjectWriter: Sendable {
     among others: [Bytes: StoredRecord]? = nil
   ) async throws(WriteFailure) -> WriteMachine.Completion {
     var progress = Progress(
-      machine: WriteMachine(write.request, requestBytes: store.requestBytes), first: current,
+      machine: WriteMachine(write.request, transactionBytes: store.transactionBytes),
+      first: current,
       others: others, startTime: now())
     do throws(WriteFailure) {
       let completion = try await run(write, &progress)
@@ -166,11 +167,9 @@ package struct ObjectWriter: Sendable {
     }
     await unlock(&progress)
 
-    let isOversized = progress.current?.value.count ?? 0 > store.requestBytes
     let outcome: WriteOutcome
     do throws(StoreFailure) {
-      outcome =
-        try await isOversized ? store.commit(oversized: transaction) : store.commit(transaction)
+      outcome = try await store.commit(oversized: transaction)
     } catch {
       if error.isRequestTooLarge { return progress.machine.step(.tooLarge) }
       throw .store(error)

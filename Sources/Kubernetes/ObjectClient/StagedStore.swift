@@ -175,7 +175,7 @@ package final class StagedStore: WritableObjectStore {
 
   // MARK: Writing
 
-  package var requestBytes: Int { base?.requestBytes ?? ProtocolLimits.requestBytes }
+  package var transactionBytes: Int { base?.transactionBytes ?? defaultTransactionBytes }
 
   package func commit(_ transaction: RecordTransaction) async throws(StoreFailure) -> WriteOutcome {
     let keys = transaction.conditions.map(\.key) + transaction.writes.map(\.key)

@@ -3,8 +3,8 @@ public import Registry
 public import Serialization
 
 public protocol WritableObjectStore: ObjectStore {
-  /// The store's `--max-request-bytes`, as far as the client knows it.
-  var requestBytes: Int { get }
+  /// The size of the largest transaction that the store's own API server can commit.
+  var transactionBytes: Int { get }
 
   /// Returns the latest records at some keys. A key that ends with a slash is a prefix.
   func records(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord]
@@ -16,13 +16,16 @@ public protocol WritableObjectStore: ObjectStore {
   func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure)
 }
 
+/// The limit of a member with default flags.
+let defaultTransactionBytes = ProtocolLimits.requestBytes + ProtocolLimits.messageOverheadBytes
+
 extension WritableObjectStore {
-  public var requestBytes: Int { ProtocolLimits.requestBytes }
+  public var transactionBytes: Int { defaultTransactionBytes }
 
   public func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {}
 
-  /// Commits a transaction that may hold an object above the request limit. Earlier releases stored
-  /// such objects, and only a batch can write them.
+  /// Commits a transaction that may hold an object above the etcd API's request limit. The
+  /// Kubernetes API stores such objects, and only a batch can write them.
   package func commit(oversized transaction: RecordTransaction) async throws(StoreFailure)
     -> WriteOutcome
   {

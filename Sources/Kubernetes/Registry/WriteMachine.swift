@@ -31,16 +31,16 @@ public struct WriteMachine: Sendable {
   public private(set) var plan: WritePlan?
   /// The record that `plan` replaces.
   private var former: StoredRecord?
-  private let requestBytes: Int
+  private let transactionBytes: Int
   /// The read that follows `locked`.
   private var nextRead = Read()
   private var nameCount = 1
   private var isCleanup = false
 
-  /// - Parameter requestBytes: the store's `--max-request-bytes`.
-  public init(_ request: WriteRequest, requestBytes: Int) {
+  /// - Parameter transactionBytes: the size of the largest transaction that the store takes.
+  public init(_ request: WriteRequest, transactionBytes: Int) {
     self.request = request
-    self.requestBytes = requestBytes
+    self.transactionBytes = transactionBytes
   }
 
   /// Returns the first effect. A driver that has given up its locks starts again here.
@@ -135,7 +135,7 @@ public struct WriteMachine: Sendable {
 
   /// The size limit of an object. It leaves room for the keys, conditions and encryption of a
   /// transaction, so that every stored object can be written back through the etcd API.
-  private var objectBytesMax: Int { requestBytes - min(4_096, requestBytes / 16) }
+  private var objectBytesMax: Int { transactionBytes - min(4_096, transactionBytes / 16) }
 
   private func fits(_ value: Bytes, replacing current: StoredRecord?) -> Bool {
     if value.count <= objectBytesMax { return true }

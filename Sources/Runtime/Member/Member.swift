@@ -157,7 +157,7 @@ public final class Member: Sendable {
     _ completion: @escaping Submission.ProposalCompletion
   ) {
     let payload = command.encoded(by: author)
-    let bytesMax = shared.configuration.requestBytes + ProtocolLimits.messageOverheadBytes
+    let bytesMax = shared.configuration.commandBytes
     if let batch = command.batch {
       // The level never falls, so the leader need not check it again.
       guard shared.cluster.withLock({ $0.level }) >= .batches else {

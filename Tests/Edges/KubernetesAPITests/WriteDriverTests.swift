@@ -80,7 +80,8 @@ struct WriteDriverTests {
     for driver in Driver.allCases {
       let folder = try TemporaryDirectory()
       var configuration = MemberConfiguration(dataDirectory: folder.path + "/data")
-      configuration.requestBytes = 16_384
+      // This limits a transaction to 16 KiB, which keeps the objects small and the test quick.
+      configuration.requestBytes = 16_384 - ProtocolLimits.messageOverheadBytes
       let server = try await TestServer(member: Member.start(configuration: configuration))
       _ = try await server.sendRequest(
         "POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)

@@ -107,7 +107,7 @@ final class FakeStore: WritableObjectStore {
 
   func commit(_ transaction: RecordTransaction) async throws(StoreFailure) -> WriteOutcome {
     if !transaction.isBatch,
-      transaction.writes.contains(where: { $0.value?.count ?? 0 > requestBytes })
+      transaction.writes.contains(where: { $0.value?.count ?? 0 > ProtocolLimits.requestBytes })
     {
       var failure = StoreFailure("request is too large", isFinal: false)
       failure.isRequestTooLarge = true

@@ -16,9 +16,9 @@ extension MemoryDriver {
   }
 
   mutating func execute(
-    _ request: WriteRequest, requestBytes: Int = ProtocolLimits.requestBytes
+    _ request: WriteRequest, transactionBytes: Int = ProtocolLimits.requestBytes
   ) throws(APIError) -> WriteMachine.Completion {
-    var machine = WriteMachine(request, requestBytes: requestBytes)
+    var machine = WriteMachine(request, transactionBytes: transactionBytes)
     var effect = machine.start()
     while true {
       switch effect {

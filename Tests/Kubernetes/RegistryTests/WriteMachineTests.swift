@@ -12,7 +12,7 @@ import Testing
 @testable import Requests
 @testable import Serialization
 
-private let requestBytesMax = 4_096
+private let transactionBytesMax = 4_096
 private let quotaKey = ResourceType.resourceQuotas.key(namespace: "default", name: "q")
 private let lostResponse = APIError(504, "Timeout", "the response was lost")
 
@@ -76,7 +76,7 @@ private struct UnreliableStore: MemoryDriver {
 
   mutating func commit(_ transaction: RecordTransaction) throws(APIError) -> WriteMachine.Event {
     if holds(transaction), let rival = rivals.popLast() {
-      _ = try? store.execute(rival, requestBytes: requestBytesMax)
+      _ = try? store.execute(rival, transactionBytes: transactionBytesMax)
       if !holds(transaction) { conflicts += 1 }
     }
     guard holds(transaction) else {
@@ -97,7 +97,7 @@ private struct UnreliableStore: MemoryDriver {
 /// An `UnreliableStore` as a client sees it.
 private final class RemoteStore: WritableObjectStore, @unchecked Sendable {
   var state: UnreliableStore
-  let requestBytes = requestBytesMax
+  let transactionBytes = transactionBytesMax
 
   init(_ state: UnreliableStore) { self.state = state }
 
@@ -159,7 +159,8 @@ struct WriteMachineTests {
     func execute(_ request: WriteRequest, in remote: RemoteStore) async -> ByteString {
       do {
         if self == .memory {
-          return "\(try remote.state.execute(request, requestBytes: requestBytesMax).plan.status)"
+          return
+            "\(try remote.state.execute(request, transactionBytes: transactionBytesMax).plan.status)"
         }
         if self == .remote { return "\(try await Self.write(request, to: remote, .unread))" }
         while true {
@@ -235,7 +236,7 @@ struct WriteMachineTests {
       try #require(Set(results).count == 1, "\(results) \(replay)")
       try #require(stores.allSatisfy { $0.state.maps == maps }, replay)
       #expect(maps.count <= 3, replay)
-      #expect(maps.values.allSatisfy { $0.count < requestBytesMax }, replay)
+      #expect(maps.values.allSatisfy { $0.count < transactionBytesMax }, replay)
 
       seen.insert(ByteString(results[0].prefix(4)))
       if maps.values.contains(where: { !text($0).contains("FieldsV1") }) { seen.insert("bare") }
@@ -254,7 +255,7 @@ struct WriteMachineTests {
     var store = UnreliableStore(ObjectServer())
     _ = try store.execute(request(.create, "m"))
     let write = try request(verb, "m", data: .object(["k": "v"]))
-    var machine = WriteMachine(write, requestBytes: requestBytesMax)
+    var machine = WriteMachine(write, transactionBytes: transactionBytesMax)
     let records = store.records(for: write)
     _ = machine.step(.recordsRead(records))
     return (machine, records)
@@ -298,9 +299,10 @@ struct WriteMachineTests {
   @Test("lets an object above the limit shrink, but not grow")
   func oversizedObject() throws {
     var store = UnreliableStore(ObjectServer())
-    func resize(_ verb: WriteRequest.Verb, to count: Int, limit: Int = requestBytesMax) -> Bool {
+    func resize(_ verb: WriteRequest.Verb, to count: Int, limit: Int = transactionBytesMax) -> Bool
+    {
       let data = Value.object(["k": .string(ByteString(repeating: "x", count: count))])
-      return (try? store.execute(request(verb, "m", data: data), requestBytes: limit)) != nil
+      return (try? store.execute(request(verb, "m", data: data), transactionBytes: limit)) != nil
     }
     #expect(resize(.create, to: 6_000, limit: 10_000))
     #expect(!resize(.patch, to: 7_000))

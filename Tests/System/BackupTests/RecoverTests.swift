@@ -120,7 +120,7 @@ struct RecoverTests {
   }
 
   @Test(
-    "a ConfigMap that fits only without managedFields can be validated, applied and recovered",
+    "a ConfigMap that managedFields make larger than a request can be validated, applied and recovered",
     .release, arguments: [4_200, 5_600])
   func largeObject(keys: Int) async throws {
     let cluster = try ArchivingCluster(kubernetes: true)
@@ -133,7 +133,8 @@ struct RecoverTests {
     """.write(toFile: file, atomically: false, encoding: .utf8)
     try await control(["validate", "-f", file])
 
-    try await cluster.kubectl("create -f \(file)")
+    // The smaller one fits with its managedFields, which a server-side apply needs.
+    try await cluster.kubectl((keys == 4_200 ? "apply --server-side" : "create") + " -f \(file)")
     let stored = try await cluster.kubectl("get configmap large -o jsonpath={.data}")
     for command in [
       ["kube", "recover", "configmap/large", "-n", "default", "--yes"], ["apply", "-f", file],

@@ -19,7 +19,7 @@ final class MemberObjectStore: WritableObjectStore {
 
   init(_ context: KubernetesContext) { self.context = context }
 
-  var requestBytes: Int { context.member.configuration.requestBytes }
+  var transactionBytes: Int { context.member.configuration.commandBytes }
 
   var failure: APIError? { error.withLock { $0 } }
 

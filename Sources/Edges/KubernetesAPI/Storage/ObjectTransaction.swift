@@ -63,7 +63,7 @@ final class ObjectTransaction: @unchecked Sendable {
     isLong: Bool = false,
     in context: KubernetesContext, on threads: Threads, noting times: RequestTimes? = nil
   ) {
-    machine = WriteMachine(write, requestBytes: context.member.configuration.requestBytes)
+    machine = WriteMachine(write, transactionBytes: context.member.configuration.commandBytes)
     machine.request.settings = context.options.admission
     machine.request.read = { [objects = context.objects] in objects.object(of: $0) }
     let needsLookUp = write.needsLookUp

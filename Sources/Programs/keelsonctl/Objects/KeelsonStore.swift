@@ -72,12 +72,8 @@ struct KeelsonStore: WritableObjectStore {
     return records
   }
 
-  /// The etcd API does not tell a server's limit, so a user who has raised it gives the same flag.
-  var requestBytes: Int {
-    let limit = client.configuration.maxRequestBytes
-    let defaultLimit = ProtocolLimits.requestBytes + ProtocolLimits.messageOverheadBytes
-    return limit == defaultLimit ? ProtocolLimits.requestBytes : limit
-  }
+  /// The etcd API does not tell a server's limit, so a user who has raised it raises the client's too.
+  var transactionBytes: Int { client.configuration.maxRequestBytes }
 
   func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {
     _ = try await writing.encrypted(value, at: key)
@@ -127,12 +123,17 @@ struct KeelsonStore: WritableObjectStore {
       return try await client.commit(batch: batch, timeout: .after(timeout))
     } catch {
       if error.code == .unimplemented {
-        throw StoreFailure(
+        var failure = StoreFailure(
           "the server has no atomic batches: it is etcd, or an earlier release of Keelson",
           isFinal: true)
+        // Whatever needs a batch is more than such a server takes in one request.
+        failure.isRequestTooLarge = true
+        throw failure
       }
       let outcome = error.outcome == .unknown ? "; either everything or nothing was written" : ""
-      throw StoreFailure(ByteString(error.message + outcome), isFinal: true)
+      var failure = StoreFailure(ByteString(error.message + outcome), isFinal: true)
+      failure.isRequestTooLarge = error.isRequestTooLarge
+      throw failure
     }
   }
 }

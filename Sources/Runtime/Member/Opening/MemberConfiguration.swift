@@ -122,8 +122,10 @@ public struct MemberConfiguration: Sendable {
   public var slowSyncNanoseconds: Int64 = 300_000_000
   /// Seconds between progress notifications of idle watches (`--watch-progress-notify-interval`).
   public var watchProgressSeconds: Int64 = 600
-  /// The maximum size of an encoded command (`--max-request-bytes`).
+  /// The maximum size of a request to the etcd API (`--max-request-bytes`).
   public var requestBytes = ProtocolLimits.requestBytes
+  /// The maximum size of an encoded command, and of one put in a batch.
+  public var commandBytes: Int { requestBytes + ProtocolLimits.messageOverheadBytes }
   /// How long a follower waits before it campaigns (`--election-timeout`). The minimum lease TTL is 1.5 times this.
   public var electionTimeoutMilliseconds = 1_000
   public var autoCompaction = AutoCompaction.off
