@@ -399,7 +399,7 @@ let package = Package(
         "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents", "APIMachinery",
         "Serialization", "Requests", "FieldManager", "Encoding", "Authorization", "Admission",
         "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption", "Manifests",
-        "ManifestFolders", "Proxy", deque,
+        "ManifestFolders", "Proxy", "Archive", deque,
       ]),
     module(
       "Edges/S3",
