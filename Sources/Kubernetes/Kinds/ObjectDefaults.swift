@@ -74,7 +74,8 @@ public struct ObjectDefaults {
       return changed(object, Int(flatType.inner)).map(Value.object)
     case (.list, .array(let elements)):
       let element = flatTypes.all[Int(flatType.inner)]
-      return element.needsDefaulting ? changed(elements, element).map(Value.array) : nil
+      guard element.needsDefaulting || elements.contains(where: { $0.isNull }) else { return nil }
+      return changed(elements, element).map(Value.array)
     case (.map, .object(let object)):
       return changed(map: object, flatTypes.all[Int(flatType.inner)]).map(Value.object)
     case (.either, .object): return changed(value, flatTypes.all[Int(flatType.inner)])
@@ -102,7 +103,9 @@ public struct ObjectDefaults {
   private func changed(_ elements: [Value], _ element: FlatFieldType) -> [Value]? {
     var result: [Value]?
     for index in elements.indices {
-      guard let value = changed(elements[index], element) else { continue }
+      // kube-apiserver decodes null in a list as the element type's zero value.
+      let zero = elements[index].isNull ? element.kind.zero : nil
+      guard let value = changed(zero ?? elements[index], element) ?? zero else { continue }
       // Defaults can make an element a hundred times as large, for all later stages too.
       if isCharged, !WorkBudget.spend(steps: 1_000) { return nil }
       if result == nil { result = elements }

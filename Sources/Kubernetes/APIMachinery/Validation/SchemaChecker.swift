@@ -96,7 +96,8 @@ public struct SchemaChecker {
       guard let elements = node.elements else {
         return report(node.position, "\(path.text) must be a list, not \(node.kindName)")
       }
-      for (index, node) in elements.enumerated() {
+      // kube-apiserver decodes null as the zero value, which the kind's rules then judge.
+      for (index, node) in elements.enumerated() where !node.isNull {
         path.push(.element(index))
         check(node, element)
         path.pop()
@@ -113,8 +114,8 @@ public struct SchemaChecker {
   }
 
   private mutating func checkEntry(_ member: SourceNode.Member, _ type: FieldType) {
-    // kube-apiserver decodes null in a map of strings as the empty string, and prints an unset time as null.
-    if member.node.isNull, type == .string || type == .bytes || type == .time { return }
+    // kube-apiserver decodes null in a map as the zero value, and prints an unset time as null.
+    if member.node.isNull, type.zero != nil { return }
     if type == .string, member.node.string == nil {
       report(
         member.node.position,
