@@ -44,6 +44,12 @@ struct LargeTransactionTests {
     let names = CallNames(KVService.batchPath, many, operationsMax: 128)
     #expect(names.events.flatMap(\.uses).count == 300)
 
+    let deletion: Bytes = [0x12, 6, 0x1A, 4, 0x0A, 2, 0, 0]
+    #expect(try TransactionOperation(batch: deletion + put(0)).success.count == 2)
+    for steps in [deletion + put(0) + put(0), deletion + put(1) + put(0), put(0) + deletion] {
+      #expect(throws: CallStatus.self) { try TransactionOperation(batch: steps) }
+    }
+
     let nested: Bytes = [0x12, 2, 0x22, 0]
     let rangeDeletion: Bytes = [0x12, 8, 0x1A, 6, 0x0A, 1, 1, 0x12, 1, 2]
     let putOnFailure: Bytes = [0x1A, 5, 0x12, 3, 0x0A, 1, 2]

@@ -28,14 +28,18 @@ extension TransactionOperation {
       guard case .range(let range) = step, range.keys.isSingleKey else { throw Self.notBatch }
     }
     var written = Set<Bytes>(minimumCapacity: success.count)
+    var justDeleted: Bytes?
     for step in success {
+      let isNew: Bool
       switch step {
-      case .put(let put): written.insert(put.key)
+      // An object is replaced by a put that follows its deletion.
+      case .put(let put): isNew = justDeleted.take() == put.key || written.insert(put.key).inserted
       case .deleteRange(let deletion) where deletion.keys.isSingleKey:
-        written.insert(deletion.keys.key)
+        justDeleted = deletion.keys.key
+        isNew = written.insert(deletion.keys.key).inserted
       default: throw Self.notBatch
       }
+      if !isNew { throw .duplicateKey }
     }
-    if written.count < success.count { throw .duplicateKey }
   }
 }
