@@ -11,13 +11,28 @@ internal import Synchronization
 /// transaction, on the condition that no key that was read has changed.
 package final class StagedStore: WritableObjectStore {
   private struct Entry {
-    /// The key's mod revision in the underlying store; zero if it is absent there.
-    var original: Revision
+    /// The key's record in the underlying store.
+    var stored: StoredRecord?
     var record: StoredRecord?
     /// The position of the key's first write among all writes.
     var order: Int64?
     /// Whether its write is tied to another key's, so that it cannot be planned again alone.
     var isShared = false
+    /// Whether the stored record was deleted before the last write.
+    var isRecreated = false
+
+    init(_ stored: StoredRecord?) { (self.stored, record) = (stored, stored) }
+
+    var original: Revision { stored?.modRevision ?? .zero }
+  }
+
+  /// A key's record in the underlying store, and after the staged writes.
+  package struct Versions: Sendable {
+    package var key: Bytes
+    package var old: StoredRecord?
+    package var new: StoredRecord?
+    package var isWritten: Bool
+    package var isRecreated: Bool
   }
 
   private struct State {
@@ -31,7 +46,7 @@ package final class StagedStore: WritableObjectStore {
     /// Remembers a read, unless the key was read before.
     mutating func add(_ record: StoredRecord?, at key: Bytes) {
       guard entries[key] == nil else { return }
-      entries[key] = Entry(original: record?.modRevision ?? .zero, record: record)
+      entries[key] = Entry(record)
       byteCount += record?.value.count ?? 0
       for end in key.indices.dropFirst(ResourceType.root.utf8.count) where key[end] == slash {
         keysByPrefix[Bytes(key[...end]), default: []].append(key)
@@ -41,6 +56,7 @@ package final class StagedStore: WritableObjectStore {
     mutating func write(_ value: Bytes?, at key: Bytes) {
       guard let index = entries.index(forKey: key) else { fatalError("a key was not read first") }
       revision += 1
+      if value == nil { entries.values[index].isRecreated = entries.values[index].stored != nil }
       entries.values[index].order = entries.values[index].order ?? revision
       entries.values[index].record = value.map { [revision] in
         StoredRecord(key: key, value: $0, modRevision: Revision(revision))
@@ -208,10 +224,13 @@ package final class StagedStore: WritableObjectStore {
       transaction.conditions.append((key, .changed(at: entry.original)))
       byteCount += 2 * key.count + Self.framingBytes
       guard entry.order != nil, entry.record != nil || entry.original != .zero else { continue }
+      // Controllers must see an object go before they see another one of its name.
+      if entry.isRecreated, entry.record != nil { transaction.writes.append((key, nil)) }
       transaction.writes.append((key, entry.record?.value))
       byteCount += entry.record?.value.count ?? 0
     }
-    guard byteCount <= BatchLimits.bytesMax, entries.count <= BatchLimits.operationsMax else {
+    let count = max(entries.count, transaction.writes.count)
+    guard byteCount <= BatchLimits.bytesMax, count <= BatchLimits.operationsMax else {
       throw .tooLarge
     }
     return transaction
@@ -220,19 +239,77 @@ package final class StagedStore: WritableObjectStore {
   /// Room for the encoding and encryption of one record.
   private static let framingBytes = 256
 
-  /// Finds the keys that others have changed, reads them anew, and drops their staged writes.
-  /// - Returns: these keys; nil if other writes depend on them, so that the whole plan is void.
-  package func refresh() async throws(StoreFailure) -> [Bytes]? {
-    let keys = state.withLock { $0.entries.keys.filter { $0.last != Self.slash } }
+  // MARK: Following the underlying store
+
+  /// Returns the keys with a prefix that were read or written, in the order of their first writes.
+  package func versions(below prefix: Bytes) -> [Versions] {
+    let entries = state.withLock { state in
+      let keys = prefix.isEmpty ? Array(state.entries.keys) : state.keysByPrefix[prefix] ?? []
+      return keys.compactMap { key in state.entries[key].map { (key: key, entry: $0) } }
+    }
+    return entries.sorted { $0.entry.order ?? 0 < $1.entry.order ?? 0 }.map { key, entry in
+      Versions(
+        key: key, old: entry.stored, new: entry.record, isWritten: entry.order != nil,
+        isRecreated: entry.isRecreated)
+    }
+  }
+
+  /// Drops the writes of a key that was read.
+  package func revert(_ key: Bytes) {
+    state.withLock { $0.entries[key] = $0.entries[key].map { Entry($0.stored) } }
+  }
+
+  /// Drops the writes of a key that was read, and takes `record` for what the store holds.
+  package func revert(_ key: Bytes, to record: StoredRecord?) {
+    state.withLock { $0.entries[key] = $0.entries[key].map { _ in Entry(record) } }
+  }
+
+  /// Changes the value that is staged for a key, and the record that it replaces.
+  package func rebase(_ key: Bytes, onto record: StoredRecord?, value: Bytes?) {
+    state.withLock { state in
+      state.entries[key]?.stored = record
+      state.write(value, at: key)
+    }
+  }
+
+  /// Stages a value in place of a record from a `View`, which the commit then depends on.
+  package func write(_ value: Bytes, replacing record: StoredRecord) {
+    state.withLock { state in
+      state.add(record, at: record.key)
+      state.write(value, at: record.key)
+    }
+  }
+
+  /// Drops the reads and writes of keys, so that the commit does not depend on them.
+  package func forget(_ keys: Set<Bytes>) {
+    state.withLock { state in
+      for key in keys { state.entries[key] = nil }
+      state.keysByPrefix = state.keysByPrefix.mapValues { $0.filter { !keys.contains($0) } }
+    }
+  }
+
+  /// Returns those of the keys that others have changed since they were read.
+  package func changedKeys(among keys: [Bytes]) async throws(StoreFailure) -> [Bytes] {
     let current = try await base?.recordsByKey(at: keys) ?? [:]
     return state.withLock { state in
-      let changed = keys.filter { state.entries[$0]?.original != current[$0]?.modRevision ?? .zero }
+      keys.filter { state.entries[$0]?.original != current[$0]?.modRevision ?? .zero }
+    }
+  }
+
+  /// Finds the keys that others have changed, reads them anew, and drops their staged writes.
+  /// - Returns: these keys; nil if other writes depend on them, so that the whole plan is void.
+  package func refresh(except isExempt: (Bytes) -> Bool) async throws(StoreFailure) -> [Bytes]? {
+    let keys = state.withLock { Array($0.entries.keys) }
+    let changed = try await changedKeys(
+      among: keys.filter { $0.last != Self.slash && !isExempt($0) })
+    let current = try await base?.recordsByKey(at: changed) ?? [:]
+    return state.withLock { state in
       for key in changed {
         // An object that came or went has another UID than its dependents were given.
         guard let old = state.entries[key], !old.isShared, old.original != .zero,
           let record = current[key]
         else { return nil }
-        state.entries[key] = Entry(original: record.modRevision, record: record)
+        state.entries[key] = Entry(record)
       }
       return changed
     }

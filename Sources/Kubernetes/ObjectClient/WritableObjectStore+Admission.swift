@@ -26,7 +26,8 @@ extension WritableObjectStore {
   }
 
   package func recordsByKey(at keys: [Bytes]) async throws(StoreFailure) -> [Bytes: StoredRecord] {
-    Dictionary(try await records(at: keys).map { ($0.key, $0) }) { $1 }
+    if keys.isEmpty { return [:] }
+    return Dictionary(try await records(at: keys).map { ($0.key, $0) }) { $1 }
   }
 
   /// Builds an allocator by reading all Services. Returns nil if the store defines no ClusterIP range,

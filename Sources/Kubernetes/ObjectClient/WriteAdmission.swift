@@ -47,6 +47,20 @@ package protocol WriteAdmission: Sendable {
 
   /// Returns the function that calls the webhooks of one write.
   func makeWebhookCaller() -> WebhookCaller
+
+  /// Charges the result of a whole plan to the quotas, and returns the first denial.
+  /// - Parameter kinds: the served kinds, with those that the plan defines.
+  func chargeQuotas(_ kinds: ResourceTable) async throws(StoreFailure) -> QuotaCharges.Denial?
+
+  /// Has other writes wait that would change the plan's quotas or allocators, as far as that is
+  /// possible. They continue when the returned function is called.
+  func lockSharedRecords() async -> @Sendable () -> Void
+}
+
+extension WriteAdmission {
+  package func chargeQuotas(_ kinds: ResourceTable) -> QuotaCharges.Denial? { nil }
+
+  package func lockSharedRecords() -> @Sendable () -> Void { {} }
 }
 
 package typealias WebhookCaller = @Sendable (WebhookCalls) async -> Result<WebhookReplies, APIError>

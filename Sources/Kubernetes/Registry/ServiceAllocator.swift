@@ -283,7 +283,7 @@ public struct ServiceAllocator: Sendable {
 
   /// Returns the first free address after a random one, so that addresses are not reused soon. It searches only the
   /// start of a large range, and skips the first and last address of the searched part.
-  private func freeAddress(in range: IPRange, _ target: WriteTarget) -> ByteString? {
+  func freeAddress(in range: IPRange, _ target: WriteTarget) -> ByteString? {
     let rest = range.address.bitCount - range.length
     let wanted = max(Self.addressesMin, 4 * allocatedAddresses.count)
     let count = rest > 30 ? wanted : min(wanted, 1 << rest)
@@ -301,7 +301,7 @@ public struct ServiceAllocator: Sendable {
       ?? free { !isTaken($0, for: target) }
   }
 
-  private func freePort(_ stamp: RequestStamp, without reserved: Set<Int64>) -> Int64? {
+  func freePort(_ stamp: RequestStamp, without reserved: Set<Int64>) -> Int64? {
     Self.free(of: ports.count, reserving: 32, atMost: 128, stamp) { offset in
       let port = ports.lowerBound + Int64(offset)
       return allocatedPorts.contains(port) || reserved.contains(port) ? nil : port

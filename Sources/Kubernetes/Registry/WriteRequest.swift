@@ -39,8 +39,10 @@ public struct WriteRequest: Sendable {
   package var prepare: Preparation?
   /// The last-applied configuration, if it differs from the body.
   public var applied: Value?
-  /// The previous manifest, for an object that is too large for the last-applied annotation.
+  /// The apply set's last manifest, for an object that is too large for the last-applied annotation.
   package var previouslyApplied: Value?
+  /// For `configure`, corrects the merged object, given the stored one.
+  package var amendMerge: (@Sendable (_ merged: Value, _ stored: Value) -> Value)?
   /// The `generateName` prefix; nil unless the name was generated.
   private let generateName: ByteString?
   public var settings = AdmissionSettings()
@@ -480,8 +482,11 @@ public struct WriteRequest: Sendable {
     let applied = applied ?? body
     let manifest = LastApplied.annotated(body, with: applied)
     guard let old else { return manifest }
-    return ManifestMerge.merged(
-      manifest, into: old, target.type, target.schema, applying: applied, after: previouslyApplied)
+    // An apply set promises that a version gives the same object, whichever came before it.
+    let merged = ManifestMerge.merged(
+      manifest, into: old, target.type, target.schema, applying: applied, after: previouslyApplied,
+      renewsDefaults: previouslyApplied != nil)
+    return amendMerge?(merged, old) ?? merged
   }
 
   /// Checks that the body of an update has the name in the URL path.

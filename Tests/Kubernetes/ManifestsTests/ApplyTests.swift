@@ -30,7 +30,7 @@ func crd(_ kind: ByteString, size: ByteString = "") -> ByteString {
 }
 
 /// A store to which tests send the parameters of the apply request.
-private struct Target {
+struct Target {
   let store = FakeStore()
 
   @discardableResult

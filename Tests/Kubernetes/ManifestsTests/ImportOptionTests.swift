@@ -167,7 +167,8 @@ struct ImportOptionTests {
     let (lines, _) = try await importing(text.replacing("c}", with: "d}"), into: store)
     #expect(
       lines == [
-        "test.yaml:5:7: data: Forbidden: field is immutable when `immutable` is set"
+        "test.yaml:5:7: data: Forbidden: field is immutable when `immutable` is set; to delete and "
+          + "create it, set the annotation keelson.dev/replace: \"true\""
       ])
     let binding =
       "apiVersion: rbac.authorization.k8s.io/v1\nkind: RoleBinding\nmetadata: {name: a}\n"
@@ -175,7 +176,7 @@ struct ImportOptionTests {
     _ = try await importing(binding, into: store)
     let (more, _) = try await importing(
       binding.replacing("name: r1", with: "name: r2"), into: store)
-    #expect(more.count == 1 && more[0].hasSuffix(": cannot change roleRef"), "\(more)")
+    #expect(more.count == 1 && more[0].contains(": cannot change roleRef"), "\(more)")
   }
 
   @Test("an object that kube-apiserver wrote is merged, and keeps its encoding")

@@ -53,6 +53,50 @@ struct ValidationTests {
     #expect(findings.errors.map { $0.message.hasPrefix("configmap/long") } == [true])
   }
 
+  private func claim(_ size: ByteString) -> ByteString {
+    manifest(
+      "PersistentVolumeClaim", "data",
+      "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: \(size)}}}")
+  }
+
+  @Test("takes two objects of one name for two objects, but updates what the cluster has")
+  func twins() async throws {
+    let findings = try await validating(claim("1Gi") + claim("5Gi"))
+    #expect(findings.errors == [])
+    #expect(findings.warnings.count == 1)
+    #expect(
+      try await validating(claim("5Gi") + claim("1Gi"), with: claim("1Gi")).summary.failed == 1)
+  }
+
+  @Test("shares CRDs between units, and prefers a unit's own")
+  func units() async throws {
+    let cake = manifest("Cake", "a", "size: 9", in: "example.test/v1")
+    let texts = [cake, crd("Cake", size: "maximum: 5") + cake, crd("Cake") + cake]
+    let findings = try await ManifestValidation(ImportOptions(), now: { 1 }, random: { 2 })
+      .validate(units: texts.map { [MemoryFile($0)] })
+    #expect(findings.summary.applied == 4)
+    #expect(findings.summary.failed == 1)
+    #expect(findings.warnings == [])
+  }
+
+  @Test(
+    "accepts what becomes valid on its way to the store",
+    arguments: [
+      ("ConfigMap, metadata: {generateName: a-}", true),
+      ("ConfigMap, metadata: {generateName: A_}", false),
+      ("Secret, metadata: {name: a}, data: {k: 'ENC[x]'}, sops: {mac: m}", true),
+      ("Secret, metadata: {name: a}, data: {'k?': 'ENC[x]'}, sops: {mac: m}", false),
+      ("Secret, metadata: {name: a}, data: {k: 'ENC[x]'}", false),
+      ("Pod, metadata: {name: a}, spec: {containers: [{name: c, image: i, args: [~]}]}", true),
+      ("Pod, metadata: {name: a}, spec: {containers: [{name: c, image: i, env: [~]}]}", false),
+      ("ResourceQuota, metadata: {name: a}, spec: {hard: {pods: ~}}", true),
+    ] as [(ByteString, Bool)])
+  func unfinished(text: ByteString, isValid: Bool) async throws {
+    let summary = try await validating("---\n{apiVersion: v1, kind: \(text)}").summary
+    #expect(summary.applied == (isValid ? 1 : 0))
+    #expect(summary.objects == 1)
+  }
+
   @Test("skips on request only what could be a custom resource without its CRD")
   func missingSchemas() async throws {
     var options = ImportOptions()

@@ -40,12 +40,17 @@ final class ApplyAudit: Sendable {
       target: path + (isDryRun ? "?dryRun=All" : ""), log.policy)
   }
 
+  /// Returns the key in `records`. A replaced object has two events, and its deletion sorts first.
+  private static func slot(_ verb: ByteString, _ object: ObjectReference) -> Bytes {
+    object.key + (verb == "delete" ? [] : [0])
+  }
+
   func recordDenial(of verb: ByteString, _ object: ObjectReference, _ error: APIError) {
     guard var record = makeRecord(verb, object) else { return }
     record.setRequestName(object.name)
     record.setError(error)
     record.setStatusCode(error.code)
-    records.withLock { $0[object.key] = (verb, record, true) }
+    records.withLock { $0[Self.slot(verb, object)] = (verb, record, true) }
   }
 
   /// Records the admission of an authorized write.
@@ -54,7 +59,7 @@ final class ApplyAudit: Sendable {
     _ write: ObjectWrite, _ access: AuthorizationAttributes, _ outcome: Result<WritePlan, APIError>,
     _ annotations: AuditAnnotations?
   ) throws(APIError) {
-    let (key, verb) = (write.object.key, access.verb)
+    let (key, verb) = (Self.slot(access.verb, write.object), access.verb)
     let earlier = records.withLock { $0[key]?.verb }
     // An object that occurs twice must not hide its write behind a read.
     if verb == "get", !logsReads || earlier != nil { return }
@@ -79,10 +84,14 @@ final class ApplyAudit: Sendable {
 
   /// Logs the outcomes. After a `failure`, the admitted writes have failed too.
   func finish(failure: APIError?) async {
-    let entries = records.withLock { $0 }.sorted { isOrdered($0.key, before: $1.key) }
+    let entries = records.withLock { $0 }
     let deadline = ContinuousClock.now + .seconds(10)
-    for (_, entry) in entries {
+    for (key, entry) in entries.sorted(by: { isOrdered($0.key, before: $1.key) }) {
       var record = entry.record
+      if entries[key + [0]]?.isRejected == true, !entry.isRejected {
+        record.setError(APIError(409, "Conflict", "the object's replacement was rejected"))
+        record.setStatusCode(409)
+      }
       if let failure, !entry.isRejected, entry.verb != "get" {
         // Its message may quote an object whose contents the policy keeps out of the log.
         record.setError(APIError(failure.code, failure.reason, "the apply failed as a whole"))

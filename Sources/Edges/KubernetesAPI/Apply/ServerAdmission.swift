@@ -13,14 +13,17 @@ internal import Synchronization
 
 /// Treats each object of a plan as the request that `kubectl apply` would send for it.
 ///
-/// Rights, policies and webhooks are those in the store, so an input cannot loosen what checks it.
+/// Rights, policies and webhooks are those in the store. A policy or webhook stops judging the plan
+/// only after its own removal has been admitted.
 struct ServerAdmission: WriteAdmission {
   private let apply: ServerApply
-  private let staged: StagedStore
+  let staged: StagedStore
   private let served: ResourceTable
+  /// Whether quotas reject single objects. Otherwise they judge only the whole result.
+  var chargesEachObject = false
   let policies: AdmissionPolicies?
 
-  private var context: KubernetesContext { apply.store.context }
+  var context: KubernetesContext { apply.store.context }
   var user: UserInfo { apply.user }
   var serviceRanges: ServiceRanges.Flags? { context.options.serviceRanges }
 
@@ -68,7 +71,9 @@ struct ServerAdmission: WriteAdmission {
       } catch { throw .unavailable(error.message) }
       if request.needsKinds { request.kinds = kinds(adding: request.kinds) }
     }
-    records.quotas = try quotas(for: request, exists: records.current != nil)
+    if chargesEachObject {
+      records.quotas = try quotas(for: request, exists: records.current != nil)
+    }
   }
 
   func supervise(
@@ -99,11 +104,22 @@ struct ServerAdmission: WriteAdmission {
     let plan = try? outcome.get()
     // A write that waits for webhooks is audited with its next plan.
     if let plan, plan.pendingCalls != nil { return plan }
+    if let annotations = write.request.auditAnnotations { noteWithdrawals(write, in: annotations) }
     try apply.audit?.record(
       write, plan?.change == WritePlan.Change.none ? attributes("get", write.object) : access,
       outcome,
       write.request.auditAnnotations)
     return try outcome.get()
+  }
+
+  /// Names the policies and webhook configurations that have not judged a write in full.
+  private func noteWithdrawals(_ write: ObjectWrite, in annotations: AuditAnnotations) {
+    for key in write.request.policies.withdrawn {
+      guard let type = served.type(ofKey: key), let name = type.identity(ofKey: key)?.name else {
+        continue
+      }
+      annotations.add("apply.keelson.dev/removed-admission", type.title(of: name))
+    }
   }
 
   func makeWebhookCaller() -> WebhookCaller {
@@ -115,7 +131,7 @@ struct ServerAdmission: WriteAdmission {
   }
 
   /// Returns the served kinds, with those that the input defines.
-  private func kinds(adding planned: ResourceTable) -> ResourceTable {
+  func kinds(adding planned: ResourceTable) -> ResourceTable {
     planned.types.last?.isCustom == true ? planned : served
   }
 

@@ -26,7 +26,9 @@ struct ServerApply: Sendable {
       random: { LinuxEntropy().next() })
     apply.admission = { staged throws(APIError) in
       try beforePlan()
-      return try ServerAdmission(self, staged)
+      var admission = try ServerAdmission(self, staged)
+      admission.chargesEachObject = !request.isAtomic
+      return admission
     }
     do throws(APIError) {
       try await store.catchUp()

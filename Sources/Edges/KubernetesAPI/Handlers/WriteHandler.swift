@@ -16,6 +16,7 @@ struct WriteHandler {
   private let version: ByteString
   private let transaction: ObjectTransaction
   private let warnings: [ByteString]
+  private let applySet: ApplySetDeletion?
 
   /// Decodes the request's options and body.
   init(
@@ -52,6 +53,7 @@ struct WriteHandler {
       call.audit?.note(written.object)
     }
     self.warnings = warnings
+    applySet = verb == .delete ? ApplySetDeletion(of: type, path, in: call.context) : nil
     var write = try WriteRequest(
       action, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
       subresource: path.subresource, body: body, patch: patch, options: options, kinds: call.kinds,
@@ -67,8 +69,11 @@ struct WriteHandler {
 
   /// Reads the current object, and runs defaulting, admission and validation.
   func admit() -> StageOutcome {
-    .suspend { [transaction] call, resume in
-      call.afterReadBarrier { transaction.admit(then: resume) }
+    .suspend { [transaction, applySet] call, resume in
+      call.afterReadBarrier {
+        guard let applySet else { return transaction.admit(then: resume) }
+        applySet.prepare(for: call) { transaction.admit(then: resume) }
+      }
     }
   }
 
@@ -91,7 +96,8 @@ struct WriteHandler {
     }.get()
     let encoder = ResponseEncoder(type, version: version, form: call.form)
     let body = try encoder.responseBody(done.plan, at: done.revision)
-    call.respond(done.plan.status, body, warnings: warnings + done.plan.warnings)
+    call.respond(
+      done.plan.status, body, warnings: warnings + done.plan.warnings + (applySet?.warnings ?? []))
   }
 }
 

@@ -40,7 +40,10 @@ extension AdmissionChain {
     let containers =
       Pod(object).spec.containers.count + Pod(object).spec.initContainers.count
     try WorkBudget.require(steps: matching.count * (1_000 + 500 * containers))
-    for quota in matching { try check(object, quota) }
+    for quota in matching {
+      let pod = type.isA(.pods) ? object : nil
+      if let message = quota.errorMessage(admitting: pod, type) { throw forbidden(message) }
+    }
     let former = old.map { CountedObject($0, type) }
     var related: [RelatedRecord] = []
     for quota in matching {
@@ -57,42 +60,13 @@ extension AdmissionChain {
     return related
   }
 
-  /// Checks that a pod specifies the resources that the quota limits, and that the quota's usage is known.
-  private func check(_ object: Value, _ quota: Quota) throws(APIError) {
-    if target.type.isA(.pods),
-      let errorMessage = PodResources.missing(in: object, where: { quota.hard[$0] != nil })
-    {
-      throw forbidden("failed quota: \(quota.name): \(errorMessage)")
-    }
-    let names = quota.hard.names.filter(target.type.isCounted(as:))
-    if names.contains(where: { quota.used[$0] == nil }) {
-      throw forbidden(
-        "status unknown for quota: \(quota.name), resources: \(names.joined(separator: ","))")
-    }
-  }
-
   /// Returns the write that adds `added` to the quota's usage.
   private func charge(
     _ added: ResourceList, _ quota: Quota, enforcesLimit: Bool
   ) throws(APIError) -> RelatedRecord {
+    if enforcesLimit, let excess = quota.excess(adding: added) { throw forbidden(excess.message) }
     var charged = quota
     charged.add(added)
-    let exceeded = added.names.filter { name in
-      guard let used = charged.used[name], let hard = quota.hard[name] else { return false }
-      return used.billionths > hard.billionths
-    }
-    if enforcesLimit, !exceeded.isEmpty {
-      let texts = [added, quota.used, quota.hard].map { $0.filter(Set(exceeded).contains).text }
-      throw forbidden(
-        "exceeded quota: \(quota.name), requested: \(texts[0]), used: \(texts[1]), limited: "
-          + texts[2])
-    }
-    let type = ResourceType.resourceQuotas
-    let quotaTarget = WriteTarget(
-      type: type, version: type.versions[0], namespace: target.namespace, name: quota.name,
-      kinds: target.kinds, options: target.options, stamp: target.stamp)
-    return RelatedRecord(
-      key: quota.record.key, state: .changed(at: quota.record.modRevision),
-      value: try quotaTarget.stored(charged.objectWithStatus, replacing: quota.record))
+    return try charged.update(at: target.stamp)
   }
 }

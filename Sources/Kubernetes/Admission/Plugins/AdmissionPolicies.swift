@@ -1,6 +1,6 @@
 internal import APIMachinery
 internal import Authorization
-internal import Documents
+public import Documents
 public import Primitives
 public import Requests
 public import Serialization
@@ -9,6 +9,8 @@ public import Serialization
 public struct AdmissionPolicies: Sendable {
   /// The compiled policies and webhooks; nil if none are stored.
   private var stored: StoredAdmission?
+  /// The keys from which `withdrawing` has removed something.
+  public var withdrawn: [Bytes] { stored?.withdrawn ?? [] }
 
   /// Runs the compilation of the object at a key, or returns false to skip it.
   public typealias Guard = (_ key: Bytes, _ compile: () -> Void) -> Bool
@@ -46,6 +48,21 @@ public struct AdmissionPolicies: Sendable {
     var new = AdmissionPolicies()
     if !records.isEmpty { new.stored = StoredAdmission(records, after: stored, guarded) }
     return new
+  }
+
+  /// Returns these policies without what a write has removed from a key. What it has added there
+  /// does not take effect.
+  /// - Parameter record: the key's record after the write.
+  public func withdrawing(_ key: Bytes, leaving record: StoredRecord?) -> AdmissionPolicies {
+    var rest = self
+    rest.stored = stored.map { StoredAdmission($0, withdrawing: key, leaving: record) }
+    return rest
+  }
+
+  /// Whether a webhook configuration lacks a webhook that is active under its key.
+  public func hasWebhooks(at key: Bytes, missingFrom configuration: Value) -> Bool {
+    let names = Set(Webhook.all(in: configuration).map(\.name))
+    return stored?.webhooks(at: key).contains { !names.contains($0.name) } ?? false
   }
 
   private func stored(for target: WriteTarget) -> StoredAdmission? {

@@ -44,6 +44,17 @@ final class StoredAdmission: Sendable {
       }
     }
 
+    subscript(key: Bytes) -> Part? { items[key]?.part }
+
+    /// Returns the objects with one changed, or removed if `change` returns nil.
+    func changing(_ key: Bytes, _ change: (Part) -> Part?) -> Compiled {
+      var new = self
+      new.items[key] = items[key].flatMap { change($0.part) }.map {
+        Item(revision: .zero, part: $0)
+      }
+      return new
+    }
+
     /// The compiled policies, bindings or webhook configurations, sorted by name.
     var all: [Part] {
       items.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map(\.value.part)
@@ -71,32 +82,52 @@ final class StoredAdmission: Sendable {
   /// The key of a skipped policy or binding, and that of a skipped webhook configuration.
   let skippedPolicy: Bytes?
   let skippedWebhooks: Bytes?
+  let withdrawn: [Bytes]
 
   /// Compiles the records, reusing the unchanged objects of `former`.
-  init(
+  convenience init(
     _ records: [StoredRecord], after former: StoredAdmission?, _ guarded: AdmissionPolicies.Guard?
   ) {
     let types = Self.types
-    validatingPolicies = Compiled(records, types[0], after: former?.validatingPolicies, guarded) {
-      ValidatingPolicy($0)
+    self.init(
+      Compiled(records, types[0], after: former?.validatingPolicies, guarded) {
+        ValidatingPolicy($0)
+      },
+      Compiled(records, types[1], after: former?.validatingBindings, guarded) { PolicyBinding($0) },
+      Compiled(records, types[2], after: former?.mutatingPolicies, guarded) { MutatingPolicy($0) },
+      Compiled(records, types[3], after: former?.mutatingBindings, guarded) { PolicyBinding($0) },
+      Compiled(records, types[4], after: former?.mutatingConfigurations, guarded, Webhook.all),
+      Compiled(records, types[5], after: former?.validatingConfigurations, guarded, Webhook.all))
+  }
+
+  /// Copies `former` without the object at a key, or without the webhooks that its `record` lacks.
+  convenience init(_ former: StoredAdmission, withdrawing key: Bytes, leaving record: StoredRecord?)
+  {
+    func rest<Part>(_ part: Part) -> Part? { record == nil ? nil : part }
+    func remaining(_ webhooks: [Webhook]) -> [Webhook] {
+      guard let record else { return [] }
+      guard let configuration = StoredValue(record.value).object else { return webhooks }
+      let names = Set(Webhook.all(in: configuration).map(\.name))
+      return webhooks.filter { names.contains($0.name) }
     }
-    validatingBindings = Compiled(records, types[1], after: former?.validatingBindings, guarded) {
-      PolicyBinding($0)
-    }
-    mutatingPolicies = Compiled(records, types[2], after: former?.mutatingPolicies, guarded) {
-      MutatingPolicy($0)
-    }
-    mutatingBindings = Compiled(records, types[3], after: former?.mutatingBindings, guarded) {
-      PolicyBinding($0)
-    }
-    mutatingConfigurations = Compiled(
-      records, types[4], after: former?.mutatingConfigurations, guarded
-    ) {
-      Webhook.all(in: $0)
-    }
-    validatingConfigurations = Compiled(
-      records, types[5], after: former?.validatingConfigurations, guarded
-    ) { Webhook.all(in: $0) }
+    self.init(
+      former.validatingPolicies.changing(key, rest), former.validatingBindings.changing(key, rest),
+      former.mutatingPolicies.changing(key, rest), former.mutatingBindings.changing(key, rest),
+      former.mutatingConfigurations.changing(key, remaining),
+      former.validatingConfigurations.changing(key, remaining), withdrawn: former.withdrawn + [key])
+  }
+
+  private init(
+    _ validatingPolicies: Compiled<ValidatingPolicy>, _ validatingBindings: Compiled<PolicyBinding>,
+    _ mutatingPolicies: Compiled<MutatingPolicy>, _ mutatingBindings: Compiled<PolicyBinding>,
+    _ mutatingConfigurations: Compiled<[Webhook]>, _ validatingConfigurations: Compiled<[Webhook]>,
+    withdrawn: [Bytes] = []
+  ) {
+    self.withdrawn = withdrawn
+    (self.validatingPolicies, self.validatingBindings) = (validatingPolicies, validatingBindings)
+    (self.mutatingPolicies, self.mutatingBindings) = (mutatingPolicies, mutatingBindings)
+    self.mutatingConfigurations = mutatingConfigurations
+    self.validatingConfigurations = validatingConfigurations
     validating = Self.entries(validatingPolicies.all, validatingBindings.all)
     mutating = Self.entries(mutatingPolicies.all, mutatingBindings.all)
     webhooks = (mutatingConfigurations.all + validatingConfigurations.all).flatMap { $0 }
@@ -116,6 +147,10 @@ final class StoredAdmission: Sendable {
     return policies.compactMap { policy in
       byPolicy[policy.base.name].map { Entry(policy: policy, bindings: $0) }
     }
+  }
+
+  func webhooks(at key: Bytes) -> [Webhook] {
+    mutatingConfigurations[key] ?? validatingConfigurations[key] ?? []
   }
 
   var isEmpty: Bool {

@@ -3,6 +3,7 @@ internal import APITypes
 public import APIMachinery
 public import Documents
 internal import Primitives
+internal import Requests
 public import Serialization
 
 public struct Quota: Sendable {
@@ -75,6 +76,48 @@ public struct Quota: Sendable {
   }
 
   mutating func add(_ amounts: ResourceList) { used.add(amounts) }
+
+  mutating func subtract(_ amounts: ResourceList) {
+    let rest = used.remainder(without: amounts)
+    for name in amounts.names { used[name] = rest[name] ?? Quantity(0) }
+  }
+
+  /// Checks that a pod specifies the resources that the quota limits, and that the quota's usage is known.
+  func errorMessage(admitting pod: Value?, _ type: ResourceType) -> ByteString? {
+    if let pod, let missing = PodResources.missing(in: pod, where: { hard[$0] != nil }) {
+      return "failed quota: \(name): \(missing)"
+    }
+    let names = hard.names.filter(type.isCounted(as:))
+    guard names.contains(where: { used[$0] == nil }) else { return nil }
+    return "status unknown for quota: \(name), resources: \(names.joined(separator: ","))"
+  }
+
+  /// Returns the first resource whose limit the added usage exceeds, and the message about all.
+  func excess(adding added: ResourceList) -> (resource: ByteString, message: ByteString)? {
+    var total = used
+    total.add(added)
+    let exceeded = added.names.filter { name in
+      guard let used = total[name], let hard = hard[name] else { return false }
+      return used.billionths > hard.billionths
+    }
+    guard let first = exceeded.first else { return nil }
+    let texts = [added, used, hard].map { $0.filter(Set(exceeded).contains).text }
+    return (
+      first,
+      "exceeded quota: \(name), requested: \(texts[0]), used: \(texts[1]), limited: \(texts[2])"
+    )
+  }
+
+  /// Returns the write that stores the usage, if the quota's record is unchanged.
+  public func update(at stamp: RequestStamp) throws(APIError) -> RelatedRecord {
+    let type = ResourceType.resourceQuotas
+    let target = WriteTarget(
+      type: type, version: type.versions[0], namespace: object.metadata.text(\.namespace),
+      name: name, kinds: .kubernetes, options: WriteOptions(), stamp: stamp)
+    return RelatedRecord(
+      key: record.key, state: .changed(at: record.modRevision),
+      value: try target.stored(objectWithStatus, replacing: record))
+  }
 
   public var objectWithStatus: Value {
     let status = ResourceQuotaStatus { ($0[\.hard], $0[\.used]) = (hard.value, used.value) }

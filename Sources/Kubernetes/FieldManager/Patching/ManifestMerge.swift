@@ -10,19 +10,27 @@ public enum ManifestMerge {
   /// - Parameter existing: the stored object in the manifest's version.
   /// - Parameter applied: the configuration in the manifest's annotation, if the caller has it.
   /// - Parameter previous: the last applied configuration, in case `existing` has no annotation.
+  /// - Parameter renewsDefaults: whether derived defaults become those of a new object.
   public static func merged(
     _ manifest: Value, into existing: Value, _ type: ResourceType, _ schema: SchemaType?,
-    applying applied: Value? = nil, after previous: Value? = nil
+    applying applied: Value? = nil, after previous: Value? = nil, renewsDefaults: Bool = false
   ) -> Value {
     let version = manifest["apiVersion"]?.string ?? ""
     let recorded = LastApplied.configuration(of: existing, besides: manifest, with: applied)
     let original = (recorded ?? previous)
       .map { StorageVersion.converted(desiredState($0, type), to: version) }
-    let merged = ThreeWayMerge.merged(
-      original: original?["apiVersion"]?.string == version ? original : nil,
-      modified: desiredState(manifest, type),
+    let comparable = original?["apiVersion"]?.string == version ? original : nil
+    let modified = desiredState(manifest, type)
+    var merged = ThreeWayMerge.merged(
+      original: comparable, modified: modified,
       current: LegacyDefaults.removed(from: existing, original, type), type: schema,
       isCustom: type.isCustom)
+    // The defaults in the immutable spec of a Pod or Job must stay as they are.
+    let isMutable = type.strategy.traits.hasMutableTemplate
+    if let comparable, let schema {
+      merged = DerivedDefaults(renewsAll: renewsDefaults && isMutable)
+        .renewed(in: merged, original: comparable, modified: modified, schema)
+    }
     guard case .object(var object) = merged, case .object(var metadata)? = object["metadata"] else {
       return merged
     }

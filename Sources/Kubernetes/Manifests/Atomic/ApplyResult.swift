@@ -1,5 +1,6 @@
 package import APIMachinery
 package import Documents
+package import ObjectClient
 package import Primitives
 
 /// What an `AtomicRequest` did, or would do in a dry run.
@@ -21,6 +22,8 @@ package struct ApplyResult: Sendable {
   package var summary = ImportSummary()
   /// The version of the apply set afterwards.
   package var version: Int64?
+  /// The members that were not pruned because of `AtomicRequest.prunable`. No response has them.
+  package var postponed: [ObjectReference] = []
 
   init() {}
 

@@ -20,10 +20,18 @@ package struct ApplySet: Sendable {
     let type =
       parts.count == 1 ? .secrets : ResourceTable.kubernetes.type(named: ByteString(parts[0]))
     let name = ByteString(parts[parts.count - 1])
-    guard let type, type.isA(.secrets) || type.isA(.configMaps), NameRules.isSubdomain(name) else {
+    guard let type, let set = ApplySet(parent: type, namespace: namespace, name: name),
+      NameRules.isSubdomain(name)
+    else {
       throw .badRequest(
         "an apply set is NAME, secret/NAME or configmap/NAME, with a valid object name")
     }
+    self = set
+  }
+
+  /// Returns nil unless objects of this type can be parents.
+  package init?(parent type: ResourceType, namespace: ByteString?, name: ByteString) {
+    guard type.isA(.secrets) || type.isA(.configMaps) else { return nil }
     parent = ObjectReference(type, namespace: namespace, name: name)
   }
 
@@ -73,5 +81,30 @@ package struct ApplySet: Sendable {
       object: .object([
         "apiVersion": "v1", "kind": .string(parent.type.kind), "metadata": .object(metadata),
       ]), purpose: .applySetParent)
+  }
+}
+
+extension ObjectReference {
+  /// Identifies a member by its recorded manifest.
+  init(member manifest: Value, at key: Bytes) {
+    let (apiVersion, kind) = (manifest.string("apiVersion"), manifest.string("kind"))
+    let namespace = manifest[path: "metadata", "namespace"]?.string
+    // The CRD may have gone, but the key is /registry/GROUP/PLURAL/….
+    let plural = key.split(separator: UInt8(ascii: "/")).dropFirst(2).first ?? []
+    let type =
+      ResourceTable.kubernetes.type(apiVersion: apiVersion, kind: kind)
+      ?? ResourceType(
+        virtual: ByteString(decoding: plural),
+        GroupVersionKind(apiVersion: apiVersion, kind: kind), isNamespaced: namespace != nil)
+    self.init(type, namespace: namespace, name: manifest.string("metadata", "name"))
+  }
+
+  /// Whether `KIND/NAME` names this object, in any spelling of the kind that kubectl accepts.
+  func isNamed(_ title: ByteString) -> Bool {
+    let parts = title.split(separator: "/", maxSplits: 1).map { ByteString($0) }
+    guard parts.count == 2, parts[1] == name else { return false }
+    let words = [type.kind.lowercased(), type.plural].flatMap { [$0, "\($0).\(type.group)"] }
+    return words.contains(parts[0].lowercased())
+      || ResourceTable.kubernetes.type(named: parts[0])?.isA(type) == true
   }
 }

@@ -6,7 +6,7 @@ package import Primitives
 internal import Registry
 internal import Serialization
 
-/// The last versions of an apply set, in format 1 (ADR 25).
+/// The last versions of an apply set (ADR 25).
 ///
 /// They are no objects, because a set may hold Secrets of any namespace. Their keys are reserved for
 /// etcd's root user, and encrypted like Secrets.
@@ -21,7 +21,20 @@ package struct ApplySetHistory: Sendable {
     fileprivate var chunks: Int64 = 0
   }
 
+  /// What a version holds.
+  struct Contents: Equatable {
+    /// The manifests, by their objects' keys.
+    var manifests: [Bytes: Value] = [:]
+    /// The members that existed before they joined the set; nil in format 1, which does not say.
+    var adopted: Set<Bytes>?
+  }
+
+  /// The format of the index.
   private static let format: Value = 1
+  /// The format of a version's text. Readers of format 1 ignore its last line.
+  private static let textFormat: Value = 2
+  /// A warning must fit into a header.
+  private static let namedMembersMax = 20
   private static let newline = UInt8(ascii: "\n")
   /// Each value must fit in one request, so that it can be re-encrypted and copied.
   private static let chunkBytes = 1 << 20
@@ -61,35 +74,80 @@ package struct ApplySetHistory: Sendable {
 
   var nextNumber: Int64 { (versions.last?.number ?? 0) + 1 }
 
-  /// Returns the manifests of a version, by their objects' keys.
-  func manifests(of version: Version) async throws(APIError) -> [Bytes: Value] {
+  func contents(of version: Version) async throws(APIError) -> Contents {
     var text = Bytes()
     for key in keys(of: version) { text += try await read(key) ?? [] }
     var manifests: [Bytes: Value] = [:]
     var lines = text.split(separator: Self.newline).map { try? Value(json: Bytes($0)) }[...]
+    let last = (lines.last ?? nil).flatMap { lines.count.isMultiple(of: 2) ? nil : $0 }
     while let key = lines.popFirst()??.string, case let manifest?? = lines.popFirst() {
       guard manifest["metadata"]?.object != nil else { break }
       manifests[Bytes(key.utf8)] = manifest
     }
     guard Int64(manifests.count) == version.objects else { throw unreadable(text) }
-    return manifests
+    guard let last else { return Contents(manifests: manifests) }
+    guard last["format"] == Self.textFormat else { throw unreadable(text) }
+    let adopted = last.list("adopted").compactMap { $0.string.map { Bytes($0.utf8) } }
+    return Contents(manifests: manifests, adopted: Set(adopted))
+  }
+
+  /// Returns `Membership.earliestCreations` for the members that have joined since a version, up
+  /// to the last one in format 1.
+  func earliestCreations(since number: Int64) async throws(APIError) -> [Bytes: Int64] {
+    var (all, unrecorded): ([Bytes: Int64], [Bytes: Int64]) = ([:], [:])
+    var before: (members: Set<Bytes>, seconds: Int64)?
+    for version in versions where version.number >= number {
+      let contents = try await contents(of: version)
+      let (members, seconds) = (Set(contents.manifests.keys), Timestamp.seconds(version.time) ?? 0)
+      if let before {
+        // What is as old as the version before may have been there already.
+        for key in members.subtracting(before.members) {
+          (all[key], unrecorded[key]) = (max(seconds, before.seconds + 1), nil)
+        }
+      }
+      if contents.adopted == nil { unrecorded = all }
+      before = (members, seconds)
+    }
+    return unrecorded
+  }
+
+  /// Returns the warning for a user who deletes the set's parent; nil if it has no versions.
+  /// - Parameter isVisible: whether the user may learn of a member.
+  package func deletionWarning(
+    naming isVisible: (ObjectReference) -> Bool
+  ) async throws(APIError) -> ByteString? {
+    guard let last = versions.last else { return nil }
+    let members = try await contents(of: last).manifests
+      .sorted { isOrdered($0.key, before: $1.key) }
+    let names = members.prefix(Self.namedMembersMax)
+      .map { ObjectReference(member: $0.value, at: $0.key) }.filter(isVisible)
+      .map { $0.title + ($0.namespace.map { " in \($0)" } ?? "") }
+    let rest = members.count > names.count ? ["\(members.count - names.count) not shown"] : []
+    return "the apply set \(set.parent.name) loses its versions, and releases its members, which "
+      + "stay: " + (names + rest).joined(separator: ", ")
   }
 
   /// Adds a version, and drops the oldest. The parent must have been written.
   func append(
-    _ manifests: [Bytes: Value], by user: ByteString, at seconds: Int64, restoring: Int64?
+    _ contents: Contents, by user: ByteString, at seconds: Int64, restoring: Int64?
   ) async throws(APIError) {
     var text = Bytes()
-    for (key, manifest) in manifests.sorted(by: { isOrdered($0.key, before: $1.key) }) {
+    for (key, manifest) in contents.manifests.sorted(by: { isOrdered($0.key, before: $1.key) }) {
       let name = Value.string(ByteString(decoding: key))
       for line in [name, manifest] { text += line.json + [Self.newline] }
     }
+    let adopted = (contents.adopted ?? []).map { ByteString(decoding: $0) }.sorted()
+    let last: Value.Object = [
+      "adopted": .array(adopted.map(Value.string)), "format": Self.textFormat,
+    ]
+    text += Value.object(last).json + [Self.newline]
+
     let chunks = stride(from: 0, to: text.count, by: Self.chunkBytes).map {
       Bytes(text[$0...].prefix(Self.chunkBytes))
     }
     let new = Version(
       number: nextNumber, time: Timestamp.text(seconds), user: user,
-      objects: Int64(manifests.count), restores: restoring, chunks: Int64(chunks.count))
+      objects: Int64(contents.manifests.count), restores: restoring, chunks: Int64(chunks.count))
     let all = versions + [new]
     let kept = all.suffix(ApplyLimits.applySetVersions)
     let index = Value.object([

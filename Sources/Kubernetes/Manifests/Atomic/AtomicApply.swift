@@ -1,4 +1,5 @@
 package import APIMachinery
+internal import Admission
 internal import Documents
 package import ObjectClient
 internal import ObjectPrinting
@@ -18,8 +19,10 @@ package struct AtomicApply {
     DirectAdmission()
   }
 
-  /// How often everything is planned, and how often each plan is brought up to date.
+  /// How often everything is planned.
   private static let attemptsMax = 8
+  /// How often each plan is brought up to date. The writers at other members do not wait for it.
+  private static let commitsMax = 32
 
   /// - Parameter author: the user that a new version of the apply set names.
   package init(
@@ -50,83 +53,142 @@ package struct AtomicApply {
     var (options, files) = (request.options, files)
     options.objectsMax = ApplyLimits.appliedObjects
     options.parsingStepsMax = ApplyLimits.applyParsingSteps
+    options.isAllOrNothing = request.isAtomic
     var history: ApplySetHistory?
     if let set = request.applySet {
       let stored = try await ApplySetHistory(of: set, in: staged, for: admission)
-      options.membership = try await membership(in: set, stored)
+      var membership = try await membership(in: set, stored)
       options.prune = request.prunesSet ? set.selector : nil
-      if request.prunesSet { try Self.checkReading(options.membership?.previous ?? [:], admission) }
+      if request.prunesSet { try Self.checkReading(membership.previous, admission) }
       if let number = request.rollbackTo {
-        files = try await self.files(ofVersion: number, stored, admission)
+        files = try await self.files(ofVersion: number, stored, &membership, admission)
       }
-      history = stored
+      (options.membership, history) = (membership, stored)
     }
 
     var plan = Plan()
     var planner = ManifestImport(
       into: staged, options: options, admission: admission, now: now, random: random)
     let summary = try await planner.run(files) { plan.add($0) }
-    guard summary.objects > 0 else { throw APIError.badRequest("the files hold no objects") }
-    plan.result.summary = summary
+    // Some prunes precede the input, and must not be all that is written.
+    guard summary.applied + summary.failed > 0 || summary.skipped > 0 && plan.pruned.isEmpty else {
+      throw APIError.badRequest("the files hold no objects")
+    }
+    (plan.result.summary, plan.result.postponed) = (summary, planner.postponed)
     if let history, let membership = options.membership, summary.failed == 0, summary.applied > 0 {
-      try await addVersion(to: history, after: membership.previous, &plan, &planner, staged)
+      try await addVersion(to: history, after: membership, &plan, &planner, staged)
     }
 
-    if request.isAtomic, plan.result.summary.failed > 0 {
-      (plan.result.objects, plan.result.accessChanges, plan.result.version) = ([], [], nil)
-      plan.result.summary = ImportSummary(failed: plan.result.summary.failed)
-      return plan.result
-    }
-    return try await commit(&plan, &planner, staged) ? plan.result : nil
+    if request.isAtomic, plan.result.summary.failed > 0 { return plan.rejected }
+    return try await commit(&plan, &planner, staged)
   }
 
+  // MARK: Committing
+
+  private enum Outcome {
+    case done(ApplyResult)
+    case conflict
+    case needsNewPlan
+  }
+
+  /// Returns nil if the store has changed in a way that needs a new plan.
   private func commit(
     _ plan: inout Plan, _ planner: inout ManifestImport, _ staged: StagedStore
-  ) async throws(StoreFailure) -> Bool {
-    for _ in 0..<Self.attemptsMax {
-      var transaction = try staged.transaction()
-      ApplySetHistory.delimit(&transaction)
-      if request.options.isDryRun || transaction.writes.isEmpty { return true }
-      if case .written = try await store.commit(transaction) { return true }
+  ) async throws(StoreFailure) -> ApplyResult? {
+    for count in 0..<Self.commitsMax {
+      switch try await commitOnce(plan, planner, staged, afterConflict: count > 0) {
+      case .done(let result): return result
+      case .needsNewPlan: return nil
+      case .conflict: break
+      }
 
       // Controllers update some object's status all the time, so a whole new plan, with all its
       // webhook calls, might never win. Plan only the changed objects again.
-      guard let changed = try await staged.refresh() else { return false }
+      guard let changed = try await staged.refresh(except: SharedRecords.holds) else { return nil }
       let manifests = changed.compactMap { plan.repeatable($0) }
       guard manifests.count == changed.count,
         try await planner.apply(manifests, report: { plan.replace($0) }) == 0
-      else { return false }
+      else { return nil }
     }
-    return false
+    return nil
+  }
+
+  private func commitOnce(
+    _ plan: Plan, _ planner: ManifestImport, _ staged: StagedStore, afterConflict: Bool
+  ) async throws(StoreFailure) -> Outcome {
+    let (admission, shared) = (
+      planner.objects.admission, SharedRecords(staged: staged, store: store)
+    )
+    let unlock = afterConflict ? await admission.lockSharedRecords() : nil
+    defer { unlock?() }
+    if afterConflict {
+      let isAllocated = try await shared.reallocate(for: plan.members, admission.serviceRanges) {
+        planner.objects.stamp
+      }
+      guard isAllocated else { return .needsNewPlan }
+    }
+
+    // An apply that may write a part has charged each object, to find those that fit.
+    if request.isAtomic || afterConflict {
+      guard try await shared.resetQuotas() else { return .needsNewPlan }
+      if let denial = try await admission.chargeQuotas(planner.table) {
+        return request.isAtomic ? .done(plan.rejected(by: denial)) : .needsNewPlan
+      }
+    }
+
+    var transaction = try staged.transaction()
+    ApplySetHistory.delimit(&transaction)
+    if request.options.isDryRun || transaction.writes.isEmpty { return .done(plan.result) }
+    guard case .written = try await store.commit(transaction) else { return .conflict }
+    return .done(plan.result)
   }
 
   // MARK: Apply sets
 
   private func membership(
     in set: ApplySet, _ history: ApplySetHistory
-  ) async throws(APIError) -> ImportOptions.Membership {
+  ) async throws(APIError) -> Membership {
     let current = history.nextNumber - 1
     if let expected = request.expectedVersion, expected != current {
       throw APIError(
         409, "Conflict",
         "nothing was written, because the apply set is at version \(current), not \(expected)")
     }
-    var membership = ImportOptions.Membership(id: set.id, parent: set.parent, previous: [:])
-    membership.isRollback = request.rollbackTo != nil
+    var membership = Membership(id: set.id, parent: set.parent)
     if let last = history.versions.last {
-      membership.previous = try await history.manifests(of: last)
+      let contents = try await history.contents(of: last)
+      (membership.previous, membership.adopted) = (contents.manifests, contents.adopted ?? [])
     }
+    if let prunable = request.prunable { membership.postpones = { !prunable.contains($0) } }
     return membership
   }
 
+  /// Returns the input of a rollback, and adds to `membership` what the rollback must spare.
   private func files(
-    ofVersion number: Int64, _ history: ApplySetHistory, _ admission: any WriteAdmission
+    ofVersion number: Int64, _ history: ApplySetHistory, _ membership: inout Membership,
+    _ admission: any WriteAdmission
   ) async throws(APIError) -> [LoadedFile] {
     guard let version = history.versions.first(where: { $0.number == number }) else {
       throw .badRequest("the apply set has no version \(number)")
     }
-    let manifests = try await history.manifests(of: version)
+    var manifests = try await history.contents(of: version).manifests
     try Self.checkReading(manifests, admission)
+    membership.isRollback = true
+    if request.prunesSet {
+      membership.earliestCreations = try await history.earliestCreations(since: number)
+    }
+
+    var skipped: Set<Bytes> = []
+    for title in request.skipped {
+      let matches = manifests.merging(membership.previous) { $1 }.filter { key, manifest in
+        ObjectReference(member: manifest, at: key).isNamed(title)
+      }
+      if matches.isEmpty { throw .badRequest("skip: neither version has the object \(title)") }
+      skipped.formUnion(matches.keys)
+    }
+    for key in skipped { manifests[key] = nil }
+    membership.postpones = { [skipped] in skipped.contains($0) }
+
     return manifests.sorted { isOrdered($0.key, before: $1.key) }.map { _, manifest in
       let title = manifest.string("kind") + " " + manifest.string("metadata", "name")
       return LoadedFile(
@@ -139,17 +201,7 @@ package struct AtomicApply {
     _ manifests: [Bytes: Value], _ admission: any WriteAdmission
   ) throws(APIError) {
     for (key, manifest) in manifests {
-      let (apiVersion, kind) = (manifest.string("apiVersion"), manifest.string("kind"))
-      let namespace = manifest[path: "metadata", "namespace"]?.string
-      // The CRD may have gone, but the key is /registry/GROUP/PLURAL/….
-      let plural = key.split(separator: UInt8(ascii: "/")).dropFirst(2).first ?? []
-      let type =
-        ResourceTable.kubernetes.type(apiVersion: apiVersion, kind: kind)
-        ?? ResourceType(
-          virtual: ByteString(decoding: plural),
-          GroupVersionKind(apiVersion: apiVersion, kind: kind), isNamespaced: namespace != nil)
-      let member = ObjectReference(
-        type, namespace: namespace, name: manifest.string("metadata", "name"))
+      let member = ObjectReference(member: manifest, at: key)
       guard (try? admission.authorize("get", member)) != nil else {
         throw APIError(403, "Forbidden", "the apply set has objects that this user cannot get")
       }
@@ -158,7 +210,7 @@ package struct AtomicApply {
 
   /// Stages the set's parent, and a new version unless the manifests equal the last ones.
   private func addVersion(
-    to history: ApplySetHistory, after previous: [Bytes: Value], _ plan: inout Plan,
+    to history: ApplySetHistory, after last: Membership, _ plan: inout Plan,
     _ planner: inout ManifestImport, _ staged: StagedStore
   ) async throws {
     guard let set = request.applySet, let selector = set.selector else { return }
@@ -167,6 +219,7 @@ package struct AtomicApply {
       plan.add(.warned(ManifestError(set.parent, text)))
     }
     // Members that were not pruned are part of the new version, so that a rollback keeps them.
+    let previous = last.previous
     var members = plan.members
     let absent = previous.keys.filter { members[$0] == nil && !plan.pruned.contains($0) }
     for record in try await store.records(at: absent) {
@@ -177,63 +230,25 @@ package struct AtomicApply {
       }
     }
 
-    let isNew = members != previous
+    // A file that is still being written must not make the set forget what it has created once.
+    for key in absent where members[key] == nil {
+      guard let manifest = previous[key], ApplyRule.createOnce.mark(on: manifest) != nil,
+        !request.prunesSet || last.postpones(key)
+      else { continue }
+      members[key] = manifest
+      if request.prunesSet { plan.result.postponed.append(.init(member: manifest, at: key)) }
+    }
+
+    let adopted = planner.adopted.intersection(members.keys)
+    let isNew = members != previous || adopted != last.adopted
     let number = history.nextNumber - (isNew ? 0 : 1)
     let parent = set.parentManifest(for: members.values, version: number)
     let failed = try await planner.apply([parent]) { plan.add($0) }
     (plan.result.summary.failed, plan.result.version) = (failed, number)
     if isNew, failed == 0 {
-      try await history.append(members, by: author, at: now(), restoring: request.rollbackTo)
+      try await history.append(
+        .init(manifests: members, adopted: adopted), by: author, at: now(),
+        restoring: request.rollbackTo)
     }
-  }
-}
-
-/// Collects the events of an import.
-private struct Plan {
-  var result = ApplyResult()
-  private(set) var pruned: Set<Bytes> = []
-  private var applied: [Bytes: (manifest: Manifest, index: Int, isRepeated: Bool)] = [:]
-
-  var members: [Bytes: Value] { applied.mapValues(\.manifest.object) }
-
-  mutating func add(_ event: ImportEvent) {
-    switch event {
-    case .imported(var manifest, let action, let difference):
-      manifest.root = nil
-      let key = manifest.key
-      applied[key] = (manifest, result.objects.count, applied[key] != nil)
-      add(manifest.reference, action, difference)
-    case .pruned(let object, let difference):
-      pruned.insert(object.key)
-      add(object, .pruned, difference)
-    case .failed(let error):
-      if result.errors.count < ApplyLimits.applyMessages { result.errors.append(error) }
-    case .warned(let warning), .skipped(let warning):
-      if result.warnings.count < ApplyLimits.applyMessages { result.warnings.append(warning) }
-    case .changedAccess(let change): result.accessChanges.append(change)
-    case .progressed: break
-    }
-  }
-
-  private mutating func add(_ object: ObjectReference, _ action: ImportAction, _ diff: ByteString) {
-    result.objects.append(
-      .init(title: object.title, namespace: object.namespace, action: action, difference: diff))
-  }
-
-  /// Returns an object's manifest if the plans of other objects do not depend on it.
-  func repeatable(_ key: Bytes) -> Manifest? {
-    guard let entry = applied[key], !entry.isRepeated, ImportPass(of: entry.manifest) == .remaining
-    else { return nil }
-    return entry.manifest
-  }
-
-  mutating func replace(_ event: ImportEvent) {
-    guard case .imported(let manifest, let action, let difference) = event,
-      let index = applied[manifest.key]?.index
-    else { return }
-    result.summary.add(-1, to: result.objects[index].action)
-    result.summary.add(1, to: action)
-    result.objects[index].action = action
-    result.objects[index].difference = difference
   }
 }

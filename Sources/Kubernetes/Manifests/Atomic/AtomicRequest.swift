@@ -16,15 +16,19 @@ package struct AtomicRequest: Sendable {
   package var applySet: ApplySet?
   /// Whether the members of the set that are not in the input are deleted.
   package var prunesSet = false
+  /// If set, only the members with these keys are pruned. The others stay in the set.
+  package var prunable: Set<Bytes>?
   /// The version of the set that takes the place of the input.
-  package private(set) var rollbackTo: Int64?
+  package var rollbackTo: Int64?
+  /// The objects that a rollback leaves as they are, as `KIND/NAME`.
+  private(set) var skipped: [ByteString] = []
   /// The version that the set must have.
-  private(set) var expectedVersion: Int64?
+  package var expectedVersion: Int64?
 
   private static let parameters = [
     "applySet", "atomic", "defaultNamespace", "diff", "dryRun", "expectedVersion",
     "fieldValidation", "labelSelector", "namespace", "pretty", "prune", "pruneContents",
-    "rollbackTo", "timeout",
+    "rollbackTo", "skip", "timeout",
   ]
 
   package init() {}
@@ -66,6 +70,8 @@ package struct AtomicRequest: Sendable {
     isAtomic = try flag("atomic") ?? true
     rollbackTo = try value("rollbackTo", "a number") { Int64($0) }
     expectedVersion = try value("expectedVersion", "a number") { Int64($0) }
+    skipped = values["skip"]?.split(separator: ",").map { ByteString($0) } ?? []
+    if rollbackTo == nil, !skipped.isEmpty { throw .badRequest("skip needs rollbackTo") }
 
     let prunes = try flag("prune") ?? (rollbackTo != nil)
     guard let name = values["applySet"] else {

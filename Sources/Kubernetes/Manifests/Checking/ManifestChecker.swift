@@ -14,12 +14,16 @@ public struct ManifestChecker: Sendable {
   var isExport = false
   /// Whether the caller handles `Manifest.errorsIfNew`.
   var allowsRatcheting = false
+  /// Whether nothing is stored, so that generated names and encrypted values can be made up.
+  var isOffline = false
+  /// The kinds to leave out, in lowercase: `kind` or `apiVersion/kind`.
+  var skippedKinds: Set<ByteString> = []
 
   public enum Outcome {
     case manifest(Manifest, warnings: [ManifestError])
     /// The object is invalid. The manifest, if one could be built, lets the caller look for further errors.
     case errors([ManifestError], of: Manifest?)
-    /// The kind is unknown. The error applies unless a CRD for it is found.
+    /// The kind is unknown. The error applies unless a CRD for it is found, or the object is skipped.
     case unknown(ManifestError)
   }
 
@@ -55,6 +59,15 @@ public struct ManifestChecker: Sendable {
     func failure(_ position: Position, _ message: ByteString) -> ManifestError {
       ManifestError(file: file, position: position, message: message)
     }
+    func skipped(because reason: ByteString) -> [Outcome] {
+      var notice = failure(node.position, "skipped, because \(reason)")
+      notice.isSkipped = true
+      return [.unknown(notice)]
+    }
+    if isOffline, let encrypted = SOPSDocument(node) {
+      return encrypted.secret.map { check($0, file: file, assumed: assumed) }
+        ?? skipped(because: "SOPS has encrypted more than the values of a Secret")
+    }
     guard let members = node.members else {
       let hint = UnusualWhitespace.hint(node.string ?? "")
       return [
@@ -80,6 +93,11 @@ public struct ManifestChecker: Sendable {
     let apiVersion = text("apiVersion", assumed: assumed?.apiVersion, "v1")
     let kind = text("kind", assumed: assumed?.kind, "ConfigMap")
     guard let apiVersion, let kind else { return [.errors(errors, of: nil)] }
+    if !skippedKinds.isEmpty,
+      !skippedKinds.isDisjoint(with: [kind, "\(apiVersion)/\(kind)"].map { $0.lowercased() })
+    {
+      return skipped(because: "--skip names \(kind)")
+    }
     let type = table.type(apiVersion: apiVersion, kind: kind)
     if type == nil, kind.hasSuffix("List"), let items = node["items"] {
       guard let elements = items.elements else {

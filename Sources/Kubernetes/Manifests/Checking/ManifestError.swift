@@ -15,6 +15,8 @@ public struct ManifestError: Error, Hashable, Sendable, ByteStringConvertible {
   var code = 422
   /// Whether the kind is unknown, and could be a custom one.
   var lacksCRD = false
+  /// Whether the object is left out on purpose.
+  var isSkipped = false
 
   public init(file: ByteString, position: Position?, message: ByteString) {
     self.file = file

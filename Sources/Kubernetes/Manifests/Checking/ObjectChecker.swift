@@ -93,6 +93,10 @@ struct ObjectChecker {
 
   private mutating func checkedName(_ metadata: SourceNode) -> ByteString? {
     guard let node = metadata["name"], !node.isNull, node.string != "" else {
+      if rules.isOffline, let start = metadata["generateName"]?.string, !start.isEmpty {
+        // The server shortens the start, and appends five characters.
+        return ByteString(decoding: start.utf8.prefix(58)) + "xxxxx"
+      }
       let message =
         metadata["generateName"] == nil
         ? "metadata has no name"

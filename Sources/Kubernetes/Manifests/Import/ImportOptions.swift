@@ -6,15 +6,6 @@ internal import ObjectPrinting
 package import Primitives
 
 package struct ImportOptions: Sendable {
-  /// The apply set that the imported objects join.
-  struct Membership: Sendable {
-    var id: ByteString
-    var parent: ObjectReference
-    /// The manifests of the set's last version, by key. Only these objects can be pruned.
-    var previous: [Bytes: Value]
-    var isRollback = false
-  }
-
   /// The only namespace that objects may have, if any.
   package var namespace: ByteString?
   /// The namespace of objects that name none, unless `namespace` is set.
@@ -30,9 +21,17 @@ package struct ImportOptions: Sendable {
   package var prunesContents = false
   /// Whether custom resources without a CRD are skipped.
   package var ignoresMissingSchemas = false
+  /// For validation, the kinds to leave out: `KIND` or `APIVERSION/KIND`.
+  package var skippedKinds: [ByteString] = []
+  /// For validation, whether an error is about a variable that is substituted before the apply.
+  package var isAboutVariable: (@Sendable (ManifestError) -> Bool)?
   package var limits = DocumentLimits()
 
+  /// The kinds that are known before the store's and the input's CRDs are read.
+  var kinds = ResourceTable.kubernetes
   var membership: Membership?
+  /// Whether any error discards the whole plan, so that prunes need not wait for the input.
+  var isAllOrNothing = false
   var objectsMax = Int.max
   var parsingStepsMax = Int.max
   /// Whether there is no cluster, so that the objects which the input refers to are assumed.
@@ -87,7 +86,7 @@ package struct ImportSummary: Hashable, Sendable {
   mutating func add(_ count: Int, to action: ImportAction) {
     switch action {
     case .created: created += count
-    case .configured: configured += count
+    case .configured, .replaced: configured += count
     case .unchanged: unchanged += count
     case .pruned: pruned = (pruned ?? 0) + count
     }

@@ -3,6 +3,8 @@ internal import Primitives
 
 /// The phases of an import, in order. Each pass reads all files again.
 enum ImportPass {
+  /// Finds out what an atomic apply removes first: see `ManifestImport.prunedFirst`.
+  case survey
   case namespacesAndCRDs
   /// The objects that admission reads, such as ServiceAccounts, LimitRanges, roles and classes.
   case admissionInputs
@@ -20,6 +22,7 @@ enum ImportPass {
   /// Every document that this import phase handles contains one of these strings. If empty, no document can be skipped.
   var keywords: [StaticString] {
     switch self {
+    case .survey: ["Service", "AdmissionPolicy", "WebhookConfiguration", "ownerReferences"]
     case .namespacesAndCRDs: ["Namespace", "CustomResourceDefinition"]
     case .admissionInputs: Self.admissionInputNames
     case .remaining: []

@@ -24,7 +24,7 @@ struct ImportRecordCache {
   private let store: any WritableObjectStore
   private let now: @Sendable () -> Int64
   /// The admission policies, read once when the first object is imported.
-  private(set) var policies: AdmissionPolicies?
+  var policies: AdmissionPolicies?
   private var reads: [Bytes: CachedRead] = [:]
   private var gathered: [[Bytes]: Gathered] = [:]
 

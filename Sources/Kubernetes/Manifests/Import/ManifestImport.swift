@@ -20,14 +20,20 @@ package struct ManifestImport {
   /// The number of times that each file is read, if no object has an owner.
   package static var readings: Int { ImportPass.initial.count }
 
-  private let objects: ObjectImport
+  let objects: ObjectImport
   private var checker: ManifestChecker
-  private var recordCache: ImportRecordCache
+  var recordCache: ImportRecordCache
   private var pass = ImportPass.remaining
   private var queue: ImportQueue
   private var applied = AppliedSet()
+  /// The members of the apply set that existed before they joined it.
+  private(set) var adopted: Set<Bytes>
+  /// The members that have left the input, and stay in the apply set for now.
+  var postponed: [ObjectReference] = []
+  /// The webhook configurations that drop a webhook. They are applied before all other objects.
+  private var withdrawals: [Bytes: Manifest] = [:]
   private var owners = OwnerLinks()
-  private var summary = ImportSummary()
+  var summary = ImportSummary()
   private var hasLoadedCRDs = false
   private var hasImportedCRDs = false
   private var bytesRead = 0
@@ -35,8 +41,9 @@ package struct ManifestImport {
   private var parsing = WorkBudget()
   private var failure: StoreFailure?
 
-  private var store: any WritableObjectStore { objects.store }
-  private var options: ImportOptions { objects.options }
+  var store: any WritableObjectStore { objects.store }
+  var options: ImportOptions { objects.options }
+  var table: ResourceTable { checker.table }
 
   /// Creates an import. `now` returns seconds since 1970, and `random` supplies the bits of UIDs.
   package init(
@@ -47,9 +54,12 @@ package struct ManifestImport {
     let store = options.isDryRun && !(store is StagedStore) ? StagedStore(over: store) : store
     objects = ObjectImport(store, admission, options, now: now, random: random)
     checker = ManifestChecker(
-      table: .kubernetes, defaultNamespace: options.namespace ?? options.defaultNamespace,
+      table: options.kinds, defaultNamespace: options.namespace ?? options.defaultNamespace,
       requiresNamespace: options.namespace != nil, mode: options.validation)
     checker.allowsRatcheting = true
+    checker.isOffline = options.isOffline
+    checker.skippedKinds = Set(options.skippedKinds.map { $0.lowercased() })
+    adopted = options.membership?.adopted ?? []
     recordCache = ImportRecordCache(store, policies: admission.policies, now: now)
     queue = ImportQueue(objects, concurrency: 1)
   }
@@ -59,19 +69,42 @@ package struct ManifestImport {
   package mutating func run(
     _ files: [any ManifestFile], report: Report
   ) async throws(StoreFailure) -> ImportSummary {
+    if options.prune != nil { summary.pruned = 0 }
+    if options.isAllOrNothing { try await removeObstacles(to: files, report) }
     var passes = ImportPass.initial[...]
     while let pass = passes.popFirst() ?? (owners.beginRound() ? .dependents : nil) {
-      try await run(pass, report) { (self, group) in
-        for file in files where self.failure == nil { await self.read(file, &group, report) }
-      }
+      try await run(pass, over: files, report)
     }
-    if options.prune != nil {
-      summary.pruned = 0
-      // Failed input may contain objects that must be kept, and empty input is what a failed
-      // renderer leaves in a pipe.
-      if summary.failed == 0, summary.applied > 0 { try await prune(report) }
+    // Failed input may contain objects that must be kept, and empty input is what a failed
+    // renderer leaves in a pipe.
+    if options.prune != nil, summary.failed == 0, summary.applied > 0 {
+      try await prune(besides: applied, report)
     }
     return summary
+  }
+
+  /// Stages the removal of policies, webhooks and Services, as a first of two applies could.
+  private mutating func removeObstacles(
+    to files: [any ManifestFile], _ report: Report
+  ) async throws(StoreFailure) {
+    if recordCache.policies == nil { recordCache.policies = try await store.policies() }
+    guard options.prune != nil || recordCache.policies?.isEmpty == false else { return }
+    try await run(.survey, over: files, report)
+    let surveyed = exchange(&applied, with: AppliedSet())
+    if options.prune != nil { try await pruneFirst(besides: surveyed, report) }
+
+    for (key, manifest) in withdrawals.sorted(by: { isOrdered($0.key, before: $1.key) })
+    where try await apply([manifest], report: report) == 0 {
+      try await withdrawAdmission(at: key)
+    }
+  }
+
+  mutating func run(
+    _ pass: ImportPass, over files: [any ManifestFile], _ report: Report
+  ) async throws(StoreFailure) {
+    try await run(pass, report) { (self, group) in
+      for file in files where self.failure == nil { await self.read(file, &group, report) }
+    }
   }
 
   /// Applies manifests that need no further check, and returns the number of failures among them.
@@ -160,14 +193,14 @@ package struct ManifestImport {
     of part: DocumentPart, in file: any ManifestFile
   ) async -> [ManifestChecker.Outcome] {
     let outcomes = checker.check(part, file: file.name)
-    guard pass == .remaining, !hasLoadedCRDs,
+    guard pass == .remaining || pass == .survey, !hasLoadedCRDs,
       outcomes.contains(where: { if case .unknown = $0 { true } else { false } })
     else { return outcomes }
     do throws(StoreFailure) { try await loadCRDs() } catch { failure = error }
     return checker.check(part, file: file.name)
   }
 
-  private mutating func loadCRDs() async throws(StoreFailure) {
+  mutating func loadCRDs() async throws(StoreFailure) {
     if hasLoadedCRDs { return }
     hasLoadedCRDs = true
     for crd in try await store.crds() {
@@ -179,6 +212,14 @@ package struct ManifestImport {
     _ outcome: ManifestChecker.Outcome, _ group: inout Group, _ report: Report
   ) async {
     switch outcome {
+    case .manifest(let manifest, _) where pass == .survey:
+      applied.insert(manifest)
+      if manifest.owners.isEmpty,
+        recordCache.policies?.hasWebhooks(at: manifest.key, missingFrom: manifest.object) == true
+      {
+        withdrawals[manifest.key] = manifest
+      }
+
     case .manifest(var manifest, _) where pass == .dependents:
       guard !manifest.owners.isEmpty, owners.start(manifest, checker.table) else { return }
       do throws(WriteFailure) {
@@ -193,9 +234,10 @@ package struct ManifestImport {
       if options.isOffline || options.membership != nil, applied.contains(manifest.key) {
         let notice = [manifest.errorMessage("it occurs more than once in the input")]
         guard options.isOffline else { return queue.add(.rejected(notice)) }
-        queue.add(warnings: notice)
+        if manifest.object[path: "metadata", "name"] != nil { queue.add(warnings: notice) }
       }
       applied.insert(manifest)
+      if withdrawals.removeValue(forKey: manifest.key) != nil { return }
       if !manifest.errorsIfNew.isEmpty, (try? await objects.uid(of: manifest.reference)) == nil {
         return reject(manifest.errorsIfNew)
       }
@@ -220,6 +262,8 @@ package struct ManifestImport {
     case .unknown(var error) where options.ignoresMissingSchemas && error.lacksCRD:
       error.message = "skipped, because \(error.message)"
       if pass == .remaining { queue.add(.skipped(error)) }
+    case .unknown(let notice) where notice.isSkipped:
+      if pass == .remaining { queue.add(.skipped(notice)) }
     case .unknown(let error): reject([error])
     }
   }
@@ -233,6 +277,8 @@ package struct ManifestImport {
       var write = try objects.write(applying: manifest, checker.table)
       let records = try await admissionRecords(for: &write)
       if options.isOffline {
+        // Two objects of one name are meant for two clusters, so neither updates the other.
+        (store as? StagedStore)?.revert(manifest.key)
         // Nothing waits for I/O, and a second thread would add half to the CPU time.
         let result = try await objects.apply(write, among: records)
         queue.add(.done(manifest, .success(result)))
@@ -309,9 +355,15 @@ package struct ManifestImport {
     if summary.objects > options.objectsMax { failure = .tooLarge }
   }
 
-  private mutating func fail(_ errors: [ManifestError], _ report: Report) {
+  mutating func fail(_ errors: [ManifestError], _ report: Report) {
+    let certain = errors.filter { options.isAboutVariable?($0) != true }
+    if certain.isEmpty, var notice = errors.first {
+      notice.message = "skipped, because it has a variable for Flux to substitute"
+      summary.skipped += 1
+      return report(.skipped(notice))
+    }
     summary.failed += 1
-    for error in errors { report(.failed(error)) }
+    for error in certain { report(.failed(error)) }
   }
 
   private mutating func settle(_ manifest: Manifest, _ result: ImportResult, _ report: Report) {
@@ -335,6 +387,7 @@ package struct ManifestImport {
       report(.warned(notice))
     }
     summary.add(1, to: result.action)
+    noteOrigin(of: manifest, result, report)
     if !result.isTracked, options.membership == nil, !options.isOffline {
       report(.warned(manifest.untracked))
     }
@@ -349,52 +402,20 @@ package struct ManifestImport {
     }
   }
 
-  private mutating func prune(_ report: Report) async throws(StoreFailure) {
-    try await loadCRDs()
-    let found = try await ObjectPruning(
-      store: store, admission: objects.admission, table: checker.table, options: options,
-      applied: applied
-    ).find()
-    guard found.errors.isEmpty else { return fail(found.errors, report) }
-
-    for warning in found.warnings { report(.warned(warning)) }
-    for (object, reason) in found.kept {
-      var message = "not pruned, because \(reason)"
-      if options.membership != nil {
-        do throws(WriteFailure) {
-          try await objects.release(object, checker.table, recordCache.policies)
-        } catch {
-          try fail(object, "it is kept, but cannot leave the apply set", error, report)
-          continue
-        }
-        message += "; it leaves the apply set"
-      }
-      report(.warned(ManifestError(object, message)))
+  /// Notes whether the apply set has created an object, or taken it over.
+  private mutating func noteOrigin(of manifest: Manifest, _ result: ImportResult, _ report: Report)
+  {
+    guard let membership = options.membership else { return }
+    let key = manifest.key
+    if result.action == .created { adopted.remove(key) }
+    guard result.action != .created, result.action != .unchanged || membership.previous[key] == nil,
+      let stored = result.former.flatMap({ StoredValue($0.value).object }),
+      membership.adopts(stored, at: key)
+    else { return }
+    adopted.insert(key)
+    if let tool = ApplyRule.otherTool(managing: stored) {
+      let text = "the apply set takes it over from \(tool), which may still change or delete it"
+      report(.warned(manifest.errorMessage(text)))
     }
-
-    for object in found.objects {
-      do throws(WriteFailure) {
-        guard let last = try await objects.prune(object, checker.table, recordCache.policies)
-        else { continue }
-        summary.add(1, to: .pruned)
-        let difference = options.showsDifferences ? ObjectDifference.text(object, last, nil) : ""
-        report(.pruned(object, difference: difference))
-        if !difference.isEmpty, let event = ImportEvent(changingAccess: object, to: nil) {
-          report(event)
-        }
-      } catch {
-        try fail(object, "it cannot be pruned", error, report)
-      }
-    }
-  }
-
-  /// Reports the failed write of an object that is in no file.
-  private mutating func fail(
-    _ object: ObjectReference, _ consequence: ByteString, _ error: WriteFailure, _ report: Report
-  ) throws(StoreFailure) {
-    if case .store(let failure) = error { throw failure }
-    var message = ManifestError(object, "\(consequence): \(error.explanation)")
-    message.code = error.code
-    fail([message], report)
   }
 }

@@ -12,19 +12,23 @@ internal import Serialization
 package enum ImportAction: ByteString, Hashable, Sendable {
   case created
   case configured
+  /// Deleted and created. Summaries count it as configured.
+  case replaced
   case unchanged
   case pruned
 }
 
 struct ImportResult: Sendable {
   var action: ImportAction
+  /// The object's record before the write.
+  var former: StoredRecord?
   /// Whether the object has the last-applied annotation, by which a later apply removes fields.
-  var isTracked: Bool
-  var isTerminating: Bool
+  var isTracked = true
+  var isTerminating = false
   /// The object after and before a change. They are set only for a diff.
   var after: Value?
   var before: Value?
-  var warnings: [ByteString]
+  var warnings: [ByteString] = []
 }
 
 /// Applies and prunes single objects, doing the work of both `kubectl apply` and the API server.
@@ -33,12 +37,15 @@ final class ObjectImport: Sendable {
   let admission: any WriteAdmission
   let options: ImportOptions
   /// Returns seconds since 1970.
-  private let now: @Sendable () -> Int64
+  let now: @Sendable () -> Int64
   private let random: @Sendable () -> UInt64
   /// Caches decoded Namespaces and other objects that admission reads for most manifests.
   private let cache = ObjectCache()
-  private let writer: ObjectWriter
+  let writer: ObjectWriter
   let isStaged: Bool
+
+  /// kubectl knows this field manager as its own, and migrates its fields to server-side apply.
+  static let fieldManager = "kubectl-client-side-apply"
 
   init(
     _ store: any WritableObjectStore, _ admission: any WriteAdmission, _ options: ImportOptions,
@@ -49,7 +56,7 @@ final class ObjectImport: Sendable {
     writer = ObjectWriter(store, admission: admission, checksCRDs: !options.isOffline, now: now)
   }
 
-  private var stamp: RequestStamp {
+  var stamp: RequestStamp {
     let high = random()
     return RequestStamp(seconds: now(), random: UInt128(high) << 64 | UInt128(random()))
   }
@@ -66,8 +73,7 @@ final class ObjectImport: Sendable {
     -> ObjectWrite
   {
     var (manifest, writeOptions) = (manifest, writeOptions)
-    // kubectl knows this field manager as its own, and migrates its fields to server-side apply.
-    writeOptions.fieldManager = "kubectl-client-side-apply"
+    writeOptions.fieldManager = Self.fieldManager
     let reference = manifest.reference
     let membership = manifest.purpose == .applySetParent ? nil : options.membership
     do throws(APIError) {
@@ -87,6 +93,9 @@ final class ObjectImport: Sendable {
         applying: manifest, options: writeOptions, kinds: kinds, at: stamp)
       request.read = { [cache] in cache.object(of: $0) }
       request.previouslyApplied = membership?.previous[manifest.key]
+      if let ignored = try IgnoredFields(of: manifest) {
+        request.amendMerge = { ignored.restored(in: $0, from: $1) }
+      }
       var write = ObjectWrite(request: request, object: reference, body: manifest.object)
       if manifest.applied != nil || manifest.purpose != .input {
         write.confirm = { [manifest, request] plan, current throws(APIError) in
@@ -131,8 +140,7 @@ final class ObjectImport: Sendable {
     _ write: ObjectWrite, among others: [Bytes: StoredRecord]
   ) async throws(WriteFailure) -> ImportResult {
     let current = try await writer.record(write.request.key)
-    let done = try await writer.execute(write, replacing: .found(current), among: others)
-    return result(of: done, write)
+    return try await execute(write, replacing: .found(current), among: others)
   }
 
   /// Executes the writes in order.
@@ -155,8 +163,8 @@ final class ObjectImport: Sendable {
         if found == nil, readsFirst || item.write.request.needsAllocator {
           current = .found(try await writer.record(key))
         }
-        let done = try await writer.execute(item.write, replacing: current, among: item.others)
-        outcomes.append(.success(result(of: done, item.write)))
+        let result = try await execute(item.write, replacing: current, among: item.others)
+        outcomes.append(.success(result))
       } catch {
         outcomes.append(.failure(error))
       }
@@ -164,10 +172,10 @@ final class ObjectImport: Sendable {
     return outcomes
   }
 
-  private func result(of done: WriteMachine.Completion, _ write: ObjectWrite) -> ImportResult {
+  func result(of done: WriteMachine.Completion, _ write: ObjectWrite) -> ImportResult {
     var result = ImportResult(
       action: done.former == nil ? .created : done.plan.change == .none ? .unchanged : .configured,
-      isTracked: done.plan.annotations?[LastApplied.annotation] != nil,
+      former: done.former, isTracked: done.plan.annotations?[LastApplied.annotation] != nil,
       isTerminating: done.plan.isTerminating, warnings: done.plan.warnings)
     if options.showsDifferences, result.action != .unchanged {
       result.after = done.plan.response(at: done.revision)
@@ -183,26 +191,33 @@ final class ObjectImport: Sendable {
 
   // MARK: Pruning
 
-  /// Deletes an object, and returns its last state; nil if it has gone or is no longer prunable.
-  func prune(
-    _ object: ObjectReference, _ kinds: ResourceTable, _ policies: AdmissionPolicies?
-  ) async throws(WriteFailure) -> Value? {
+  func deletion(
+    of object: ObjectReference, _ kinds: ResourceTable, _ policies: AdmissionPolicies?
+  ) throws(WriteFailure) -> ObjectWrite {
     var request: WriteRequest
     do throws(APIError) {
       try admission.authorize("get", object)
       request = try WriteRequest(deleting: object, options: writeOptions, kinds: kinds, at: stamp)
     } catch { throw .rejected(error) }
     if let policies { request.policies = policies }
-    let write = ObjectWrite(request: request, object: object) { [options] _, current in
+    return ObjectWrite(request: request, object: object)
+  }
+
+  /// Deletes an object, and returns its last state; nil if it has gone or is no longer prunable.
+  func prune(
+    _ object: ObjectReference, _ kinds: ResourceTable, _ policies: AdmissionPolicies?
+  ) async throws(WriteFailure) -> Value? {
+    var write = try deletion(of: object, kinds, policies)
+    write.confirm = { [options] _, current in
       guard let live = StoredValue(current.value).object else { return false }
       return ObjectPruning.isPrunable(live, at: current.key, options)
-        && KeepMark.name(on: live) == nil
+        && ApplyRule.keep.mark(on: live) == nil
     }
 
     do throws(WriteFailure) {
       let done = try await ObjectWriter(store, admission: admission, checksCRDs: false, now: now)
         .execute(write, replacing: .found(try await writer.record(object.key)))
-      return done.plan.change == .none ? nil : done.former.flatMap { Self.shown($0, request) }
+      return done.plan.change == .none ? nil : done.former.flatMap { Self.shown($0, write.request) }
     } catch {
       if error.code == 404 { return nil }
       throw error

@@ -10,7 +10,9 @@ struct ObjectPruning {
   struct Findings {
     /// The objects to delete, in order.
     var objects: [ObjectReference] = []
-    /// The objects that stay because of a `KeepMark`, and leave their apply set.
+    /// The objects that stay in their apply set for now.
+    var postponed: [ObjectReference] = []
+    /// The objects that stay, and leave their apply set.
     var kept: [(object: ObjectReference, reason: ByteString)] = []
     /// If there is an error, nothing may be deleted.
     var errors: [ManifestError] = []
@@ -38,7 +40,9 @@ struct ObjectPruning {
     return table.types.filter { seen.insert($0.storagePath).inserted }
   }
 
-  func find() async throws(StoreFailure) -> Findings {
+  /// - Parameter isWanted: whether the object at a key is of interest. All may keep their owners.
+  func find(among isWanted: (Bytes) -> Bool = { _ in true }) async throws(StoreFailure) -> Findings
+  {
     var found = Findings()
     if let membership = options.membership {
       let keys = membership.previous.keys.filter { !applied.contains($0) }
@@ -52,6 +56,8 @@ struct ObjectPruning {
     }
     var candidates = found.candidates.sorted { isOrdered($0.object.key, before: $1.object.key) }
     Self.keepOwners(among: &candidates)
+    candidates.removeAll { !isWanted($0.object.key) }
+    found.postponed.removeAll { !isWanted($0.key) }
     found.kept = candidates.compactMap { kept in kept.reasonToKeep.map { (kept.object, $0) } }
     candidates.removeAll { $0.reasonToKeep != nil }
 
@@ -110,8 +116,14 @@ struct ObjectPruning {
         ManifestError(reference, "nothing is pruned, because it cannot be read: \(stored.problem)"))
     }
     guard Self.isPrunable(object, at: record.key, options) else { return }
-    let (uid, mark) = (object.string("metadata", "uid"), KeepMark.name(on: object))
-    if mark == nil, applied.owners.contains(uid) {
+    if options.membership?.postpones(record.key) == true {
+      return found.postponed.append(reference)
+    }
+    let uid = object.string("metadata", "uid")
+    let reason =
+      ApplyRule.keep.mark(on: object).map { "\($0) keeps it" }
+      ?? options.membership?.reasonToKeep(object, at: record.key)
+    if reason == nil, applied.owners.contains(uid) {
       return found.warnings.append(
         ManifestError(reference, "not pruned, because it owns objects of the input"))
     }
@@ -119,7 +131,7 @@ struct ObjectPruning {
       Candidate(
         object: reference, uid: uid,
         owners: object.list("metadata", "ownerReferences").map { $0.string("uid") },
-        reasonToKeep: mark.map { "\($0) keeps it" }))
+        reasonToKeep: reason))
   }
 
   /// Whether an apply wrote an object, and it still has the labels that the import prunes by.
@@ -162,7 +174,7 @@ struct ObjectPruning {
         }
         let uid = object.string("metadata", "uid")
         contents.insert(uid)
-        if !object.isTerminating, KeepMark.name(on: object) != nil { keptType = type }
+        if !object.isTerminating, ApplyRule.keep.mark(on: object) != nil { keptType = type }
         let isAutomatic =
           RuntimeState.reason(object, type) != nil
           || type.isA(.serviceAccounts) && object.string("metadata", "name") == "default"

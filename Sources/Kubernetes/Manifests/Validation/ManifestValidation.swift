@@ -46,7 +46,39 @@ package struct ManifestValidation {
     return try await run(files, into: context, options, AdmissionPolicies()).errors
   }
 
+  /// Validates each unit as the input for a cluster of its own. CRDs serve all units.
+  package func validate(units: [[any ManifestFile]]) async throws(StoreFailure) -> Findings {
+    var options = options
+    if units.count > 1 {
+      var crds = ManifestImport(
+        into: StagedStore(over: context), options: options, now: now, random: random)
+      try await crds.run(.namespacesAndCRDs, over: units.flatMap(\.self)) { _ in }
+      try await crds.loadCRDs()
+      options.kinds = crds.table
+    }
+
+    var all = Findings()
+    for files in units {
+      let found = try await validate(files, options)
+      all.valid += found.valid
+      all.errors += found.errors
+      // The warnings without a position are the same for each unit.
+      all.warnings += found.warnings.filter { $0.position != nil || !all.warnings.contains($0) }
+      all.skipped += found.skipped
+      all.summary.created += found.summary.applied
+      all.summary.failed += found.summary.failed
+      all.summary.skipped += found.summary.skipped
+    }
+    return all
+  }
+
   package func validate(_ files: [any ManifestFile]) async throws(StoreFailure) -> Findings {
+    try await validate(units: [files])
+  }
+
+  private func validate(
+    _ files: [any ManifestFile], _ options: ImportOptions
+  ) async throws(StoreFailure) -> Findings {
     let all = StagedStore(over: context)
     var findings = try await run(files, into: all, options, AdmissionPolicies())
 

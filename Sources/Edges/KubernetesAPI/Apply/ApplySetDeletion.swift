@@ -1,0 +1,48 @@
+internal import APIMachinery
+internal import Authorization
+internal import KubernetesAuthentication
+internal import KubernetesRuntime
+internal import MVCC
+internal import Manifests
+internal import Member
+internal import ObjectClient
+internal import Primitives
+internal import Requests
+internal import Synchronization
+
+/// Tells a client that deletes the parent of an apply set which members it releases.
+final class ApplySetDeletion: Sendable {
+  private let set: ApplySet
+  private let text = Mutex<ByteString?>(nil)
+
+  /// Returns nil unless the object has versions. Cheap enough for an event loop.
+  init?(of type: ResourceType, _ path: ObjectPath, in context: KubernetesContext) {
+    guard let set = ApplySet(parent: type, namespace: path.namespace, name: path.name ?? ""),
+      !context.member.store.hasNoKeys(below: ApplySetKeys.prefix(ofParent: set.parent.key))
+    else { return nil }
+    self.set = set
+  }
+
+  var warnings: [ByteString] { text.withLock { $0 }.map { [$0] } ?? [] }
+
+  /// Reads the members, which must precede the deletion. A failure does not prevent it.
+  func prepare(for call: KubernetesCall, then resume: @escaping @Sendable () -> Void) {
+    let isQueued = call.context.applies.submit(bytes: 0, of: call.sender.name) { [self] done in
+      ApplyExecutor.submit { [self] in
+        call.webhookAuthorizer?.allowBlocking()
+        let history = try? await ApplySetHistory(
+          of: set, in: MemberObjectStore(call.context), for: DirectAdmission())
+        let warning = try? await history?.deletionWarning { member in
+          let get = AuthorizationAttributes(
+            "get", member.type.plural, apiGroup: member.type.group, name: member.name,
+            namespace: member.authorizationScope)
+          return call.requester.isAdministrator || call.authorizer.allows(get, to: call.requester)
+        }
+        text.withLock { $0 = warning }
+        done()
+        call.threads.execute(resume)
+      }
+    }
+    if !isQueued { resume() }
+  }
+}

@@ -1,0 +1,81 @@
+internal import APIMachinery
+internal import Admission
+internal import KubernetesCaches
+internal import KubernetesRuntime
+internal import ObjectClient
+internal import Primitives
+internal import Requests
+internal import Serialization
+internal import Synchronization
+
+extension ServerAdmission {
+  func chargeQuotas(_ planned: ResourceTable) async throws(StoreFailure) -> QuotaCharges.Denial? {
+    guard context.options.admission.enables(.resourceQuota) else { return nil }
+    let kinds = kinds(adding: planned)
+    let view = StagedStore.View(staged, over: MemberStoreView(kinds: kinds, store: context.store))
+    let (stamp, hasController) = (RequestStamp.now, context.countsQuotas.load(ordering: .acquiring))
+
+    for (namespace, changes) in countableChanges(kinds).sorted(by: { $0.key < $1.key }) {
+      let records = try view.records(
+        below: ResourceType.resourceQuotas.prefix(namespace: namespace))
+      if records.isEmpty { continue }
+      var charges = QuotaCharges()
+      for (type, change) in changes {
+        charges.add(type, at: change.key, old: change.old, new: change.new)
+      }
+
+      for record in records {
+        guard var quota = Quota(record) else { continue }
+        let isCounted = hasController && charges.needCount(of: quota)
+        if isCounted {
+          quota.setUsed(try QuotaCounter().used(by: quota, in: namespace, of: view, at: stamp))
+        }
+        do {
+          let charged = try charges.charged(to: quota, areCounted: isCounted, at: stamp.seconds)
+          if let value = try charged?.update(at: stamp).value {
+            staged.write(value, replacing: record)
+          }
+        } catch let denial as QuotaCharges.Denial { return denial } catch {
+          throw StoreFailure("a quota cannot be charged: \(error)", isFinal: true)
+        }
+      }
+    }
+    return nil
+  }
+
+  /// Returns the plan's writes of the objects that quotas can count, by namespace.
+  private func countableChanges(_ kinds: ResourceTable)
+    -> [ByteString: [(ResourceType, StagedStore.Versions)]]
+  {
+    var changes: [ByteString: [(ResourceType, StagedStore.Versions)]] = [:]
+    for change in staged.versions(below: []) where change.isWritten {
+      guard let type = kinds.type(ofKey: change.key), type.isCountable,
+        let namespace = type.identity(ofKey: change.key)?.namespace
+      else { continue }
+      changes[namespace, default: []].append((type, change))
+    }
+    return changes
+  }
+
+  /// Takes the locks in the order of single writes, which hold at most one of each kind.
+  func lockSharedRecords() async -> @Sendable () -> Void {
+    let quotas = ResourceType.resourceQuotas
+    let namespaces = staged.versions(below: quotas.prefix())
+      .compactMap { quotas.identity(ofKey: $0.key)?.namespace }
+    var locks = Set(namespaces).sorted().map { (mutex: context.quotas.locks, name: $0) }
+    if !staged.versions(below: ResourceType.services.prefix()).isEmpty {
+      locks.append((context.serviceLock, ""))
+    }
+
+    var held: [(mutex: KeyedMutex, name: ByteString)] = []
+    for lock in locks {
+      // Without a lock whose queue is full, the commit is only less likely to succeed.
+      let isHeld = await withCheckedContinuation { continuation in
+        let isQueued = lock.mutex.lock(for: lock.name) { continuation.resume(returning: true) }
+        if !isQueued { continuation.resume(returning: false) }
+      }
+      if isHeld { held.append(lock) }
+    }
+    return { [held] in for lock in held.reversed() { lock.mutex.unlock(for: lock.name) } }
+  }
+}

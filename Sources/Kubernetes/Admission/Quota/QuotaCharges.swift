@@ -1,0 +1,93 @@
+public import APIMachinery
+internal import APITypes
+internal import Documents
+public import Primitives
+public import Serialization
+
+/// What all writes of one transaction change in a namespace's quota usage, so that a quota judges
+/// their result, whatever their order.
+public struct QuotaCharges {
+  /// A quota's refusal, and the key of an object that contributes to it.
+  public struct Denial: Error {
+    public var key: Bytes
+    public var error: APIError
+  }
+
+  private struct Change {
+    var key: Bytes
+    var type: ResourceType
+    var old: CountedObject?
+    var new: CountedObject?
+    /// The new object, if it is a pod.
+    var pod: Value?
+    var isNew: Bool
+  }
+
+  private var changes: [Change] = []
+
+  public init() {}
+
+  /// Adds the creation, update or deletion of a countable object.
+  public mutating func add(
+    _ type: ResourceType, at key: Bytes, old: StoredRecord?, new: StoredRecord?
+  ) {
+    let (before, after) = (Self.content(of: old, type), Self.content(of: new, type))
+    changes.append(
+      Change(
+        key: key, type: type, old: before.map { CountedObject($0, type) },
+        new: after.map { CountedObject($0, type) }, pod: type.isA(.pods) ? after : nil,
+        isNew: before?.metadata.uid != after?.metadata.uid || old == nil))
+  }
+
+  private static func content(of record: StoredRecord?, _ type: ResourceType) -> Value? {
+    record.flatMap { type.isMeasured ? StoredValue($0.value).object : .emptyObject }
+  }
+
+  /// Whether the quota's usage must be counted before it can judge these changes.
+  public func needCount(of quota: Quota) -> Bool {
+    changes.contains { $0.new != $0.old && quota.tracks($0.type) && !quota.isCounted(for: $0.type) }
+  }
+
+  /// Returns the quota with the added usage; nil if there is none. What the changes free is only
+  /// set against what they add. The quota controller subtracts the rest.
+  /// - Parameter areCounted: whether the quota's usage includes the changes already.
+  public func charged(
+    to quota: Quota, areCounted: Bool, at seconds: Int64
+  ) throws(Denial) -> Quota? {
+    var (taken, freed) = (ResourceList(), ResourceList())
+    /// The last object that needs more of each resource.
+    var causes: [ByteString: Change] = [:]
+    func denial(_ change: Change, _ message: ByteString) -> Denial {
+      let name = change.type.identity(ofKey: change.key)?.name ?? ""
+      return Denial(key: change.key, error: .forbidden(change.type, name, message))
+    }
+
+    for change in changes where change.new != change.old || change.isNew {
+      func usage(_ object: CountedObject?) -> ResourceList? {
+        guard let object, quota.concerns(object, change.type) else { return nil }
+        return object.amounts(at: seconds).filter { quota.hard[$0] != nil }
+      }
+      let before = usage(change.old) ?? ResourceList()
+      freed.add(before)
+      guard let after = usage(change.new) else { continue }
+      taken.add(after)
+      let more = after.remainder(without: before)
+      for name in more.names { causes[name] = change }
+      if change.isNew || !more.isEmpty,
+        let message = quota.errorMessage(admitting: change.pod, change.type)
+      {
+        throw denial(change, message)
+      }
+    }
+
+    let added = taken.remainder(without: freed)
+    if added.isEmpty { return nil }
+    var quota = quota
+    if areCounted { quota.subtract(added) }
+    if let (name, message) = quota.excess(adding: added), let cause = causes[name] {
+      throw denial(cause, message)
+    }
+    quota.add(added)
+    return quota
+  }
+}

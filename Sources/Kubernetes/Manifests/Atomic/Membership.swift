@@ -1,0 +1,42 @@
+internal import APIMachinery
+internal import Documents
+internal import ObjectClient
+internal import Primitives
+
+/// The apply set that the imported objects join.
+struct Membership: Sendable {
+  var id: ByteString
+  var parent: ObjectReference
+  /// The manifests of the set's last version, by key. Only these objects can be pruned.
+  var previous: [Bytes: Value] = [:]
+  /// The members that existed before they joined the set.
+  var adopted: Set<Bytes> = []
+  /// For members that joined without such a record, the first second in which the set can have
+  /// created them. Only a rollback needs it.
+  var earliestCreations: [Bytes: Int64] = [:]
+  var isRollback = false
+  /// Whether a member that has left the input stays in the set for now.
+  var postpones: @Sendable (Bytes) -> Bool = { _ in false }
+
+  /// Returns why a member is not the set's to delete, if it is not.
+  func reasonToKeep(_ object: Value, at key: Bytes) -> ByteString? {
+    if adopted.contains(key) {
+      let isGivenUp = object[path: "metadata", "annotations", ApplyRule.keep.annotation] == "false"
+      return isGivenUp && !isRollback ? nil : "it existed before it joined the apply set"
+    }
+    guard let earliest = earliestCreations[key] else { return nil }
+    let created = object.string("metadata", "creationTimestamp")
+    // Times have whole seconds, but another creator has left its name too.
+    let hasOtherCreator = object.list("metadata", "managedFields").contains {
+      $0.string("time") == created && $0["subresource"] == nil
+        && $0.string("manager") != ObjectImport.fieldManager
+    }
+    guard hasOtherCreator || Timestamp.seconds(created) ?? .min < earliest else { return nil }
+    return "it may have existed before it joined the apply set"
+  }
+
+  /// Whether applying a manifest to this stored object takes it over.
+  func adopts(_ stored: Value, at key: Bytes) -> Bool {
+    previous[key] == nil || stored.string("metadata", "labels", ApplySetLabel.member) != id
+  }
+}

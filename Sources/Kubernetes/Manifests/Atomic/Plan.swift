@@ -1,0 +1,79 @@
+internal import APIMachinery
+internal import Admission
+internal import Documents
+internal import ObjectClient
+internal import Primitives
+
+/// Collects the events of an import.
+struct Plan {
+  var result = ApplyResult()
+  private(set) var pruned: Set<Bytes> = []
+  private var applied: [Bytes: (manifest: Manifest, index: Int, isRepeated: Bool)] = [:]
+
+  var members: [Bytes: Value] { applied.mapValues(\.manifest.object) }
+
+  /// The result if nothing is written because of errors.
+  var rejected: ApplyResult {
+    var rejected = result
+    (rejected.objects, rejected.accessChanges, rejected.version) = ([], [], nil)
+    rejected.summary = ImportSummary(failed: result.summary.failed)
+    return rejected
+  }
+
+  /// Returns the result if nothing is written because of a quota.
+  func rejected(by denial: QuotaCharges.Denial) -> ApplyResult {
+    var rejected = rejected
+    rejected.summary.failed = 1
+    if let manifest = applied[denial.key]?.manifest {
+      rejected.errors = manifest.errorMessages(about: .rejected(denial.error))
+    } else {
+      // The only object that is created without being in the input is the set's parent.
+      rejected.errors = [
+        ManifestError(file: "apply set", position: nil, message: denial.error.message)
+      ]
+      rejected.errors[0].code = denial.error.code
+    }
+    return rejected
+  }
+
+  mutating func add(_ event: ImportEvent) {
+    switch event {
+    case .imported(var manifest, let action, let difference):
+      manifest.root = nil
+      let key = manifest.key
+      applied[key] = (manifest, result.objects.count, applied[key] != nil)
+      add(manifest.reference, action, difference)
+    case .pruned(let object, let difference):
+      pruned.insert(object.key)
+      add(object, .pruned, difference)
+    case .failed(let error):
+      if result.errors.count < ApplyLimits.applyMessages { result.errors.append(error) }
+    case .warned(let warning), .skipped(let warning):
+      if result.warnings.count < ApplyLimits.applyMessages { result.warnings.append(warning) }
+    case .changedAccess(let change): result.accessChanges.append(change)
+    case .progressed: break
+    }
+  }
+
+  private mutating func add(_ object: ObjectReference, _ action: ImportAction, _ diff: ByteString) {
+    result.objects.append(
+      .init(title: object.title, namespace: object.namespace, action: action, difference: diff))
+  }
+
+  /// Returns an object's manifest if the plans of other objects do not depend on it.
+  func repeatable(_ key: Bytes) -> Manifest? {
+    guard let entry = applied[key], !entry.isRepeated, ImportPass(of: entry.manifest) == .remaining
+    else { return nil }
+    return entry.manifest
+  }
+
+  mutating func replace(_ event: ImportEvent) {
+    guard case .imported(let manifest, let action, let difference) = event,
+      let index = applied[manifest.key]?.index
+    else { return }
+    result.summary.add(-1, to: result.objects[index].action)
+    result.summary.add(1, to: action)
+    result.objects[index].action = action
+    result.objects[index].difference = difference
+  }
+}

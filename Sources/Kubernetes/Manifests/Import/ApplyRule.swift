@@ -1,0 +1,71 @@
+internal import Documents
+internal import Primitives
+
+/// The rules that users set for a single object, with Keelson's annotations or with those of Helm,
+/// Flux, Argo CD and kapp.
+enum ApplyRule {
+  /// The object is never pruned or replaced.
+  case keep
+  /// After a change of an immutable field, the object is deleted and created.
+  case replace
+  /// The object is never updated, and its apply set does not create it a second time.
+  case createOnce
+  /// The other tools' form of `createOnce`, which creates a deleted object again.
+  case neverUpdate
+  /// The annotation lists fields that belong to another writer. See `IgnoredFields`.
+  case ignoreFields
+
+  private static let flux = "kustomize.toolkit.fluxcd.io/"
+  private static let argo = "argocd.argoproj.io/sync-options"
+  private static let kapp = "kapp.k14s.io/"
+
+  /// Each annotation, with the lowercase values that set the rule. Keelson's own take all values
+  /// but "false" where a misspelled "true" would lose data.
+  private static let table: [(rule: ApplyRule, name: ByteString, values: [ByteString]?)] = [
+    (.keep, "keelson.dev/keep", nil),
+    (.keep, "helm.sh/resource-policy", ["keep"]),
+    (.keep, flux + "prune", ["disabled"]),
+    // A prune has no step at which a user could confirm the deletion of one object.
+    (.keep, argo, ["prune=false", "prune=confirm", "delete=false", "delete=confirm"]),
+    (.keep, kapp + "delete-strategy", ["orphan"]),
+    (.replace, "keelson.dev/replace", ["true"]),
+    (.replace, flux + "force", ["enabled"]),
+    // Argo CD's Replace=true alone is an update, which deletes nothing.
+    (.replace, argo, ["force=true"]),
+    (.replace, kapp + "update-strategy", ["fallback-on-replace", "always-replace"]),
+    (.createOnce, "keelson.dev/create-once", nil),
+    (.neverUpdate, flux + "ssa", ["ifnotpresent"]),
+    (.neverUpdate, kapp + "update-strategy", ["skip"]),
+    (.ignoreFields, "keelson.dev/ignore-fields", nil),
+  ]
+
+  /// The rule's first annotation, which is Keelson's own if it has one.
+  var annotation: ByteString { Self.table.first { $0.rule == self }?.name ?? "" }
+
+  /// Returns the name of the annotation or label that sets this rule, if the object has one.
+  func mark(on object: Value) -> ByteString? {
+    let metadata = object["metadata"] ?? .emptyObject
+    return Self.table.first { rule, name, values in
+      guard rule == self else { return false }
+      // Flux also accepts labels.
+      let places = name.hasPrefix(Self.flux) ? ["annotations", "labels"] : ["annotations"]
+      return places.compactMap { metadata[path: $0, name]?.string }.contains { text in
+        guard let values else { return text != "false" }
+        let options = text.lowercased().split { $0 == "," || $0 == " " || $0 == "\n" }
+        return options.contains { values.contains(ByteString($0)) }
+      }
+    }?.name
+  }
+
+  /// Returns the tool that manages an object, by the annotations and labels that it leaves there.
+  static func otherTool(managing object: Value) -> ByteString? {
+    let signs: [(place: ByteString, name: ByteString, tool: ByteString)] = [
+      ("labels", flux + "name", "Flux"),
+      ("labels", "helm.toolkit.fluxcd.io/name", "Flux"),
+      ("annotations", "argocd.argoproj.io/tracking-id", "Argo CD"),
+      ("labels", "argocd.argoproj.io/instance", "Argo CD"),
+      ("annotations", "meta.helm.sh/release-name", "Helm"),
+    ]
+    return signs.first { object[path: "metadata", $0.place, $0.name] != nil }?.tool
+  }
+}

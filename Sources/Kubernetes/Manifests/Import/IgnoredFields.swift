@@ -1,0 +1,101 @@
+internal import APIMachinery
+internal import Documents
+internal import Primitives
+
+/// The fields of an object that belong to another writer. A manifest only sets their first values.
+struct IgnoredFields: Sendable {
+  private enum Step {
+    case field(ByteString)
+    /// The list's element with this name; nil for all elements.
+    case element(ByteString?)
+  }
+
+  private var paths: [[Step]] = []
+
+  /// Parses paths such as `spec.replicas, webhooks[*].clientConfig.caBundle`. Returns nil if the
+  /// manifest has none.
+  init?(of manifest: Manifest) throws(APIError) {
+    // The server computes the rules of an aggregated role.
+    if manifest.type.isA(.clusterRoles), manifest.object["aggregationRule"]?.object != nil {
+      paths.append([.field("rules")])
+    }
+    if let name = ApplyRule.ignoreFields.mark(on: manifest.object) {
+      let list = manifest.object.string("metadata", "annotations", name)
+      for text in list.split(whereSeparator: { $0 == "," || $0 == " " || $0 == "\n" }) {
+        guard let path = Self.path(ByteString(text)),
+          Self.exists(path[...], in: manifest.schema.map(FieldType.structure) ?? .any)
+        else { throw .badRequest("\(name): a \(manifest.type.kind) has no field \(text)") }
+        paths.append(path)
+      }
+    }
+    if paths.isEmpty { return nil }
+  }
+
+  /// As in kubectl's JSONPath, a backslash makes a dot part of a name.
+  private static func path(_ text: ByteString) -> [Step]? {
+    var steps: [Step] = []
+    var rest = text[...].drop { $0 == "." }
+    while !rest.isEmpty {
+      var name = ""
+      while let next = rest.first, next != ".", next != "[" {
+        if next == "\\" { rest = rest.dropFirst() }
+        name += ByteString(rest.prefix(1))
+        rest = rest.dropFirst()
+      }
+      if name.isEmpty { return nil }
+      steps.append(.field(name))
+      if rest.first == "[" {
+        guard let end = rest.firstIndex(of: "]") else { return nil }
+        let element = ByteString(rest[..<end].dropFirst())
+        steps.append(.element(element == "*" ? nil : element))
+        rest = rest[end...].dropFirst()
+      }
+      if rest.first == "." { rest = rest.dropFirst() }
+    }
+    return steps.isEmpty || steps.count > DocumentLimits().depth ? nil : steps
+  }
+
+  /// A misspelled path must not leave its field unprotected.
+  private static func exists(_ path: ArraySlice<Step>, in type: FieldType) -> Bool {
+    switch (path.first, type) {
+    case (nil, _), (_, .any), (_, .either): return true
+    case (.element, .list(let inner)), (.field, .map(let inner)):
+      return exists(path.dropFirst(), in: inner)
+    case (.field(let name), .structure(let schema)):
+      guard let field = schema.fields.first(where: { $0.name == name }) else {
+        return schema.contents.keepsUnknownFields
+      }
+      return exists(path.dropFirst(), in: field.type)
+    default: return false
+    }
+  }
+
+  /// Returns the merged object with the stored values of these fields.
+  func restored(in merged: Value, from stored: Value) -> Value {
+    paths.reduce(merged) { Self.restored($1[...], in: $0, from: stored) ?? $0 }
+  }
+
+  private static func restored(_ path: ArraySlice<Step>, in new: Value?, from old: Value?) -> Value?
+  {
+    switch path.first {
+    case nil: return old
+    case .field(let name):
+      guard let inner = restored(path.dropFirst(), in: new?[name], from: old?[name]) else {
+        return new?.with(name, nil)
+      }
+      return (new ?? .emptyObject).with(name, inner)
+    case .element(let wanted):
+      guard let elements = new?.elements, let stored = old?.elements else { return new }
+      let named = Dictionary(stored.map { ($0["name"], $0) }) { first, _ in first }
+      return .array(
+        elements.enumerated().map { index, element in
+          // Elements without names correspond by their positions.
+          let former = element["name"].map { named[$0] } ?? stored.dropFirst(index).first
+          guard let former, wanted == nil || wanted == element["name"]?.string else {
+            return element
+          }
+          return restored(path.dropFirst(), in: element, from: former) ?? element
+        })
+    }
+  }
+}

@@ -1,0 +1,107 @@
+internal import APIMachinery
+internal import Admission
+internal import Documents
+internal import ObjectClient
+internal import ObjectPrinting
+internal import Primitives
+internal import Registry
+internal import Serialization
+
+extension ManifestImport {
+  /// The kinds that an atomic apply prunes before it plans the input, in this order. Policies and
+  /// webhooks then do not judge the input, and the addresses and ports of Services are free.
+  static let prunedFirst: [ResourceType] = [
+    .validatingAdmissionPolicyBindings, .validatingAdmissionPolicies,
+    .mutatingAdmissionPolicyBindings, .mutatingAdmissionPolicies, .mutatingWebhookConfigurations,
+    .validatingWebhookConfigurations, .services,
+  ]
+
+  /// Prunes the kinds of `prunedFirst`.
+  /// - Parameter input: the input's objects of these kinds, and those with owners.
+  mutating func pruneFirst(besides input: AppliedSet, _ report: Report) async throws(StoreFailure) {
+    let prefixes = Self.prunedFirst.map { $0.prefix() }
+    func isFirst(_ key: Bytes) -> Bool { prefixes.contains { key.starts(with: $0) } }
+    // Most applies prune none of them, and need not read the members twice.
+    if let members = options.membership?.previous.keys,
+      !members.contains(where: { isFirst($0) && !input.contains($0) })
+    {
+      return
+    }
+
+    let found = try await pruning(besides: input).find(among: isFirst)
+    postponed = found.postponed
+    // The last prune reports the errors.
+    for type in Self.prunedFirst where found.errors.isEmpty {
+      for object in found.objects where object.type.isA(type) {
+        try await prune(object, report)
+        // An object that a finalizer holds is still in effect.
+        if !type.isA(.services), try await store.record(object.key) == nil {
+          try await withdrawAdmission(at: object.key)
+        }
+      }
+    }
+  }
+
+  /// Stops applying the policy or the webhooks that the plan has removed from a key.
+  mutating func withdrawAdmission(at key: Bytes) async throws(StoreFailure) {
+    let record = try await store.record(key)
+    recordCache.policies = recordCache.policies?.withdrawing(key, leaving: record)
+  }
+
+  /// Prunes all that has left the input.
+  mutating func prune(besides input: AppliedSet, _ report: Report) async throws(StoreFailure) {
+    let found = try await pruning(besides: input).find()
+    guard found.errors.isEmpty else { return fail(found.errors, report) }
+    postponed = found.postponed
+
+    for warning in found.warnings { report(.warned(warning)) }
+    for (object, reason) in found.kept {
+      var message = "not pruned, because \(reason)"
+      if options.membership != nil {
+        do throws(WriteFailure) {
+          try await objects.release(object, table, recordCache.policies)
+        } catch {
+          try fail(object, "it is kept, but cannot leave the apply set", error, report)
+          continue
+        }
+        message += "; it leaves the apply set"
+      }
+      report(.warned(ManifestError(object, message)))
+    }
+    for object in found.objects { try await prune(object, report) }
+  }
+
+  private mutating func pruning(besides input: AppliedSet) async throws(StoreFailure)
+    -> ObjectPruning
+  {
+    try await loadCRDs()
+    return ObjectPruning(
+      store: store, admission: objects.admission, table: table, options: options, applied: input)
+  }
+
+  private mutating func prune(_ object: ObjectReference, _ report: Report)
+    async throws(StoreFailure)
+  {
+    do throws(WriteFailure) {
+      guard let last = try await objects.prune(object, table, recordCache.policies) else { return }
+      summary.add(1, to: .pruned)
+      let difference = options.showsDifferences ? ObjectDifference.text(object, last, nil) : ""
+      report(.pruned(object, difference: difference))
+      if !difference.isEmpty, let event = ImportEvent(changingAccess: object, to: nil) {
+        report(event)
+      }
+    } catch {
+      try fail(object, "it cannot be pruned", error, report)
+    }
+  }
+
+  /// Reports the failed write of an object that is in no file.
+  private mutating func fail(
+    _ object: ObjectReference, _ consequence: ByteString, _ error: WriteFailure, _ report: Report
+  ) throws(StoreFailure) {
+    if case .store(let failure) = error { throw failure }
+    var message = ManifestError(object, "\(consequence): \(error.explanation)")
+    message.code = error.code
+    fail([message], report)
+  }
+}

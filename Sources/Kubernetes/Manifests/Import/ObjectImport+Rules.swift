@@ -1,0 +1,115 @@
+internal import APIMachinery
+internal import Admission
+internal import Documents
+internal import ObjectClient
+internal import Primitives
+internal import Registry
+internal import Serialization
+
+/// Applies one manifest under the `ApplyRule`s that concern its write.
+extension ObjectImport {
+  func execute(
+    _ write: ObjectWrite, replacing current: WriteMachine.CurrentRecord,
+    among others: [Bytes: StoredRecord]
+  ) async throws(WriteFailure) -> ImportResult {
+    if let result = try await resultWithoutWrite(write) { return result }
+    do throws(WriteFailure) {
+      return result(of: try await writer.execute(write, replacing: current, among: others), write)
+    } catch {
+      guard case .rejected(let rejection) = error, rejection.isAboutFields,
+        let record = try await writer.record(write.request.key),
+        let live = StoredValue(record.value).object, Self.isValidAsNew(write, among: others)
+      else { throw error }
+
+      // A rollback may return to a version from before the annotation.
+      let isRollback = options.membership?.isRollback == true
+      let marked = [write.body ?? .emptyObject] + (isRollback ? [live] : [])
+      let alternative = isRollback ? "; --skip \(write.object.title) leaves it as it is" : ""
+      if let keep = (marked + [live]).lazy.compactMap(ApplyRule.keep.mark).first {
+        throw .rejected(
+          rejection.advising("it cannot be replaced, because \(keep) keeps it" + alternative))
+      }
+      guard marked.contains(where: { ApplyRule.replace.mark(on: $0) != nil }) else {
+        let advice = "to delete and create it, set the annotation \(ApplyRule.replace.annotation)"
+        throw .rejected(rejection.advising(advice + ": \"true\"" + alternative))
+      }
+      return try await replace(record, by: write, among: others)
+    }
+  }
+
+  /// Returns nil unless a rule forbids the update, or the second creation, of the object.
+  private func resultWithoutWrite(_ write: ObjectWrite) async throws(WriteFailure) -> ImportResult?
+  {
+    let (manifest, key) = (write.body ?? .emptyObject, write.request.key)
+    let once = ApplyRule.createOnce.mark(on: manifest)
+    guard once != nil || ApplyRule.neverUpdate.mark(on: manifest) != nil else { return nil }
+    var result = ImportResult(action: .unchanged, former: try await writer.record(key))
+    if result.former != nil { return result }
+    guard let once, options.membership?.previous[key] != nil else { return nil }
+    result.warnings = ["\(write.object.title): not created again, because of \(once)"]
+    return result
+  }
+
+  /// Whether only the stored object makes a write invalid, as when an immutable field changes.
+  private static func isValidAsNew(_ write: ObjectWrite, among others: [Bytes: StoredRecord])
+    -> Bool
+  {
+    do throws(APIError) { _ = try write.request.plan(nil, others) } catch {
+      return !error.isAboutFields
+    }
+    return true
+  }
+
+  /// Deletes and creates an object in one transaction. Both are admitted like any other write.
+  private func replace(
+    _ record: StoredRecord, by write: ObjectWrite, among others: [Bytes: StoredRecord]
+  ) async throws(WriteFailure) -> ImportResult {
+    let (type, name) = (write.object.type, write.object.name)
+    var removal = try deletion(of: write.object, write.request.kinds, write.request.policies)
+    removal.confirm = { plan, current throws(APIError) in
+      // The write's own conditions, such as that of its apply set, hold for the deletion too.
+      guard try write.confirm?(plan, current) ?? true else { return false }
+      return plan.removesObject
+    }
+
+    // The deletion must not be written if the creation fails.
+    let both = StagedStore(over: store)
+    let writer = ObjectWriter(both, admission: admission, checksCRDs: !options.isOffline, now: now)
+    guard try await writer.record(record.key)?.modRevision == record.modRevision else {
+      throw .rejected(.conflict(type, name, "it has changed during its replacement; try again"))
+    }
+    guard try await writer.execute(removal, replacing: .found(record)).plan.change == .delete else {
+      let reason = "it cannot be replaced, because it has finalizers or a grace period"
+      throw .rejected(.conflict(type, name, reason + "; delete it first"))
+    }
+    var done = try await writer.execute(write, replacing: .found(nil), among: others)
+
+    let outcome: WriteOutcome
+    do throws(StoreFailure) { outcome = try await store.commit(both.transaction()) } catch {
+      throw .store(error)
+    }
+    guard case .written = outcome else {
+      throw .rejected(.conflict(type, name, "it has changed during its replacement; try again"))
+    }
+    done.former = record
+    var result = result(of: done, write)
+    result.action = .replaced
+    return result
+  }
+}
+
+extension APIError {
+  /// Whether validation has rejected fields. The denial of a policy has the same reason.
+  fileprivate var isAboutFields: Bool {
+    reason == "Invalid" && details?.causes.contains { !$0.field.isEmpty } == true
+  }
+
+  /// Appends advice to the error of each field.
+  fileprivate func advising(_ advice: ByteString) -> APIError {
+    var error = self
+    for index in details?.causes.indices ?? 0..<0 {
+      error.details?.causes[index].message += "; " + advice
+    }
+    return error
+  }
+}
