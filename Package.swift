@@ -343,7 +343,8 @@ let package = Package(
         "Primitives", "Descriptors", "Ciphers", "Documents", "CEL", "APIMachinery", "Authorization",
         "HTTPTransport",
       ]),
-    module("Edges/ManifestFolders", ["Primitives", "Documents", "Manifests"]),
+    module(
+      "Edges/ManifestFolders", ["Primitives", "Descriptors", "Processes", "Documents", "Manifests"]),
     module(
       "Edges/Proxy",
       [

@@ -19,12 +19,14 @@ package struct ManifestSearch: Sendable {
   package var isRecursive = false
   /// Whether links to folders are followed. git-sync and ConfigMap volumes consist of such links.
   package var followsLinks = false
+  /// Whether kustomizations are returned as files. Otherwise they are errors.
+  package var takesKustomizations = false
   /// Shell patterns for the files and folders to skip.
   package var excluded: [String] = []
 
   private static let depthMax = 64
   private static let endings = [".yaml", ".yml", ".json"]
-  private static let kustomizations = ["kustomization.yaml", "kustomization.yml", "Kustomization"]
+  static let kustomizations = ["kustomization.yaml", "kustomization.yml", "Kustomization"]
 
   package init() {}
 
@@ -60,7 +62,7 @@ package struct ManifestSearch: Sendable {
     let identity = try Self.status(of: folder)
     guard visited.insert([identity.st_dev, identity.st_ino]).inserted else { return [] }
     let names = try Self.names(in: folder)
-    if let name = names.first(where: Self.kustomizations.contains) {
+    if !takesKustomizations, let name = names.first(where: Self.kustomizations.contains) {
       throw Failure(
         "\(folder): the folder has a \(name), so it must be rendered first, as by keelsonctl's -k")
     }
@@ -70,7 +72,8 @@ package struct ManifestSearch: Sendable {
       let path = folder.hasSuffix("/") ? folder + name : folder + "/" + name
       if excludes(path, depth: depth) { continue }
       switch try Self.status(of: path).st_mode & S_IFMT {
-      case S_IFREG where Self.endings.contains(where: name.hasSuffix):
+      case S_IFREG
+      where Self.endings.contains(where: name.hasSuffix) || Self.kustomizations.contains(name):
         files.append(PathFile(path: path))
       case S_IFDIR where isRecursive && (followsLinks || !Self.isLink(path)):
         files += try list(path, depth: depth + 1, &visited)
