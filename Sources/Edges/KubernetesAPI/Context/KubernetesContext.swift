@@ -81,6 +81,8 @@ final class KubernetesContext: Sendable {
   let serverAddress: ByteString
   /// Whether the ResourceQuota controller is enabled and started on this member.
   let countsQuotas = Atomic<Bool>(false)
+  /// Whether the store is new to `--manifests-dir`, which has neither been applied nor failed yet.
+  let awaitsManifests = Atomic<Bool>(false)
   /// Serializes the Service writes that may allocate a ClusterIP or NodePort.
   let serviceLock = KeyedMutex(waitingMax: KubernetesLimits.waitingServiceChanges)
   /// Serializes the retries of writes that conflict on an object.

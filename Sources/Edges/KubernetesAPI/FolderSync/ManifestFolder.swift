@@ -14,6 +14,8 @@ package struct ManifestFolder: Sendable {
 
   let path: ByteString
   let prunes: Bool
+  /// How long an object must be absent before it is pruned.
+  let gracePeriod: Duration
   /// The time between applies of an unchanged folder, which undo drift.
   let interval: Duration
   private var search = ManifestSearch()
@@ -21,9 +23,13 @@ package struct ManifestFolder: Sendable {
   private var seen: Int?
   private var settled: Int?
 
-  package init(path: ByteString, excluding patterns: [ByteString], prunes: Bool, interval: Duration)
-  {
-    (self.path, self.prunes, self.interval) = (path, prunes, interval)
+  package init(
+    path: ByteString, excluding patterns: [ByteString], prunes: Bool, gracePeriod: Duration,
+    interval: Duration
+  ) {
+    (self.path, self.prunes, self.gracePeriod, self.interval) = (
+      path, prunes, gracePeriod, interval
+    )
     (search.isRecursive, search.followsLinks, search.excluded) = (
       true, true, patterns.map(String.init)
     )
@@ -32,6 +38,9 @@ package struct ManifestFolder: Sendable {
   private var fingerprint: Int {
     do { return try search.fingerprint(of: String(path)) } catch { return error.message.hashValue }
   }
+
+  /// Whether the last poll has found the contents that were last returned.
+  var isSettled: Bool { seen == settled }
 
   /// Returns the folder's new state, once it has stayed the same since the last poll.
   mutating func poll() -> Result<Contents, SourceError>? {

@@ -7,9 +7,11 @@ internal import KubernetesRuntime
 internal import MVCC
 internal import Manifests
 package import Member
+internal import ObjectClient
 package import Primitives
 internal import Registry
 internal import Serialization
+internal import Synchronization
 
 /// Keeps the store in step with a folder of manifests, and deletes the versions of deleted apply sets.
 package struct ManifestSync: Sendable {
@@ -27,13 +29,19 @@ package struct ManifestSync: Sendable {
   private var contents: ManifestFolder.Contents?
   private var status = Status()
   private var nextApply = ContinuousClock.now
+  /// When the last version is applied again, if the folder is broken then.
+  private var nextRepair = ContinuousClock.now
+  private var pending: PendingPrunes
   private var nextEvent = ContinuousClock.now
   private var pollsWithoutAgreement = 0
   private var warnings: [ManifestError] = []
 
   private init(
     api: KubernetesAPI, log: @escaping @Sendable (MemberNotice) -> Void, folder: ManifestFolder?
-  ) { (self.api, self.log, self.folder) = (api, log, folder) }
+  ) {
+    (self.api, self.log, self.folder) = (api, log, folder)
+    pending = PendingPrunes(gracePeriod: folder?.gracePeriod ?? .zero)
+  }
 
   private var context: KubernetesContext { api.context }
 
@@ -48,6 +56,22 @@ package struct ManifestSync: Sendable {
   /// Events expire after an hour, so a lasting error gets a new one.
   private static let eventInterval = Duration.seconds(1_800)
 
+  /// Makes `/readyz` fail until `start` has dealt with a folder that the store has never held.
+  package static func delayReadiness(of api: KubernetesAPI) {
+    api.context.awaitsManifests.store(!hasApplySet(api.context), ordering: .releasing)
+  }
+
+  package static func waitUntilReady(_ api: KubernetesAPI) async throws {
+    while api.context.awaitsManifests.load(ordering: .acquiring), !api.context.streams.isClosed {
+      try await Task.sleep(for: .milliseconds(50))
+    }
+  }
+
+  private static func hasApplySet(_ context: KubernetesContext) -> Bool {
+    let key = ResourceType.configMaps.key(namespace: namespace, name: setName)
+    return context.member.store.get(key, in: key.indices).record != nil
+  }
+
   /// Runs until the API stops, and calls `report` whenever the status changes.
   package static func start(
     _ folder: ManifestFolder?, of api: KubernetesAPI,
@@ -59,6 +83,7 @@ package struct ManifestSync: Sendable {
         let before = sync.status
         await sync.step()
         if sync.status != before, !api.context.streams.isClosed { report(sync.status) }
+        if !sync.isStarting { api.context.awaitsManifests.store(false, ordering: .releasing) }
         try await Task.sleep(for: pollInterval)
       }
     }
@@ -71,18 +96,37 @@ package struct ManifestSync: Sendable {
     }
   }
 
+  /// Whether the first apply is still to come, and nothing is known to prevent it.
+  private var isStarting: Bool {
+    status == Status() && !Self.hasApplySet(context) && !isPaused
+  }
+
+  private var isPaused: Bool { context.member.isLearner || Self.isMigrating(context) }
+
   private mutating func step() async {
     switch folder?.poll() {
-    case .success(let new): (contents, nextApply) = (new, .now)
+    case .success(let new):
+      // What a broken folder lacked may have been in the part that could not be read.
+      if status.error != nil { pending.retain([]) }
+      (contents, nextApply) = (new, .now)
     case .failure(let error):
       contents = nil
       fail(error.message, publicly: error.message)
     case nil: break
     }
-    guard let contents, let folder, context.member.hasLeader, !context.member.isLearner,
-      !Self.isMigrating(context)
-    else { return }
+    guard let folder, context.member.hasLeader, !isPaused else { return }
 
+    if let contents { await follow(contents, of: folder) }
+    if status.error != nil, .now >= nextRepair {
+      nextRepair = .now + folder.interval
+      do { try await repairDrift() } catch {
+        log(MemberNotice(.warning, "cannot undo drift", [.init("error", "\(error)")]))
+      }
+    }
+  }
+
+  private mutating func follow(_ contents: ManifestFolder.Contents, of folder: ManifestFolder) async
+  {
     let store = MemberObjectStore(context)
     do {
       var votes = try FolderVotes(in: store)
@@ -90,9 +134,10 @@ package struct ManifestSync: Sendable {
       noteAgreement(votes.areUnanimous)
       guard votes.hasMajority(contents.digest) else {
         (status.error, nextApply) = (nil, .now)
-        return
+        return pending.retain([])
       }
-      if .now >= nextApply { try await apply(contents, of: folder, to: store) }
+      // A file that is being written may bring back what is about to be pruned.
+      if .now >= nextApply, folder.isSettled { try await apply(contents, of: folder, to: store) }
     } catch {
       let message = (store.failure ?? error as? APIError)?.message ?? "\(error)"
       fail(message, publicly: message)
@@ -110,22 +155,19 @@ package struct ManifestSync: Sendable {
   private mutating func apply(
     _ contents: ManifestFolder.Contents, of folder: ManifestFolder, to store: MemberObjectStore
   ) async throws {
-    var request = AtomicRequest()
-    request.applySet = try ApplySet("configmap/\(Self.setName)", namespace: Self.namespace)
-    request.prunesSet = folder.prunes
-    let origin = AuditOrigin(id: RequestIdentifier.make(), sender: Self.user)
-    let audit = ApplyAudit(origin, isDryRun: false, logsReads: false, in: context)
+    var request = try Self.request()
+    (request.prunesSet, request.prunable) = (folder.prunes, pending.due)
     // With the digest in the key, a corrected folder is applied without a restart.
-    let key = Bytes("--manifests-dir \(contents.digest)".utf8)
-    let result = try await ApplyExecutor.run(guarding: key) { [request] in
-      try await ServerApply(store: store, user: Self.user, audit: audit)
-        .run(request, contents.files) { () throws(APIError) in
-          if try FolderVotes(in: store).hasMajority(contents.digest) { return }
-          throw APIError(409, "Conflict", "the folders of the other members have changed")
-        }
+    let result = try await run(request, contents.files, named: contents.digest, in: store) {
+      () throws(APIError) in
+      if try FolderVotes(in: store).hasMajority(contents.digest) { return }
+      throw APIError(409, "Conflict", "the folders of the other members have changed")
     }
-    guard let result else {
-      throw APIError.unavailable("these files have crashed this member twice")
+    // The input may fail only until a Service or a webhook has been pruned.
+    for object in pending.add(result.postponed) {
+      note(
+        "an object has left the manifests folder, and will be pruned", object.title,
+        object.namespace)
     }
 
     if let first = result.errors.first, let failure = result.failure {
@@ -136,11 +178,62 @@ package struct ManifestSync: Sendable {
     for warning in result.warnings where result.warnings != warnings {
       log(MemberNotice(.warning, "a manifest has a warning", [.init("warning", "\(warning)")]))
     }
-    (status.error, warnings, nextApply) = (nil, result.warnings, .now + folder.interval)
+    pending.retain(result.postponed)
+    (status.error, warnings, nextRepair) = (nil, result.warnings, .now + folder.interval)
+    nextApply = min(nextRepair, pending.nextDeadline ?? nextRepair)
+
+    for object in result.objects where object.action == .pruned {
+      note("pruned an object that has left the manifests folder", object.title, object.namespace)
+    }
     guard result.objects.contains(where: { $0.action != .unchanged }) else { return }
     let text = "version \(result.version ?? 0): \(result.summary.text)"
     log(MemberNotice(.information, "applied the manifests folder", [.init("result", text)]))
     emit("Normal", "ManifestsApplied", "Applied \(text).")
+  }
+
+  /// Applies the set's last version again, if it has one, and prunes nothing.
+  private func repairDrift() async throws {
+    var request = try Self.request()
+    let store = MemberObjectStore(context)
+    guard let set = request.applySet,
+      let last = try await ServerApply(store: store, user: Self.user, audit: nil).versions(of: set)
+        .last
+    else { return }
+    (request.rollbackTo, request.expectedVersion) = (last.number, last.number)
+    let result = try await run(request, [], named: "version \(last.number)", in: store) {}
+    if let failure = result.failure { throw failure }
+    guard result.objects.contains(where: { $0.action != .unchanged }) else { return }
+    let text = "version \(last.number): \(result.summary.text)"
+    log(
+      MemberNotice(.information, "undid drift while the folder is broken", [.init("result", text)]))
+  }
+
+  private static func request() throws(APIError) -> AtomicRequest {
+    var request = AtomicRequest()
+    request.applySet = try ApplySet("configmap/\(setName)", namespace: namespace)
+    return request
+  }
+
+  /// - Parameter name: identifies the input for the crash guard.
+  private func run(
+    _ request: AtomicRequest, _ files: [LoadedFile], named name: ByteString,
+    in store: MemberObjectStore, beforePlan: @escaping @Sendable () throws(APIError) -> Void
+  ) async throws -> ApplyResult {
+    let origin = AuditOrigin(id: RequestIdentifier.make(), sender: Self.user)
+    let audit = ApplyAudit(origin, isDryRun: false, logsReads: false, in: context)
+    let result = try await ApplyExecutor.run(guarding: Bytes("--manifests-dir \(name)".utf8)) {
+      try await ServerApply(store: store, user: Self.user, audit: audit)
+        .run(request, files, beforePlan: beforePlan)
+    }
+    guard let result else {
+      throw APIError.unavailable("these files have crashed this member twice")
+    }
+    return result
+  }
+
+  private func note(_ message: String, _ title: ByteString, _ namespace: ByteString?) {
+    let name = title + (namespace.map { " in \($0)" } ?? "")
+    log(MemberNotice(.information, message, [.init("object", name)]))
   }
 
   private mutating func fail(_ error: ByteString, publicly summary: ByteString) {

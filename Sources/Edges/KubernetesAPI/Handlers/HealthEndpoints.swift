@@ -4,6 +4,7 @@ internal import KubernetesMetrics
 internal import KubernetesRuntime
 internal import Primitives
 internal import Requests
+internal import Synchronization
 
 /// `/healthz`, `/livez` and `/readyz`, their individual checks, and the metrics.
 enum HealthEndpoints {
@@ -25,6 +26,8 @@ enum HealthEndpoints {
     if page == "readyz", encryption.path != nil || encryption.mismatch != nil {
       checks.append("encryption")
     }
+    let awaitsManifests = call.context.awaitsManifests.load(ordering: .acquiring)
+    if page == "readyz", awaitsManifests { checks.append("manifests") }
     var excluded = Set(call.query.all.lazy.filter { $0.name == "exclude" }.map(\.value))
     let isSingle = parts.count == 2
     if isSingle {
@@ -38,6 +41,7 @@ enum HealthEndpoints {
       var failed = storeFailure == nil ? [] : storeChecks
       if call.context.options.isShuttingDown() { failed.insert("shutdown") }
       if encryption.mismatch != nil { failed.insert("encryption") }
+      if awaitsManifests { failed.insert("manifests") }
       failed = failed.intersection(checks).subtracting(excluded)
       for name in checks where !excluded.contains(name) {
         call.context.healthChecks.note(name, of: page, isHealthy: !failed.contains(name))

@@ -68,6 +68,9 @@ extension FlagDefinition {
       "manifests-prune", .boolean, "false", .member,
       "Delete the objects whose manifests have left --manifests-dir."),
     works(
+      "manifests-prune-grace-period", .duration, "1m", .member,
+      "Time that an object must be absent from --manifests-dir before it is pruned."),
+    works(
       "manifests-exclude", .list, "", .member,
       "Shell patterns for the files and directories to skip in --manifests-dir."),
     works(

@@ -247,6 +247,7 @@ final class KubernetesServer: Sendable {
       return !state.isStopped
     }
     guard isWanted else { return }
+    if manifests != nil { ManifestSync.delayReadiness(of: new) }
     var configuration = ServerConfiguration()
     configuration.http = new
     configuration.tls = tls
@@ -285,6 +286,7 @@ final class KubernetesServer: Sendable {
       try await follow(
         authority, from: source, for: clients, of: new, as: endpoint, url: first.reachable)
     }
+    try await ManifestSync.waitUntilReady(new)
   }
 
   private func startControllers(of api: KubernetesAPI, _ authority: ClusterCA) async throws {

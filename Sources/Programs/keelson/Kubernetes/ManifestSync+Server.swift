@@ -15,9 +15,13 @@ extension ManifestFolder {
     guard interval >= .seconds(1) else {
       throw FlagError(description: "--manifests-interval must be at least 1s")
     }
+    let gracePeriod = Duration.nanoseconds(values.nanoseconds("manifests-prune-grace-period"))
+    guard gracePeriod >= .zero else {
+      throw FlagError(description: "--manifests-prune-grace-period must not be negative")
+    }
     self.init(
       path: ByteString(path), excluding: values.list("manifests-exclude").map(ByteString.init),
-      prunes: values.flag("manifests-prune"), interval: interval)
+      prunes: values.flag("manifests-prune"), gracePeriod: gracePeriod, interval: interval)
   }
 }
 

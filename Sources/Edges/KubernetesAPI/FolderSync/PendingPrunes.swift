@@ -1,0 +1,30 @@
+internal import ObjectClient
+internal import Primitives
+
+/// The objects that have left the manifests folder, and are pruned if they stay away.
+struct PendingPrunes {
+  let gracePeriod: Duration
+  private var deadlines: [Bytes: ContinuousClock.Instant] = [:]
+
+  init(gracePeriod: Duration) { self.gracePeriod = gracePeriod }
+
+  /// The keys that may be pruned now; nil for all.
+  var due: Set<Bytes>? {
+    gracePeriod == .zero ? nil : Set(deadlines.filter { $0.value <= .now }.keys)
+  }
+
+  var nextDeadline: ContinuousClock.Instant? { deadlines.values.min() }
+
+  /// Starts the grace period of absent objects, and returns those for which it is new.
+  mutating func add(_ absent: [ObjectReference]) -> [ObjectReference] {
+    let new = absent.filter { deadlines[$0.key] == nil }
+    for object in new { deadlines[object.key] = .now + gracePeriod }
+    return new
+  }
+
+  /// Forgets all but these objects.
+  mutating func retain(_ absent: [ObjectReference]) {
+    let keys = Set(absent.map(\.key))
+    deadlines = deadlines.filter { keys.contains($0.key) }
+  }
+}
