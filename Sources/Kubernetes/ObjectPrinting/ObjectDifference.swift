@@ -9,6 +9,12 @@ package enum ObjectDifference {
   package static func text(_ object: ObjectReference, _ before: Value?, _ after: Value?)
     -> ByteString
   {
+    // Adding the last-applied annotation, which is not shown, raises a Deployment's generation.
+    let states = [before, after].map {
+      $0.map { content(of: $0).with(path: ["metadata", "generation"], nil) }
+    }
+    if states[0] == states[1] { return "" }
+
     let type = object.type
     let path = [type.group, object.version, type.kind, object.namespace ?? "", object.name]
       .filter { !$0.isEmpty }.joined(separator: ".")
