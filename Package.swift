@@ -274,9 +274,17 @@ let package = Package(
         "Controllers", "Authorization", "Certificates",
       ]),
     module(
+      "Kubernetes/ObjectSources",
+      [
+        "APIMachinery", "Access", "Authorization", "Documents", "Kinds", "Manifests",
+        "ObjectClient",
+        "Primitives", "Requests", "Serialization",
+      ], settings: unoptimized),
+    module(
       "Kubernetes/AccessReview",
       [
-        "ObjectPrinting", "Primitives", "Access", "Documents", "APIMachinery", "Kinds",
+        "ObjectClient", "ObjectSources", "ObjectPrinting", "Primitives", "Access", "Documents",
+        "APIMachinery", "Kinds",
         "Serialization", "Requests", "Authorization", "Manifests",
       ]),
 
@@ -344,6 +352,13 @@ let package = Package(
         "HTTPTransport",
       ]),
     module(
+      "Edges/Recovery",
+      [
+        "APIMachinery", "Archive", "Documents", "Encryption", "Environment", "EtcdProtocol",
+        "LinuxEnvironment", "ObjectClient", "ObjectRecovery", "Primitives", "Serialization",
+        "SnapshotFile", protobuf,
+      ], settings: unoptimized),
+    module(
       "Edges/ManifestFolders", ["Primitives", "Descriptors", "Processes", "Documents", "Manifests"]),
     module(
       "Edges/Proxy",
@@ -400,7 +415,7 @@ let package = Package(
         "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents", "APIMachinery",
         "Serialization", "Requests", "FieldManager", "Encoding", "Authorization", "Admission",
         "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption", "Manifests",
-        "ManifestFolders", "Proxy", "Archive", deque,
+        "ManifestFolders", "Proxy", "Archive", "ObjectRecovery", "Recovery", deque,
       ]),
     module(
       "Edges/S3",
@@ -439,6 +454,13 @@ let package = Package(
         "Primitives", "Processes", "Documents", "APITypes", "HTTPTransport", "URLs",
         "KubernetesConnection",
       ]),
+    module(
+      "Edges/SourceClients",
+      [
+        "APIMachinery", "Access", "Authorization", "Documents", "Encryption", "KeelsonClient",
+        "KubernetesConnection", "Manifests", "ObjectClient", "ObjectSources", "Primitives",
+        "Recovery", "Registry", "ReplicaCore", "Serialization", "SnapshotFile", "URLs",
+      ], settings: unoptimized),
 
     // Programs.
     program(
@@ -478,6 +500,7 @@ let package = Package(
       "Programs/keelsonctl",
       [
         "CommandRuntime", "StoreMigration", "CARotation", "PodBootstrap", "ObjectClient",
+        "ObjectSources", "SourceClients", "Recovery",
         "ObjectPrinting", "ObjectRecovery", "TakeoverPreflight", "AccessReview", "Access",
         "CConsole", "KubernetesConnection", "Processes", "URLs", "ReplicaCore", "Primitives",
         "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member", "Certificates",
@@ -611,7 +634,8 @@ let package = Package(
     tests(
       "Kubernetes/Manifests",
       [
-        "ObjectClient", "ObjectPrinting", "APITypes", "Registry", "Primitives", "Documents",
+        "ObjectClient", "ObjectSources", "ObjectPrinting", "APITypes", "Registry", "Primitives",
+        "Documents",
         "APIMachinery", "Kinds", "Serialization", "Requests", "FieldManager", "Authorization",
         "Admission", "Manifests",
       ],

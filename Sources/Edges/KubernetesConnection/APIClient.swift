@@ -8,10 +8,14 @@ package actor APIClient {
   /// The namespace of the kubeconfig's context, if it has one.
   package nonisolated let namespace: String?
 
+  /// The server's host and port.
+  package nonisolated var server: String { access.server.authority }
+
   private let access: KubernetesAccess
   private let timeoutSeconds: Double
   /// A write is not repeated, so connections expire before a server or proxy would close them.
-  private let connections = HTTP1ConnectionPool(countMax: 4, idleSeconds: 2)
+  private let connections = HTTP1ConnectionPool(countMax: ConnectionSlots.count, idleSeconds: 2)
+  private let slots = ConnectionSlots()
   private var login: (authorization: String?, trust: ServerTrust?)?
 
   private static let responseBytesMax = 256 << 20
@@ -27,14 +31,14 @@ package actor APIClient {
   /// - Parameter path: percent-encoded, unlike `query`.
   package func send(
     _ method: String, _ path: String, query: [(String, String)] = [], contentType: String? = nil,
-    body: Bytes = []
+    body: Bytes = [], timeout: Duration? = nil
   ) async throws(ConnectionError) -> (status: Int, body: Value) {
     guard body.count <= BatchLimits.applyBodyBytes else {
       throw ConnectionError(
         .other, "the request has \(body.count) bytes; the limit is \(BatchLimits.applyBodyBytes)")
     }
     let request = request(method, path, query, contentType, body)
-    return try decoded(await exchangeWithRetries(request), path)
+    return try decoded(await exchangeWithRetries(request, timeout), path)
   }
 
   /// Sends a GET whose body goes to `body` as it arrives, unless the status is not 200.
@@ -44,7 +48,7 @@ package actor APIClient {
     defer { body.close() }
     var request = request("GET", path, query)
     request.responseBody = body
-    let response = try await exchangeWithRetries(request)
+    let response = try await exchangeWithRetries(request, nil)
     return response.status == 200 ? (200, .null) : try decoded(response, path)
   }
 
@@ -80,24 +84,32 @@ package actor APIClient {
   }
 
   /// Repeats only requests that the server has rejected without executing them.
-  private func exchangeWithRetries(_ request: HTTP1Request) async throws(ConnectionError)
+  private func exchangeWithRetries(_ request: HTTP1Request, _ timeout: Duration?)
+    async throws(ConnectionError)
     -> HTTPResponse
   {
+    // A credential plugin may wait for its user, which must not count.
     let mayHaveExpired = login != nil && access.plugin != nil
-    var response = try await exchange(request)
+    _ = try logIn()
+    let deadline =
+      ContinuousClock.now + min(timeout ?? .seconds(timeoutSeconds), .seconds(Int32.max))
+    var response = try await exchange(request, until: deadline)
     if response.status == 401, mayHaveExpired {
       login = nil
-      response = try await exchange(request)
+      response = try await exchange(request, until: deadline)
     }
     for _ in 1..<Self.attemptsMax where response.status == 429 {
       guard let seconds = UInt8(response.headers.first(named: "retry-after") ?? "") else { break }
-      try? await Task.sleep(for: .seconds(min(Double(seconds), timeoutSeconds)))
-      response = try await exchange(request)
+      guard .now + .seconds(seconds) < deadline else { break }
+      try? await Task.sleep(for: .seconds(seconds))
+      response = try await exchange(request, until: deadline)
     }
     return response
   }
 
-  private func exchange(_ request: HTTP1Request) async throws(ConnectionError) -> HTTPResponse {
+  private func exchange(_ request: HTTP1Request, until deadline: ContinuousClock.Instant)
+    async throws(ConnectionError) -> HTTPResponse
+  {
     if Task.isCancelled { throw ConnectionError(.other, "the request was cancelled") }
     var (authorization, trust) = try logIn()
     if let file = access.tokenFile {
@@ -107,12 +119,20 @@ package actor APIClient {
     if let authorization { request.headers.append("authorization", ByteString(authorization)) }
     request.isRepeatable = request.method == "GET"
     let pool = request.responseBody == nil ? connections : nil
+    // A watch has a connection of its own.
+    if pool != nil, await !slots.take(until: deadline) {
+      throw ConnectionError(.connection, "\(server): timed out or cancelled before it was sent")
+    }
     // Unlike a continuation, a stream stops waiting when the task is cancelled.
     let (results, sink) = AsyncStream<Result<HTTPResponse, TransportError>>.makeStream()
     request.send(
-      to: access.server.endpoint, trusting: trust, seconds: timeoutSeconds,
+      to: access.server.endpoint, trusting: trust,
+      seconds: max(0.001, (deadline - .now) / .seconds(1)),
       limit: Self.responseBytesMax, over: pool
-    ) { sink.yield($0) }
+    ) { [slots] in
+      if pool != nil { slots.release() }
+      sink.yield($0)
+    }
     var result = Result<HTTPResponse, TransportError>.failure(TransportError(.closed, "cancelled"))
     for await first in results {
       result = first

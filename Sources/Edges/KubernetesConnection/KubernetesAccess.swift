@@ -30,6 +30,8 @@ package struct KubernetesAccess: Sendable {
 }
 
 extension KubernetesAccess {
+  package static let serviceAccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount"
+
   /// Uses a pod's service account, whose `token` and `ca.crt` are in `folder`.
   package init(serviceAccount folder: String) throws(ConnectionError) {
     let environment = Subprocess.environment
@@ -38,7 +40,7 @@ extension KubernetesAccess {
       let server = HTTPAddress("https://\(host.contains(":") ? "[\(host)]" : host):\(port)")
     else { throw ConnectionError(.other, "KUBERNETES_SERVICE_HOST or _PORT is not set") }
 
-    self.init(server: server, authorities: try KubeconfigFile.contents(of: folder + "/ca.crt"))
+    self.init(server: server, authorities: try KubeconfigFiles.contents(of: folder + "/ca.crt"))
     tokenFile = folder + "/token"
     namespace = Descriptor.contents(of: folder + "/namespace").map {
       String(ByteString(decoding: $0).trimmed)
@@ -46,7 +48,7 @@ extension KubernetesAccess {
   }
 
   static func authorization(fromFile path: String) throws(ConnectionError) -> String {
-    let token = try KubeconfigFile.contents(of: path).filter { $0 > UInt8(ascii: " ") }
+    let token = try KubeconfigFiles.contents(of: path).filter { $0 > UInt8(ascii: " ") }
     return "Bearer " + String(decoding: token, as: UTF8.self)
   }
 }
@@ -55,25 +57,50 @@ extension KubernetesAccess {
 extension KubernetesAccess {
   /// Reads a context of a kubeconfig, or its current one.
   package init(kubeconfig path: String, context name: String?) throws(ConnectionError) {
-    let file = try KubeconfigFile(path)
-    guard let name = name ?? file.root.setting("current-context") else {
+    var selection = KubeconfigSelection()
+    (selection.path, selection.context) = (path, name)
+    try self.init(selection)
+  }
+
+  /// Finds the server and the user as kubectl does.
+  package init(_ selection: KubeconfigSelection) throws(ConnectionError) {
+    let file = try KubeconfigFiles(selection.path)
+    let hasServer = selection.clusterFields["server"] != nil
+    if file.isEmpty, !hasServer {
+      guard selection.context == nil, Subprocess.environment["KUBERNETES_SERVICE_HOST"] != nil
+      else {
+        throw ConnectionError(
+          .file, "\(file.name): no such file or directory; set KUBECONFIG, or give --kubeconfig")
+      }
+      try self.init(serviceAccount: Self.serviceAccountFolder)
+      namespace = selection.namespace ?? namespace
+      readImpersonation(of: selection.user(.emptyObject))
+      return
+    }
+
+    let name = selection.context ?? file.currentContext
+    guard name != nil || hasServer else {
       throw file.failure("there is no current-context: use --context")
     }
-    let context = try file.entry("context", named: name)
-    let cluster = try file.entry("cluster", named: String(context.string("cluster")))
+    func entry(_ kind: String, _ name: String?) throws(ConnectionError) -> Value {
+      guard let name else { return .emptyObject }
+      return try file.entry(kind, named: name)
+    }
+    let context = try entry("context", name)
+    let cluster = selection.cluster(
+      try entry("cluster", selection.clusterName ?? context.setting("cluster")))
     guard let server = HTTPAddress(String(cluster.string("server"))) else {
-      throw file.failure("the server of the context \"\(name)\" is no http or https URL")
+      throw file.failure("the server of the context \"\(name ?? "")\" is no http or https URL")
     }
 
     self.init(server: server)
-    namespace = context.setting("namespace")
+    namespace = selection.namespace ?? context.setting("namespace")
     try read(cluster: cluster, in: file)
-    if let user = context.setting("user") {
-      try read(user: file.entry("user", named: user), of: cluster, in: file)
-    }
+    let user = selection.user(try entry("user", selection.userName ?? context.setting("user")))
+    try read(user: user, of: cluster, in: file)
   }
 
-  private mutating func read(cluster: Value, in file: KubeconfigFile) throws(ConnectionError) {
+  private mutating func read(cluster: Value, in file: KubeconfigFiles) throws(ConnectionError) {
     if server.path.hasSuffix("/") { server.path.removeLast() }
     if let name = cluster.setting("tls-server-name"), name != server.host { serverName = name }
     authorities = try file.data("certificate-authority", in: cluster) ?? []
@@ -93,7 +120,7 @@ extension KubernetesAccess {
     }
   }
 
-  private mutating func read(user: Value, of cluster: Value, in file: KubeconfigFile)
+  private mutating func read(user: Value, of cluster: Value, in file: KubeconfigFiles)
     throws(ConnectionError)
   {
     readImpersonation(of: user)
@@ -104,8 +131,8 @@ extension KubernetesAccess {
     }
 
     if let path = user.setting("tokenFile") {
-      tokenFile = file.resolved(path)
-      credentials.authorization = try Self.authorization(fromFile: file.resolved(path))
+      tokenFile = path
+      credentials.authorization = try Self.authorization(fromFile: path)
     } else if let token = user.setting("token") {
       credentials.authorization = "Bearer " + token
     } else if let name = user.setting("username") {
@@ -124,7 +151,7 @@ extension KubernetesAccess {
       throw file.failure("exec needs a command and an apiVersion")
     }
     plugin = CredentialPlugin(
-      command: command.contains("/") ? file.resolved(command) : command, exec: exec,
+      command: command, exec: exec,
       cluster: cluster, authorities: authorities)
   }
 
@@ -141,65 +168,4 @@ extension KubernetesAccess {
       }
     }
   }
-}
-
-private struct KubeconfigFile {
-  private static let bytesMax = 16 << 20
-
-  let path: String
-  let root: Value
-
-  init(_ path: String) throws(ConnectionError) {
-    guard let text = Descriptor.contents(of: path, bytesMax: Self.bytesMax) else {
-      throw .ofSystem(path)
-    }
-    var reader = DocumentReader(text)
-    do throws(SyntaxError) { root = try reader.next()?.value ?? .emptyObject } catch {
-      throw ConnectionError(.other, "\(path):\(error.position): \(error.message)")
-    }
-    self.path = path
-  }
-
-  func failure(_ reason: String) -> ConnectionError {
-    ConnectionError(.other, "\(path): \(reason)")
-  }
-
-  /// Returns the cluster, context or user of a name.
-  func entry(_ kind: String, named name: String) throws(ConnectionError) -> Value {
-    let found = root.list("\(kind)s").filter { $0.string("name") == ByteString(name) }
-    guard found.count == 1 else {
-      throw failure("there is \(found.isEmpty ? "no" : "more than one") \(kind) \"\(name)\"")
-    }
-    return found[0][ByteString(kind)] ?? .emptyObject
-  }
-
-  /// Resolves a path against the kubeconfig's folder.
-  func resolved(_ other: String) -> String {
-    guard !other.hasPrefix("/"), let slash = path.lastIndex(of: "/") else { return other }
-    return String(path[...slash]) + other
-  }
-
-  static func contents(of path: String) throws(ConnectionError) -> Bytes {
-    guard let bytes = Descriptor.contents(of: path) else { throw .ofSystem(path) }
-    // An empty CA file must not select the system's CAs.
-    if bytes.isEmpty { throw ConnectionError(.other, "\(path) is empty") }
-    return bytes
-  }
-
-  /// Returns `FIELD-data`, or else the contents of the file that `FIELD` names.
-  func data(_ field: String, in entry: Value) throws(ConnectionError) -> Bytes? {
-    if let text = entry.setting("\(field)-data") {
-      guard let bytes = Base64.decoded(Base64.unbroken(ByteString(text))) else {
-        throw failure("\(field)-data is not base64")
-      }
-      return bytes
-    }
-    guard let path = entry.setting(ByteString(field)) else { return nil }
-    return try Self.contents(of: resolved(path))
-  }
-}
-
-extension Value {
-  /// Returns a string field of a kubeconfig, in which an empty one counts as absent.
-  func setting(_ name: ByteString) -> String? { string(name).isEmpty ? nil : String(string(name)) }
 }

@@ -59,12 +59,16 @@ public enum KubernetesLimits {
   public static let cachedReviewBytes = 16 * 1024 * 1024
   /// The number of items at which a response for history or search ends.
   public static let inspectionItems = 100
+  /// The stored size of an object's versions at which it ends.
+  public static let inspectionBytes = 4 * 1024 * 1024
   /// The time after which it ends with fewer.
   public static let inspectionMilliseconds = 200
   /// The number of changes, over all its transactions, at which a page of the timeline ends.
   public static let timelineChanges = 1_000
   /// The maximum size of a transaction whose changes the timeline lists.
   public static let inspectedChanges = 20_000
+  /// The maximum size of a request to recover objects.
+  public static let recoveryRequestBytes = 64 * 1024
   /// The timeout of the store check in `/readyz` and `/healthz`, as in kube-apiserver.
   public static let healthCheckSeconds: Int64 = 2
   /// The maximum size of the queued audit events. Further events are dropped and counted.

@@ -3,6 +3,7 @@ internal import Access
 internal import Authorization
 internal import Documents
 internal import ObjectPrinting
+internal import ObjectSources
 internal import Primitives
 
 /// Something in a cluster's RBAC that an administrator should look at.

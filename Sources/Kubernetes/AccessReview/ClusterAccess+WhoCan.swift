@@ -2,6 +2,7 @@ package import APIMachinery
 internal import Access
 package import Authorization
 internal import Documents
+internal import ObjectSources
 internal import Primitives
 
 extension ClusterAccess {

@@ -1,8 +1,9 @@
 package import APIMachinery
 package import Access
-internal import Authorization
+package import Authorization
 internal import Documents
 internal import Kinds
+package import ObjectSources
 package import Primitives
 
 /// The roles and bindings of a cluster in the server's own authorizer, and etcd's users.
@@ -10,24 +11,23 @@ package struct ClusterAccess {
   /// Nil if etcd's users and roles are unknown.
   package var etcd: AccessState?
   /// The key prefix under which the store has the objects.
-  package var root = Bytes(ResourceType.root.utf8)
+  let root: Bytes
   package var unseen: [ByteString] = []
   package private(set) var unreadTypes: Set<ResourceType> = []
 
   private(set) var index = RBACIndex()
   /// The Roles and ClusterRoles, by key.
   private(set) var roles: [Bytes: Value] = [:]
-  private let source: any ReviewSource
+  private let source: any ObjectSource
 
   /// - Parameter namespace: the only one whose Roles and RoleBindings matter; empty for none.
-  /// - Parameter isOffline: whether to add the default roles and aggregate, as a server would.
-  package init(_ source: any ReviewSource, namespace: ByteString? = nil, isOffline: Bool = false)
-    async throws
-  {
-    self.source = source
+  package init(_ source: any ObjectSource, namespace: ByteString? = nil) async throws {
+    (self.source, root) = (source, source.traits.root)
+    // Manifests get the default roles and are aggregated, as in a server.
+    let isOffline = source.traits.isOffline
     if isOffline { for item in BootstrapPolicy.items { set(item.key, item.object) } }
     for type in RBACIndex.types where !type.isNamespaced || namespace != "" {
-      var objects: [ReviewedObject] = []
+      var objects: [SourceObject] = []
       try await read(type, in: namespace) { objects.append($0) }
       for object in objects { set(object.key, object.value) }
     }
@@ -42,12 +42,23 @@ package struct ClusterAccess {
   }
 
   mutating func read(
-    _ type: ResourceType, in namespace: ByteString?, _ body: (ReviewedObject) -> Void
+    _ type: ResourceType, in namespace: ByteString?, _ body: (SourceObject) -> Void
   )
     async throws
   {
-    let reason = try await source.list(type, in: type.isNamespaced ? namespace : nil, body)
+    let reason = try await source.readAvailable(type, in: namespace, body)
     if let reason, unreadTypes.insert(type).inserted { unseen.append("\(type.plural): \(reason)") }
+  }
+
+  /// Decides a request as the server would, with the reasons.
+  package mutating func explain(_ request: AuthorizationAttributes, by user: UserInfo) async throws
+    -> AccessExplanation
+  {
+    var nodes = NodeIndex()
+    for type in NodeIndex.types where user.node != nil {
+      try await read(type, in: nil) { nodes.update($0.key, $0.bytes) }
+    }
+    return AccessExplanation(request, by: user, index, nodes)
   }
 
   mutating func set(_ key: Bytes, _ object: Value?) {

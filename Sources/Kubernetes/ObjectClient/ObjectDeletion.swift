@@ -145,7 +145,7 @@ private final class PolicyCache: Sendable {
 
   func readKinds(in store: some WritableObjectStore) async throws(StoreFailure) -> ResourceTable {
     if let known = kinds.withLock({ $0 }) { return known }
-    let found = try await ObjectReader(store).table()
+    let found = try await store.table()
     kinds.withLock { $0 = found }
     return found
   }

@@ -22,7 +22,7 @@ extension WritableObjectStore {
   }
 
   package func crds() async throws(StoreFailure) -> [Value] {
-    try await ObjectReader(self).definitions()
+    try await definitions()
   }
 
   package func recordsByKey(at keys: [Bytes]) async throws(StoreFailure) -> [Bytes: StoredRecord] {

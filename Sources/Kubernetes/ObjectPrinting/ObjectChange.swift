@@ -29,6 +29,14 @@ package struct ObjectChange {
     redacted(object, isSecret: type.isA(.secrets))
   }
 
+  /// Returns the whole object, unless it is a Secret.
+  package static func masked(_ object: Value, _ type: ResourceType) -> Value {
+    guard type.isA(.secrets) else { return object }
+    return redacted(object, isSecret: true).withMetadata {
+      $0["resourceVersion"] = object[path: "metadata", "resourceVersion"]
+    }
+  }
+
   /// Removes bookkeeping, and masks a Secret's values. Its annotations are masked too, because
   /// deployment tools copy the whole manifest into them.
   package static func redacted(_ object: Value, isSecret: Bool) -> Value {

@@ -41,7 +41,10 @@ extension RecoveryPlan {
         transaction.add(records)
         // Watchers get the owners first.
         transaction.writes.append(transaction.writes.removeFirst())
-        if case .written = try await store.commit(oversized: transaction) { break }
+        if case .written = try await store.commit(oversized: transaction) {
+          for index in batch { items[index].isCommitted = items[index].isWritten }
+          break
+        }
         allocator = nil
         try await reread(batch, in: store, givesUp: attempt == Self.attemptsMax)
       }

@@ -25,6 +25,13 @@ public struct RecoveryPlan: Sendable {
 
     public var title: ByteString { past.type.title(of: past.name) }
     public var namespace: ByteString? { past.namespace }
+    package var reference: ObjectReference {
+      ObjectReference(past.type, namespace: past.namespace, name: past.name)
+    }
+    /// The revision at which the past object was written.
+    package var revision: Revision { past.record.modRevision }
+    /// Whether its transaction has been committed.
+    package internal(set) var isCommitted = false
     public var isWritten: Bool { action == .create || action == .overwrite }
 
     /// The changes from the live object to the past one as a unified diff, with Secret data masked.
@@ -88,6 +95,15 @@ public struct RecoveryPlan: Sendable {
     omissions += search.lostCRDs.sorted().map {
       "the \($0) are left out, because their CRD is gone; name crd/\($0) too"
     }
+  }
+
+  /// A checksum of which versions are written, and how.
+  package var digest: ByteString {
+    let checksum = items.filter(\.isWritten).reduce(0 as UInt32) {
+      let write: ByteString = " \($1.revision) \($1.action == .create)\n"
+      return CRC32C.checksum($1.past.record.key + write.utf8, continuing: $0)
+    }
+    return ByteString(checksum, radix: 16)
   }
 
   /// The keys of the owners that return with their UIDs, and of their dependents.

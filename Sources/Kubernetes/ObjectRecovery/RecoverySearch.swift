@@ -1,27 +1,9 @@
 public import APIMachinery
 public import Documents
 internal import Kinds
+package import ObjectClient
 public import Primitives
 public import Serialization
-
-/// Earlier states of a store: its history, a snapshot or a backup. In all methods, a key that ends with a slash is a prefix.
-public protocol PastStates {
-  /// Whether the last state is older than the live store, so that it can have objects that the store lacks.
-  var isBackup: Bool { get }
-
-  /// Passes the versions of some keys to `body`, oldest first for each key. A deletion has an empty value.
-  func forEachVersion(of keys: [Bytes], _ body: (StoredRecord) -> Void) async throws
-
-  /// Passes the changes below a prefix in a range of revisions to `body`, in order.
-  func forEachChange(
-    below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void)
-    async throws
-
-  /// Returns the records of some keys at a revision, or in the last state for nil.
-  func records(
-    at keys: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool
-  ) async throws -> [StoredRecord]
-}
 
 /// An object as it was.
 public struct PastObject: Sendable {
@@ -79,7 +61,9 @@ public struct RecoverySearch {
   }
 
   /// Adds the missing objects as they were at a revision, or in the last state for nil.
-  public mutating func addObjects(at revision: Revision?, in source: some PastStates) async throws {
+  package mutating func addObjects(at revision: Revision?, in source: some RecordHistory)
+    async throws
+  {
     let records = try await source.records(at: missing.map(\.key), revision: revision) { _ in true }
     let roots = records.compactMap { selected($0) }.filter { $0.metadata?.isDeleted != true }
     try await add(roots.map { ($0, revision) }, in: source)
@@ -87,10 +71,14 @@ public struct RecoverySearch {
   }
 
   /// Adds the missing objects as they were before their last deletion started.
-  public mutating func addDeletedObjects(in source: some PastStates) async throws {
+  /// - Parameter isBackup: whether the source is older than the store, which may lack its last objects.
+  package mutating func addDeletedObjects(in source: some RecordHistory, isBackup: Bool)
+    async throws
+  {
     var alive: [Bytes: StoredRecord] = [:]
     var deleted: [Bytes: (record: StoredRecord, lastRevision: Revision)] = [:]
-    try await source.forEachVersion(of: missing.map(\.key)) { version in
+    try await source.forEachVersion(of: missing.map(\.key)) {
+      let version = $0.record
       if !version.value.isEmpty, ObjectMetadata(version.value)?.isDeleted != true {
         alive[version.key] = version
       } else if let record = alive.removeValue(forKey: version.key) {
@@ -102,7 +90,7 @@ public struct RecoverySearch {
     }
     .filter { $0.object.isNamed || alive[$0.object.record.key] == nil }.sorted { $0.last < $1.last }
     let survivors =
-      source.isBackup
+      isBackup
       ? alive.values.filter { deleted[$0.key] == nil }.compactMap { selected($0) } : []
     try await add(roots.map { ($0.object, $0.last) }, in: source)
     try await add(survivors.map { ($0, nil) }, in: source)
@@ -132,7 +120,7 @@ public struct RecoverySearch {
   /// and the changes until the last, because one read for each of thousands of roots would take too long.
   /// - Parameter roots: in the order of their revisions.
   private mutating func add(
-    _ roots: [(object: PastObject, revision: Revision?)], in source: some PastStates
+    _ roots: [(object: PastObject, revision: Revision?)], in source: some RecordHistory
   ) async throws {
     guard let first = roots.first, let last = roots.last else { return }
     for (root, _) in roots where root.type.isA(.customResourceDefinitions) {

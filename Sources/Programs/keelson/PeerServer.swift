@@ -55,7 +55,7 @@ final class PeerServer: Sendable {
         }
       }
       do {
-        let address = try await server.bind(to: point.address, configuration: configuration)
+        let address = try await point.bind(server, configuration, flag: "listen-peer-urls")
         for url in point.urls {
           logger.info(
             "serving peer traffic", metadata: ["url": "\(url.text)", "address": "\(address)"])

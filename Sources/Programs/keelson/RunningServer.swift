@@ -177,22 +177,24 @@ struct RunningServer: Sendable {
       logger.warning("a connection was closed", metadata: ["reason": "\(problem)"])
     }
     for point in ListenerGroup.all(settings.metricsURLs) {
-      try await listen(on: point, for: "metrics", configuration, settings)
+      try await listen(on: point, for: "metrics", kind: "metrics", configuration, settings)
     }
     configuration.maxBodyBytes = settings.api.maxGatewayBodyBytes
     configuration.http = services.httpHandler
     for point in ListenerGroup.all(settings.httpURLs) {
-      try await listen(on: point, for: "HTTP client traffic", configuration, settings)
+      try await listen(
+        on: point, for: "HTTP client traffic", kind: "client-http", configuration, settings)
     }
     if !settings.httpURLs.isEmpty { configuration.http = nil }
     configuration.calls = services.calls
     for point in ListenerGroup.all(settings.clientURLs) {
-      try await listen(on: point, for: "client traffic", configuration, settings)
+      try await listen(on: point, for: "client traffic", kind: "client", configuration, settings)
     }
   }
 
   private func listen(
-    on point: ListenerGroup, for purpose: String, _ configuration: ServerConfiguration,
+    on point: ListenerGroup, for purpose: String, kind: String,
+    _ configuration: ServerConfiguration,
     _ settings: ServerSettings
   ) async throws {
     var configuration = configuration
@@ -205,7 +207,7 @@ struct RunningServer: Sendable {
         logger.warning("a TLS connection with a client failed", metadata: ["error": "\(problem)"])
       }
     }
-    let address = try await server.bind(to: point.address, configuration: configuration)
+    let address = try await point.bind(server, configuration, flag: "listen-\(kind)-urls")
     for url in point.urls {
       logger.info(
         "serving \(purpose)", metadata: ["url": "\(url.text)", "address": "\(address)"])

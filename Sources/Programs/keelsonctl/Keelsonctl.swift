@@ -10,42 +10,46 @@ struct Keelsonctl: AsyncParsableCommand {
       Some flags work with all commands: see 'keelsonctl options'. You can also set them with \
       environment variables: for --endpoints, it is KEELSONCTL_ENDPOINTS or ETCDCTL_ENDPOINTS.
 
+      keelsonctl does not use KUBECONFIG. To work with the objects at kubectl's server, use \
+      'kubectl keelson'.
+
       Example:
         keelsonctl --endpoints 127.0.0.1:2379 put greeting hello
       """,
     version: Version.keelson + (Version.buildNotice.map { "\n" + $0 } ?? ""),
     groupedSubcommands: [
       CommandGroup(
-        name: "Keys",
+        name: "Kubernetes object",
         subcommands: [
-          Put.self, Get.self, Del.self, Txn.self, Watch.self, Compaction.self, MakeMirror.self,
-          MigrateFrom.self,
+          Validate.self, Diff.self, Apply.self, Rollback.self, Export.self, Kube.self, UI.self,
+          Envtest.self,
         ]),
       CommandGroup(
-        name: "Concurrency",
+        name: "Key", subcommands: [Put.self, Get.self, Del.self, Txn.self, Watch.self, Lease.self]),
+      CommandGroup(
+        name: "Coordination",
         subcommands: [
           Lock.self, Elect.self, BarrierCommand.self, Register.self, Discover.self,
           SequenceCommand.self,
         ]),
       CommandGroup(
-        name: "Kubernetes objects",
-        subcommands: [
-          Validate.self, Diff.self, Apply.self, Rollback.self, Export.self, Kube.self, UI.self,
-          Envtest.self,
-        ]),
-      CommandGroup(name: "Leases", subcommands: [Lease.self]),
+        name: "Backup and migration",
+        subcommands: [BackupCommand.self, Snapshot.self, MigrateFrom.self, MakeMirror.self]),
       CommandGroup(
-        name: "Users and roles",
+        name: "Authentication",
         subcommands: [AuthCommand.self, UserCommand.self, RoleCommand.self, PKICommand.self]),
       CommandGroup(
-        name: "Members",
+        name: "Cluster",
         subcommands: [
-          Endpoint.self, CheckCommand.self, MemberCommand.self, ClusterCommand.self,
-          AlarmCommand.self, Defrag.self, Snapshot.self, BackupCommand.self, HashKV.self,
-          MoveLeader.self, Downgrade.self, PodCommand.self,
+          Endpoint.self, MemberCommand.self, ClusterCommand.self, MoveLeader.self, Downgrade.self,
+          PodCommand.self,
         ]),
       CommandGroup(
-        name: "The program",
-        subcommands: [VersionCommand.self, Options.self, Completion.self]),
+        name: "Maintenance",
+        subcommands: [
+          Compaction.self, Defrag.self, AlarmCommand.self, HashKV.self, CheckCommand.self,
+        ]),
+      CommandGroup(
+        name: "Other", subcommands: [VersionCommand.self, Options.self, Completion.self]),
     ])
 }

@@ -14,7 +14,12 @@ enum Program {
       return ArgumentText.text(
         unsafe Bytes(UnsafeRawBufferPointer(start: raw, count: strlen(raw))))
     }
-    let status = await run(arguments)
+    var status: Int32 = 0
+    switch CommandLine.arguments.first?.split(separator: "/").last {
+    case "kubectl-keelson": status = await Plugin.execute(arguments)
+    case "kubectl_complete-keelson": await PluginCompletion.run(arguments)
+    default: status = await run(arguments)
+    }
     // `exit` could destroy state that connection threads still use. Output is unbuffered, so nothing is lost.
     _exit(status)
   }
@@ -24,8 +29,12 @@ enum Program {
     var parsed: (any ParsableCommand)?
     var arguments = arguments
     func report(_ lines: [String], _ status: Int32) -> Int32 {
-      if !lines.isEmpty { Output.writeError("Error: " + lines.joined(separator: "\n") + "\n") }
-      return CheckFailed.commands.contains(CommandTree.command(in: arguments) ?? "") ? 2 : status
+      let command = CommandTree.command(in: arguments) ?? ""
+      let lines = lines + lines.compactMap { KubectlHint.advice(for: $0, of: command) }
+      if !lines.isEmpty {
+        Output.writeError("Error: " + Plugin.worded(lines.joined(separator: "\n")) + "\n")
+      }
+      return CheckFailed.commands.contains(command) ? 2 : status
     }
     do {
       arguments = try ArgumentNormalizer.normalized(arguments)
@@ -53,7 +62,7 @@ enum Program {
       return report([failure.reason], failure.status)
     } catch  where Keelsonctl.exitCode(for: error) == .success {
       // The parser throws for --help and --version too.
-      Output.write(HelpPage.text(Keelsonctl.fullMessage(for: error)) + "\n")
+      Output.write(Plugin.worded(HelpPage.text(Keelsonctl.fullMessage(for: error))) + "\n")
       return 0
     } catch  where parsed == nil {
       return report(

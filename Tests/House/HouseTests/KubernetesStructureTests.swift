@@ -124,7 +124,8 @@ struct KubernetesStructureTests {
       "BackupScheduleRules CustomObjectRules EmbeddedResources EmbeddedResources+Normalization",
     "types outside the schema":
       "AuditRecord HPAConversion ServiceAccountClaims StorageVersion WebhookCall WebhookVerdict",
-    "configuration files": "AuditPolicy AuditRule AuthenticationConfiguration ConfigurationField",
+    "configuration files":
+      "AuditPolicy AuditRule AuthenticationConfiguration ConfigurationField Kubeconfig",
     "Keelson's own records": "IssuedCertificate ServerRecord StoredCA",
   ]
 

@@ -256,7 +256,7 @@ struct ImportAdmissionTests {
     let (lines, _) = try await importing(cup("v1"), into: store)
     #expect(lines.count == 1 && lines[0].contains(refused), "\(lines)")
     #expect(try await importing(cup("v2"), into: store).lines == ["cup.example.com/c created"])
-    let type = try #require(try await ObjectReader(store).table().type(named: "cups"))
+    let type = try #require(try await store.table().type(named: "cups"))
     let outcome = try await ObjectDeletion(in: store, now: { 0 })
       .delete(type, namespace: "default", name: "c")
     #expect(outcome == .held(finalizers: ["a.b/c"]))

@@ -237,7 +237,7 @@ struct ImportTests {
     _ = try await importing(Self.definition, into: store)
     #expect(
       try await importing(Self.coupon, into: store).lines == ["coupon.example.com/ten created"])
-    let table = try await ObjectReader(store).table()
+    let table = try await store.table()
     #expect(table.type(named: "thing3s")?.kind == "Thing3")
   }
 

@@ -1,4 +1,5 @@
 import Foundation
+import ObjectSources
 import Primitives
 import Synchronization
 import TestSupport
@@ -97,7 +98,7 @@ struct RecordedObjectTests {
   private static func type(of recording: Recording, in store: FakeStore) async throws
     -> ResourceType
   {
-    let table = try await ObjectReader(store).table()
+    let table = try await store.table()
     return try #require(
       table.type(
         apiVersion: recording.input.string("apiVersion"), kind: recording.input.string("kind")))
@@ -158,7 +159,7 @@ struct RecordedObjectTests {
     if !outcome.errors.isEmpty { return "refused: \(outcome.errors)" }
     let wanted = try #require(recording.line["stored"])
     let type = try await type(of: recording, in: store)
-    let object = try await ObjectReader(store).object(
+    let object = try await StoreSource(store).object(
       type, namespace: type.isNamespaced ? wanted.string("metadata", "namespace") : nil,
       name: wanted.string("metadata", "name"))
     return difference(comparable(wanted), comparable(object?.stored.object ?? .null))
@@ -175,7 +176,7 @@ struct RecordedObjectTests {
       _ = try await Self.apply(recording.input, to: noted)
       let type = try await Self.type(of: recording, in: noted)
       let namespace = type.isNamespaced ? wanted.string("metadata", "namespace") : nil
-      let own = try await ObjectReader(noted).object(
+      let own = try await StoreSource(noted).object(
         type, namespace: namespace, name: wanted.string("metadata", "name"))
       // Rejected on purpose, as the other test shows: there is no annotation to begin with.
       guard let own else {

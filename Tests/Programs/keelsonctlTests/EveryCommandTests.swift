@@ -58,7 +58,7 @@ struct EveryCommandTests {
     let accepting = try Self.commands.get().map(\.words).filter {
       (try? CommandTree.checkEmptyArguments($0 + [""])) != nil && !["user", "role"].contains($0[0])
     }
-    #expect(accepting == [["put"], ["get"], ["del"], ["watch"], ["kube", "decode"]])
+    #expect(accepting == [["kube", "decode"], ["put"], ["get"], ["del"], ["watch"]])
     try CommandTree.checkEmptyArguments(["lock", "a", "--", "echo", ""])
     try CommandTree.checkEmptyArguments(["kube", "api-resources", "--api-group", ""])
   }

@@ -17,6 +17,10 @@ struct ApplyCommandTests {
       ["apply"] + words, program: Programs.ours("keelsonctl"), input: input)
   }
 
+  private static func notice(_ server: ServerProcess) -> String {
+    "Using the etcd API at \(server.endpoint)\n"
+  }
+
   private static func keys(_ server: ServerProcess) async throws -> [Substring] {
     try await server.control(
       ["get", "/registry/", "--prefix", "--keys-only"], program: Programs.ours("keelsonctl")
@@ -55,16 +59,19 @@ struct ApplyCommandTests {
 
           """)
       let errors = outcome.errors.split(separator: "\n")
-      #expect(errors.count == 2, "\(outcome.errors)")
-      #expect(errors[0].hasPrefix("\(root)/a.yaml:8:18: metadata.name: Invalid value: \"Two\": "))
-      #expect(errors[1].hasPrefix("\(root)/c.yml:2:1: "))
+      try #require(errors.count == 3, "\(outcome.errors)")
+      #expect(errors[0] + "\n" == Self.notice(server))
+      #expect(errors[1].hasPrefix("\(root)/a.yaml:8:18: metadata.name: Invalid value: \"Two\": "))
+      #expect(errors[2].hasPrefix("\(root)/c.yml:2:1: "))
       #expect(
         try await Self.keys(server) == ["/registry/configmaps/default/one", "/registry/minions/n"])
       let missing = try await Self.apply(server, "-f", root + "/none.yaml")
       #expect(missing.code != 0)
       #expect(missing.errors.contains("none.yaml: no such file or directory"))
       let empty = try await Self.apply(server, "-f", "-", input: "# nothing\n")
-      #expect(empty.code == 1 && empty.errors == "Error: the files hold no objects\n")
+      #expect(
+        empty.code == 1
+          && empty.errors == Self.notice(server) + "Error: the files hold no objects\n")
     }
   }
 
@@ -81,7 +88,7 @@ struct ApplyCommandTests {
           """)
       #expect(try await Self.keys(server).isEmpty)
       let real = try await Self.apply(server, "-f", "-", input: Self.configMap("one", "a: b"))
-      #expect(real.code == 0 && real.errors.isEmpty)
+      #expect(real.code == 0 && real.errors == Self.notice(server))
       let difference = try await Self.apply(
         server, "-f", "-", "--dry-run", "--diff", input: Self.configMap("one", "a: c"))
       #expect(difference.code == 0)
@@ -145,7 +152,7 @@ struct ApplyCommandTests {
       ] as [([String], String, Int32)] {
         let outcome = try await server.control(
           ["apply", "-f", "-"] + words, program: Programs.ours("keelsonctl"), input: text)
-        #expect(outcome.errors == errors, "\(words)")
+        #expect(outcome.errors == Self.notice(server) + errors, "\(words)")
         #expect(outcome.code == code, "\(words)")
       }
     }

@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Authorization
 internal import Documents
 internal import ObjectClient
+internal import ObjectRecovery
 internal import Primitives
 internal import Registry
 internal import Requests
@@ -19,7 +20,9 @@ final class ApplyAudit: Sendable {
   private let records = Mutex<[Bytes: (verb: ByteString, record: AuditRecord, isRejected: Bool)]>(
     [:])
 
-  private static let methods = ["create": "POST", "patch": "PATCH", "delete": "DELETE"]
+  private static let methods = [
+    "create": "POST", "update": "PUT", "patch": "PATCH", "delete": "DELETE",
+  ]
 
   /// - Parameter logsReads: whether an unchanged object is logged, as a `get`.
   init?(_ origin: AuditOrigin?, isDryRun: Bool, logsReads: Bool, in context: KubernetesContext) {
@@ -80,6 +83,24 @@ final class ApplyAudit: Sendable {
       record.setStatusCode(error.code)
     }
     records.withLock { $0[key] = (verb, record, (try? outcome.get()) == nil) }
+  }
+
+  /// Records a recovered object as a create or an update, which the policy's rules know.
+  /// - Parameter isCommitted: nil before the write.
+  /// - Throws: if the log is in blocking mode and cannot be written.
+  func record(recoveryOf item: RecoveryPlan.Item, isCommitted: Bool?) throws(APIError) {
+    let (verb, object) = (item.action == .create ? "create" : "update", item.reference)
+    guard var record = makeRecord(verb, object) else { return }
+    record.setRequestName(object.name)
+    record.annotations = AuditAnnotations()
+    record.annotations?.add("keelson.dev/recovered-revision", "\(item.revision)")
+    guard let isCommitted else {
+      if !log.addAhead(record) { throw AuditedRequest.unlogged }
+      return
+    }
+    if !isCommitted { record.setError(APIError(409, "Conflict", "the write was not confirmed")) }
+    record.setStatusCode(!isCommitted ? 409 : item.action == .create ? 201 : 200)
+    records.withLock { $0[object.key] = (verb, record, !isCommitted) }
   }
 
   /// Logs the outcomes. After a `failure`, the admitted writes have failed too.

@@ -71,10 +71,13 @@ final class MemberObjectStore: WritableObjectStore {
   }
 
   func commit(_ changes: RecordTransaction) async throws(StoreFailure) -> WriteOutcome {
-    let transaction = try access { () throws(APIError) in
+    var transaction = try access { () throws(APIError) in
       try TransactionOperation(changes, in: context.store)
     }
-    let result = await withCheckedContinuation { continuation in
+    if context.member.level >= .batches, !changes.isBatch {
+      transaction.isBatch = changes.writesSiblings
+    }
+    let result = await withCheckedContinuation { [transaction] continuation in
       context.member.propose(.store(.transaction(transaction)), by: context.member.administrator) {
         result, _ in continuation.resume(returning: result)
       }

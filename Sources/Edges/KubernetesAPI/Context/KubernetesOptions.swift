@@ -1,5 +1,6 @@
 public import APIMachinery
 public import Admission
+package import Archive
 public import Controllers
 package import Documents
 package import KubernetesAuthentication
@@ -19,6 +20,8 @@ public struct KubernetesOptions: Sendable {
   public var exposition: @Sendable () -> ByteString = { "" }
   /// Returns the response of `InspectionEndpoint.health`. It must not block.
   package var health: @Sendable () -> Value = { .emptyObject }
+  /// Opens the backup target with its keys, if the member has one.
+  package var archive: @Sendable () throws -> Archive? = { nil }
   package var authorizationWebhook: (options: ReviewWebhookOptions, order: [AuthorizerName])?
   /// Returns whether the member has been asked to stop. It may still serve for a while.
   package var isShuttingDown: @Sendable () -> Bool = { false }

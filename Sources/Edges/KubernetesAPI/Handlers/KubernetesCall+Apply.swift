@@ -5,6 +5,7 @@ internal import KubernetesAuthentication
 internal import KubernetesRuntime
 internal import Manifests
 internal import Primitives
+internal import Recovery
 internal import Requests
 
 extension KubernetesCall {
@@ -15,23 +16,51 @@ extension KubernetesCall {
       throw APIError(405, "MethodNotAllowed", "use POST to apply, and GET to list versions")
     }
     let parsed = try AtomicRequest(query.all)
-    guard ApplyExecutor.shared != nil else {
-      throw .unavailable("no thread can be started")
-    }
-
-    let origin = audit?.origin(of: sender, impersonating: fields.isImpersonating ? requester : nil)
     let apply = ServerApply(
       store: MemberObjectStore(context), user: requester,
-      audit: ApplyAudit(origin, isDryRun: parsed.options.isDryRun, logsReads: true, in: context),
-      check: check, authorizer: authorizer)
-    responder.onCancel = { [store = apply.store] in store.abort(with: .requestTimeout) }
+      audit: objectAudit(isDryRun: parsed.options.isDryRun), check: check, authorizer: authorizer)
+    try enqueue(on: apply.store) { () async throws(APIError) in
+      try await self.execute(parsed, apply)
+    }
+  }
+
+  /// Serves `InspectionEndpoint.recover`, once the request is authorized.
+  func serveRecovery() throws(APIError) {
+    guard request.method == "POST" else {
+      throw APIError(405, "MethodNotAllowed", "only POST is supported")
+    }
+    guard request.body.count <= KubernetesLimits.recoveryRequestBytes,
+      let body = try? Value(json: request.body)
+    else {
+      throw .badRequest(
+        "the body must be JSON of at most \(KubernetesLimits.recoveryRequestBytes) bytes")
+    }
+    let parsed = try RecoveryRequest(body)
+    let recovery = ServerRecovery(
+      store: MemberObjectStore(context), audit: objectAudit(isDryRun: false))
+    try enqueue(on: recovery.store) { () async throws(APIError) in
+      self.respond(200, try await recovery.run(parsed).value.json)
+    }
+  }
+
+  private func objectAudit(isDryRun: Bool) -> ApplyAudit? {
+    let origin = audit?.origin(of: sender, impersonating: fields.isImpersonating ? requester : nil)
+    return ApplyAudit(origin, isDryRun: isDryRun, logsReads: true, in: context)
+  }
+
+  /// Runs `body` on an apply thread when it is the user's turn.
+  private func enqueue(
+    on store: MemberObjectStore, _ body: @escaping @Sendable () async throws(APIError) -> Void
+  ) throws(APIError) {
+    guard ApplyExecutor.shared != nil else { throw .unavailable("no thread can be started") }
+    responder.onCancel = { store.abort(with: .requestTimeout) }
     // The barrier also verifies the credentials against the revocations of other members.
     afterReadBarrier { [self] in
       let isQueued = context.applies.submit(bytes: request.body.count, of: sender.name) { done in
         ApplyExecutor.submit {
           defer { done() }
           self.webhookAuthorizer?.allowBlocking()
-          do throws(APIError) { try await self.execute(parsed, apply) } catch { self.reject(error) }
+          do throws(APIError) { try await body() } catch { self.reject(error) }
         }
       }
       if !isQueued { reject(.tooManyRequests) }

@@ -7,12 +7,14 @@ internal import Member
 internal import ObjectClient
 internal import ObjectPrinting
 internal import Primitives
+internal import Recovery
 internal import Requests
 internal import Serialization
 
 extension Inspection {
   /// Returns the timeline; with `at`, a list as it was; with `name`, an object's versions; and with
-  /// `revision` too, one change. The values of Secrets are always masked.
+  /// `revision` too, one change. With `complete`, lists and versions have whole objects. The values
+  /// of Secrets are always masked.
   func history() throws(APIError) -> Value {
     let name = query["name"] ?? ""
     if name.isEmpty, query["at"] == nil { return try timeline() }
@@ -24,6 +26,7 @@ extension Inspection {
     }
     try authorize("get", type, in: namespace, name: name)
     let key = type.key(namespace: namespace, name: name)
+    if isComplete { return try completeVersions(of: key, type) }
     guard let revision = try revision("revision") else { return try versions(of: key) }
 
     let after = try record(key, at: revision)
@@ -78,26 +81,71 @@ extension Inspection {
     return .object(["items": .array(items)])
   }
 
-  private func pastList(_ type: ResourceType) throws(APIError) -> Value {
-    try authorize("list", type, in: namespace)
-    guard let time = Timestamp(query["at"] ?? "") else {
-      throw .badRequest("at must be an RFC 3339 time")
+  private var isComplete: Bool { query.flag("complete") == true }
+
+  /// The revision that `at` selects, or else the newest.
+  private func selectedRevision() throws(APIError) -> Revision {
+    guard let at = query["at"] else { return context.member.store.completeRevision }
+    guard let revision = try context.member.revision(at: PastMoment(at)) else {
+      throw APIError(410, "Expired", "the store's history does not reach back that far")
     }
-    let nanoseconds = Int64(
-      clamping: Int128(time.seconds) * 1_000_000_000 + Int128(time.nanoseconds))
-    guard let revision = context.member.revision(at: WallTime(nanoseconds: nanoseconds)),
-      revision >= context.member.store.compactedRevision
-    else { throw APIError(410, "Expired", "the store's history does not reach back that far") }
-    guard let keys = remainingKeys(of: type) else { return .object(["items": .array([])]) }
+    return revision
+  }
+
+  /// Returns an object's versions, oldest first, across its deletions.
+  private func completeVersions(of key: Bytes, _ type: ResourceType) throws(APIError) -> Value {
+    let (last, compacted) = (try selectedRevision(), context.member.store.compactedRevision)
+    var (items, bytes) = ([Value](), 0)
+    func add(_ record: Record) throws(APIError) {
+      var item = stamp(record.revision.main)
+      if !record.isTombstone {
+        let stored = StoredRecord(try context.store.decrypted(record))
+        guard let object = StoredObject(stored, type: type)?.stored.object else {
+          throw .internalError("revision \(record.revision.main) cannot be decoded")
+        }
+        item = item.with("object", ObjectChange.masked(object, type))
+          .with("version", .integer(record.version)).with(
+            "bytes", .integer(Int64(stored.value.count)))
+        bytes += stored.value.count
+      }
+      items.append(item)
+    }
+
+    let resumed = try revision("continue")
+    if resumed == nil, compacted != .zero, let base = try record(key, at: compacted) {
+      try add(base)
+    }
+    var next = resumed ?? compacted.next
+    while next <= last {
+      let slice = try context.member.changes(from: next, through: last)
+      for event in slice.events where event.record.key == key { try add(event.record) }
+      next = max(next, slice.through).next
+      if !hasTimeLeft || bytes > KubernetesLimits.inspectionBytes { break }
+    }
+    return Value.object(["compactedRevision": .integer(compacted.rawValue), "items": .array(items)])
+      .withMetadata { $0["continue"] = next <= last ? .string("\(next)") : nil }
+  }
+
+  private func pastList(_ type: ResourceType) throws(APIError) -> Value {
+    let name = query["object"] ?? ""
+    try authorize(name.isEmpty ? "list" : "get", type, in: namespace, name: name)
+    guard name.isEmpty || type.isNamespaced == (namespace != nil) && !name.contains("/") else {
+      throw .badRequest("namespace and object do not identify one of the \(type.plural)")
+    }
+    let revision = try selectedRevision()
+    let single = name.isEmpty ? nil : KeyRange(type.key(namespace: namespace, name: name))
+    guard let keys = single ?? remainingKeys(of: type) else {
+      return .object(["items": .array([])])
+    }
 
     var page = RangeOperation(keys)
     (page.revision, page.limit) = (revision, Int64(KubernetesLimits.inspectionItems))
     let found = try context.store.range(page)
     let items = found.records.compactMap { StoredObject(.init($0), type: type)?.stored.object }
+      .map { isComplete ? ObjectChange.masked($0, type) : ObjectChange.redacted($0, type) }
     let next =
       found.more
       ? found.records.last.map { Value.string(ByteString(Base64.encoded($0.key + [0]))) } : nil
-    return Value.object(["items": .array(items.map { ObjectChange.redacted($0, type) })])
-      .withMetadata { $0["continue"] = next }
+    return Value.object(["items": .array(items)]).withMetadata { $0["continue"] = next }
   }
 }

@@ -9,6 +9,7 @@ extension KubernetesCall {
   /// Serves history, search and health on a reader thread.
   func serve(_ endpoint: InspectionEndpoint) throws(APIError) {
     try authorize(endpoint.attributes(namespace: query["namespace"] ?? ""))
+    if endpoint == .recover { return try serveRecovery() }
     let check = try authorizeEachObject()
     guard request.method == "GET" else {
       throw APIError(405, "MethodNotAllowed", "only GET is supported")

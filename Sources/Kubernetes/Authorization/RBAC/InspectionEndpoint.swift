@@ -1,10 +1,11 @@
 package import Primitives
 
-/// The read-only routes of the Kubernetes API that show what only this store knows.
+/// The routes of the Kubernetes API that use what only this store knows.
 package enum InspectionEndpoint: ByteString, Sendable {
   case history = "/apis/keelson.dev/v1/history"
   case search = "/apis/keelson.dev/v1/search"
   case health = "/apis/keelson.dev/v1/health"
+  case recover = "/apis/keelson.dev/v1/recover"
 
   /// Returns the right that the route needs, besides those to read the objects in its response.
   package func attributes(namespace: ByteString) -> AuthorizationAttributes {
@@ -12,6 +13,8 @@ package enum InspectionEndpoint: ByteString, Sendable {
     // Not `get`, which several default roles have on all resources.
     case .history:
       AuthorizationAttributes("read", "history", apiGroup: "keelson.dev", namespace: namespace)
+    // It skips admission, so the administrator of a namespace must not have it.
+    case .recover: AuthorizationAttributes("recover", "history", apiGroup: "keelson.dev")
     case .search: AuthorizationAttributes("get", path: "/apis")
     case .health: AuthorizationAttributes("get", "health", apiGroup: "keelson.dev")
     }

@@ -59,6 +59,11 @@ extension FlagDefinition {
       "Extra subject alternative names (DNS names or IP addresses) for the serving certificate"
         + " of the Kubernetes API."),
     works(
+      "kube-cluster-name", .text, "", .member,
+      "The name of the cluster, the context and the user in admin.kubeconfig, so that several"
+        + " stores fit into one KUBECONFIG. Without it, they are keelson, keelson and kubernetes-admin."
+    ),
+    works(
       "kube-controllers", .list, "*", .member,
       "Kubernetes controllers to run on the leader. *,-garbagecollector runs all but that one."),
     works(

@@ -47,6 +47,15 @@ struct ListenerGroup: Sendable {
   var isSecure: Bool { urls.contains { $0.isSecure } }
   var isPlain: Bool { urls.contains { !$0.isSecure } }
 
+  /// Opens the listener. An error names the flag that has its URLs.
+  func bind(_ server: HTTPServer, _ configuration: ServerConfiguration, flag: String) async throws
+    -> ListenAddress
+  {
+    do { return try await server.bind(to: address, configuration: configuration) } catch {
+      throw error.code == .bind ? FlagError(description: "--\(flag): \(error)") : error
+    }
+  }
+
   /// Groups URLs by address. Specific addresses come before wildcard addresses, because binding only works in that
   /// order.
   static func all(_ urls: [ListenURL]) -> [ListenerGroup] {

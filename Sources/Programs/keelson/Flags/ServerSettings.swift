@@ -45,6 +45,7 @@ struct ServerSettings: Sendable {
   var audit: AuditFlags?
   /// Extra SANs for the serving certificate of the Kubernetes API, besides the hosts of `kubernetesURLs`.
   var kubernetesNames: [String] = []
+  var kubernetesClusterName: String?
   /// The TLS versions and cipher suites of all listeners, without any files.
   var tlsOptions = TLSConfiguration.server(certificateFile: "", privateKeyFile: "")
   var tls: TLSConfiguration?
@@ -283,6 +284,7 @@ struct ServerSettings: Sendable {
         ByteString(values.list("kube-controllers").joined(separator: ",")))
     } catch { throw FlagError(description: "--kube-controllers: \(error.message)") }
     kubernetesNames = values.list("kube-cert-sans")
+    kubernetesClusterName = [values.text("kube-cluster-name")].first { !$0.isEmpty }
     kubernetesAccess = try KubernetesAccessFlags(values)
     kubernetes = try KubernetesOptions(values)
     manifests = try ManifestFolder(values)

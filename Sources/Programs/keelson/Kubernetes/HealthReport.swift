@@ -15,7 +15,7 @@ internal import Synchronization
 final class HealthReport: Sendable {
   private let member: Member
   private let health: MemberHealth
-  private let job: ArchiveJob?
+  let job: ArchiveJob?
   /// `due` is nil while a listing runs.
   private let listing = Mutex<(result: Value, due: ContinuousClock.Instant?)>((.emptyObject, .now))
 

@@ -14,6 +14,8 @@ struct KubernetesFiles: Sendable {
   var hasOwnCA = false
   /// The certificate that is served in place of the one in the folder, if any.
   var serving: ServingCertificate?
+  /// The name of the kubeconfig's cluster, context and user, if not the default ones.
+  var clusterName: ByteString?
   /// Receives each new certificate, in PEM. Returns false if it must not be handed out, because it could not be audited.
   var onIssue: @Sendable (Bytes) -> Bool = { _ in true }
 
@@ -137,23 +139,16 @@ struct KubernetesFiles: Sendable {
   private func isAdministratorGood(
     _ authority: ClusterCA, _ least: Int64, url: String
   ) -> Bool {
-    let lines = String(decoding: stored("admin.kubeconfig") ?? [], as: UTF8.self)
-      .split(separator: "\n").map { $0.drop { $0 == " " } }
-    func data(_ label: String) -> Bytes? {
-      lines.first { $0.hasPrefix(label) }.flatMap {
-        Base64.decoded("\($0.dropFirst(label.count))")
-      }
-    }
-    guard lines.contains("server: \(url)"), lines.contains("token: \(authority.token)"),
-      lines.contains("certificate-authority-data: \(Base64.encoded(authority.bundle.published))"),
-      serverName(for: url).map({ name in
-        lines.contains { $0.hasPrefix("tls-server-name: ") && $0.contains(name) }
-      }) ?? true,
-      let certificate = data("client-certificate-data: "),
-      let key = data("client-key-data: "), key == traditionalForm(ofKey: key)
+    guard
+      let file = Kubeconfig(
+        stored("admin.kubeconfig") ?? [], user: StoredCA.administrator, name: clusterName),
+      file.server == ByteString(url), file.token == ByteString(authority.token),
+      file.caCertificate == authority.bundle.published,
+      serverName(for: url).map({ file.serverName == ByteString($0) }) ?? true,
+      file.privateKey == traditionalForm(ofKey: file.privateKey)
     else { return false }
     return isGood(
-      certificate, by: authority.bundle.clientSigner, least,
+      file.certificate, by: authority.bundle.clientSigner, least,
       earliest: authority.administratorNotBefore)
   }
 
@@ -172,7 +167,9 @@ struct KubernetesFiles: Sendable {
       certificate: client.certificate, privateKey: client.privateKey,
       token: ByteString(authority.token))
     file.serverName = serverName(for: url).map(ByteString.init)
-    try write(Bytes(file.text.utf8), "admin.kubeconfig", mode: 0o600)
+    file.name = clusterName
+    let text = file.text(updating: stored("admin.kubeconfig") ?? [])
+    try write(Bytes(text.utf8), "admin.kubeconfig", mode: 0o600)
   }
 
   private func serverName(for url: String) -> String? {

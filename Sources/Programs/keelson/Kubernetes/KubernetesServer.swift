@@ -1,22 +1,23 @@
 internal import Admission
+internal import Authorization
+internal import Certificates
+internal import Controllers
+internal import Encryption
+internal import EtcdAPI
+internal import Glibc
+internal import HTTPTransport
+internal import Jobs
+internal import KubernetesAPI
 internal import KubernetesAuthentication
 internal import KubernetesCaches
 internal import KubernetesKeyAccess
 internal import KubernetesMetrics
 internal import KubernetesRuntime
-internal import Proxy
-internal import Registry
-internal import Encryption
-internal import Authorization
-internal import Certificates
-internal import Controllers
-internal import EtcdAPI
-internal import Glibc
-internal import HTTPTransport
-internal import KubernetesAPI
 internal import Logging
 internal import Member
 internal import Primitives
+internal import Proxy
+internal import Registry
 internal import ReplicaCore
 internal import Synchronization
 internal import Telemetry
@@ -78,6 +79,7 @@ final class KubernetesServer: Sendable {
     options.admission.assumesDefaultAccount = controllers.createsDefaultAccounts
     options.exposition = { ByteString(registry.exposition()) }
     if let report { options.health = { report.value } }
+    options.archive = { try report?.job?.readableArchive() }
     self.options = options
     manifests = settings.manifests
     advertisedAddress = settings.advertisedAddress
@@ -89,7 +91,7 @@ final class KubernetesServer: Sendable {
     urls = settings.kubernetesURLs
     files = KubernetesFiles(
       folder: settings.member.dataDirectory + "/kube", hasOwnCA: keys.ownCA != nil,
-      serving: keys.serving
+      serving: keys.serving, clusterName: settings.kubernetesClusterName.map(ByteString.init)
     ) { auditLog?.recordCertificate($0) ?? true }
     names =
       urls.compactMap(\.host) + settings.kubernetesNames
@@ -113,7 +115,11 @@ final class KubernetesServer: Sendable {
   func open(
     _ member: Member, on server: HTTPServer, completion: @escaping @Sendable () -> Void
   ) async {
-    if urls.isEmpty { return completion() }
+    if urls.isEmpty {
+      logger.info(
+        "the Kubernetes API is off", metadata: ["try": "--listen-kube-urls https://127.0.0.1:6443"])
+      return completion()
+    }
     let source = ClusterCASource(
       member: member, keys: keys,
       provided: ProvidedCertificates(
@@ -250,7 +256,7 @@ final class KubernetesServer: Sendable {
     if manifests != nil { ManifestSync.delayReadiness(of: new) }
     var configuration = ServerConfiguration()
     configuration.http = new
-    configuration.tls = tls
+    (configuration.tls, configuration.explainsTLSToPlainText) = (tls, true)
     let times = TLSFileTimes(tls)
     configuration.tlsGeneration = { times.generation }
     configuration.maxBodyBytes = KubernetesLimits.objectBodyBytes
@@ -267,7 +273,7 @@ final class KubernetesServer: Sendable {
     // Test harnesses take the first response for readiness, so the default objects must exist by then.
     if standalone != nil { try await startControllers(of: new, authority) }
     for point in ListenerGroup.all(urls) {
-      let bound = try await server.bind(to: point.address, configuration: configuration)
+      let bound = try await point.bind(server, configuration, flag: "listen-kube-urls")
       logger.info(
         "serving the Kubernetes API",
         metadata: [

@@ -1,8 +1,9 @@
 internal import Archive
 internal import ArgumentParser
-internal import Environment
 internal import KeelsonClient
+internal import ObjectClient
 internal import Primitives
+internal import Recovery
 internal import S3
 
 /// The flags that select a backup target.
@@ -88,19 +89,11 @@ struct RestorePointOptions: ParsableArguments {
     }
     if toRevision ?? 1 < 1 { throw Failure.badArguments("--to-revision must be positive") }
     let point = RestorePoint(
-      toRevision.map { Revision($0) }, try toTime.map { try PastTime($0, flag: "--to-time") })
+      try toRevision.map { .revision(Revision($0)) }
+        ?? toTime.map { try PastMoment(at: $0, flag: "--to-time") })
     let opened = try archive.open()
     defer { opened.warnOfClock() }
     return (opened, try opened.plan(to: point, in: archive.timelineID(), from: backup))
-  }
-}
-
-extension RestorePoint {
-  init(_ revision: Revision?, _ time: PastTime?) {
-    self =
-      revision.map(Self.revision) ?? time.map {
-        .time(WallTime(nanoseconds: $0.time.saturatingNanoseconds))
-      } ?? .latest
   }
 }
 

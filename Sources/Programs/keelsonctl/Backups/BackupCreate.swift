@@ -2,6 +2,7 @@ internal import Archive
 internal import ArgumentParser
 internal import Environment
 internal import KeelsonClient
+internal import LinuxEnvironment
 internal import Primitives
 internal import SnapshotFile
 
@@ -48,7 +49,7 @@ struct BackupCreate: AsyncParsableCommand {
     let file = try BackupFile("keelson-backup", in: Session.environment["TMPDIR"] ?? "/tmp")
     for try await chunk in session.client.snapshot() { try file.write(chunk.bytes) }
     try file.finish()
-    let time = WallTime(nanoseconds: PastTime.now.saturatingNanoseconds)
+    let time = LinuxClock().wallTime()
     guard try await ArchiveOptions.timeline(of: session.client) == timeline else {
       throw Failure(.error, "the store was restored during the download; try again")
     }

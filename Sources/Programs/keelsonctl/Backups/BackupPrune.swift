@@ -2,6 +2,7 @@ internal import Archive
 internal import ArgumentParser
 internal import Environment
 internal import Jobs
+internal import LinuxEnvironment
 internal import Primitives
 
 struct BackupPrune: AsyncParsableCommand {
@@ -105,7 +106,7 @@ struct BackupPrune: AsyncParsableCommand {
     try opened.delete(plan)
     if policy != nil {
       try opened.deleteAbandoned(
-        in: catalog, now: WallTime(nanoseconds: PastTime.now.saturatingNanoseconds))
+        in: catalog, now: LinuxClock().wallTime())
     }
     let rest = try opened.catalog(of: catalog.timeline, previous: catalog)
     guard plan.backupIDs.allSatisfy({ rest.backupObjects[$0 + ".data"] == nil }),

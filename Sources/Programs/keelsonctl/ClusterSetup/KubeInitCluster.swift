@@ -9,6 +9,7 @@ internal import KeelsonClient
 internal import Primitives
 internal import Processes
 internal import Serialization
+internal import SourceClients
 internal import URLs
 
 struct KubeInitCluster: AsyncParsableCommand {
@@ -57,7 +58,7 @@ struct KubeInitCluster: AsyncParsableCommand {
     if let podNetworkCidr, ranges.contains(where: { IPRange(ByteString($0)) == nil }) {
       throw Failure.badArguments("--pod-network-cidr is \"\(podNetworkCidr)\"; a CIDR is expected")
     }
-    let store = try encryption.store(Session(global).client)
+    let store = try await KeelsonStore(global, encryption.keys(), for: .unconfirmed)
     let issuer = try await signing.issuer(in: store)
     let url = try await serverURL(in: store)
     // Kubelets verify their clients with this bundle too, so it omits the roots above the members' CA.

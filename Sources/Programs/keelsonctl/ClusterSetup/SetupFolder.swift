@@ -22,7 +22,7 @@ struct SetupFolder {
       defer { unsafe free(current) }
       path = unsafe String(cString: current) + "/" + given
     }
-    guard path.allSatisfy({ $0.isLetter || $0.isNumber || "/._-+@".contains($0) }) else {
+    guard Self.fitsUnit(path) else {
       throw Failure.badArguments("--out: \(path) has characters that are special in a systemd unit")
     }
     self.path = "/" + path.split(separator: "/").joined(separator: "/")
@@ -90,6 +90,21 @@ struct SetupFolder {
     }
   }
 
+  private static func fitsUnit(_ path: String) -> Bool {
+    path.allSatisfy { $0.isLetter || $0.isNumber || "/._-+@".contains($0) }
+  }
+
+  /// Returns a program's absolute path, because systemd does not search the user's PATH.
+  private static func program(_ name: String) -> String {
+    let paths = (Session.environment["PATH"] ?? "").split(separator: ":").map { "\($0)/\(name)" }
+    let found = paths.first {
+      $0.hasPrefix("/") && fitsUnit($0) && (unsafe Glibc.access($0, X_OK) == 0)
+    }
+    if let found { return found }
+    Output.writeError("Warning: \(name) is not in PATH; install it as /usr/local/bin/\(name)\n")
+    return "/usr/local/bin/\(name)"
+  }
+
   private func unit(_ name: String) -> String {
     """
     [Unit]
@@ -101,7 +116,7 @@ struct SetupFolder {
     [Service]
     Type=exec
     EnvironmentFile=\(path)/\(name).env
-    ExecStart=\(name) $FLAGS
+    ExecStart=\(Self.program(name)) $FLAGS
     # It exits when it loses its Lease.
     Restart=always
     RestartSec=2

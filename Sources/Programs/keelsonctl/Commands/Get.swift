@@ -151,7 +151,11 @@ struct Get: AsyncParsableCommand {
     }
     let style: CommandResult.RangeStyle = printValueOnly ? .valuesOnly : .keysAndValues
     guard stream else {
-      try session.print(.range(try await session.client.range(request).message, style))
+      let response = try await session.client.range(request)
+      try session.print(.range(response.message, style))
+      if response.count == 0, let hint = KubectlHint.text(forMissingKey: arguments.words) {
+        Output.writeError("Note: \(hint)\n")
+      }
       return
     }
     // The simple format can print chunks as they arrive. Every other format is one document, so the chunks are merged

@@ -6,6 +6,7 @@ internal import KubernetesConnection
 internal import ObjectPrinting
 internal import Primitives
 internal import Requests
+internal import SourceClients
 internal import URLs
 
 /// The data of the console's views. It is no proxy: the page can reach only these few reads, and
@@ -54,7 +55,7 @@ struct ConsoleAPI: Sendable {
       throw Failure.badArguments("the namespace \(complaint)")
     }
 
-    let target = ReviewTarget(client)
+    let target = try await ReviewTarget(APISource(client))
     switch path {
     case "/api/session": return try await session()
     case "/api/history": return try await forward(to: .history)

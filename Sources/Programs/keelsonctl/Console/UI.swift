@@ -12,7 +12,7 @@ struct UI: AsyncParsableCommand {
     usage: "keelsonctl ui [options]",
     discussion: """
       The console listens on 127.0.0.1, and has the rights of the kubeconfig's user. Without \
-      --kubeconfig, it takes the first file in KUBECONFIG, or ~/.kube/config. Keep the printed URL \
+      --kubeconfig, it takes the files in KUBECONFIG, or ~/.kube/config. Keep the printed URL \
       to yourself: its token gives these rights. The links in the console have no token.
 
       Example:
@@ -27,15 +27,12 @@ struct UI: AsyncParsableCommand {
   @OptionGroup var kube: KubeconfigOptions
 
   func run() async throws {
-    let environment = Session.environment
-    let listed = environment["KUBECONFIG"]?.split(separator: ":").first.map(String.init)
-    let path = kube.kubeconfig ?? listed ?? "\(environment["HOME"] ?? "")/.kube/config"
-    let access = try KubernetesAccess(kubeconfig: path, context: kube.context)
-    let api = ConsoleAPI(client: APIClient(access, timeoutSeconds: 20))
+    let api = ConsoleAPI(client: try kube.connect(timeoutSeconds: 20))
     // This also runs a credential plugin while the user still looks at the terminal.
     let (status, response) = try await api.session()
     guard status < 300 else {
-      throw Failure(.error, "\(path): \(response.string("message")) (status \(status))")
+      throw Failure(
+        .error, "\(api.client.server): \(response.string("message")) (status \(status))")
     }
 
     let token = StoredCA.makeToken { SystemRandomNumberGenerator.number }

@@ -2,9 +2,10 @@ internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
 internal import Glibc
-internal import KubernetesConnection
 internal import Manifests
+internal import ObjectClient
 internal import ObjectPrinting
+internal import ObjectSources
 internal import Primitives
 internal import Serialization
 
@@ -49,71 +50,80 @@ struct Export: AsyncParsableCommand {
   @Argument(help: "The kinds (default: every kind).", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
-  @OptionGroup var kubernetes: KubeconfigOptions
-  @OptionGroup var encryption: EncryptionOptions
+  @OptionGroup var source: SourceOptions
+  @OptionGroup var manifests: ManifestOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
     guard let output else { throw Failure.badArguments("export command needs a folder: -o") }
     try scope.check()
-    do {
-      let labels = try selector.map { try LabelSelector(ByteString($0)) }
-      let client = try kubernetes.client()
-      let namespace = scope.allNamespaces ? nil : scope.namespace ?? client?.namespace ?? "default"
-      let source: any ExportSource
-      if let client {
-        source = try await APIExportSource(client)
-      } else {
-        source = try await StoreExportSource(encryption.store(Session(global).client))
+    let labels: LabelSelector?
+    do throws(SelectionError) {
+      labels = try selector.map { text throws(SelectionError) in try LabelSelector(ByteString(text))
       }
-      try await export(from: source, in: namespace, matching: labels, to: output)
-    } catch let error as SelectionError {
-      throw Failure.badArguments(String(error.message))
-    } catch let failure as StoreFailure {
-      throw Failure(.error, failure.message)
+    } catch { throw Failure.badArguments(String(error.message)) }
+    let source = try await source.open(global, or: manifests, in: scope.namespace)
+    if includeSecrets, source.traits.masksSecrets {
+      throw Failure.badArguments(
+        "the history of the Kubernetes API masks Secrets: give --snapshot or --target")
     }
-  }
 
-  private func export(
-    from source: any ExportSource, in namespace: String?, matching labels: LabelSelector?,
-    to path: String
-  ) async throws {
-    var (source, report) = (source, ExportReport())
-    let types = try types(in: source, &report)
-    let folder = try ExportFolder(path)
+    var report = ExportReport()
+    let types = try types(in: await source.kinds(), &report)
+    let folder = try ExportFolder(output)
     defer { folder.cleanUp() }
-
     for type in types {
-      let refusal = try await source.list(
-        type, in: type.isNamespaced ? namespace.map(ByteString.init) : nil
-      ) { item in
-        let location = ExportFolder.location(
-          of: String(item.name), in: String(item.namespace), type)
-        if isExcluded(location) { return }
-        let title = type.title(of: item.name) + (type.isNamespaced ? " in \(item.namespace)" : "")
-        switch item.object {
-        case .failure(let failure): report.fail("\(title): \(failure.message)")
-        case .success(let object) where labels?.matches(object) == false: break
-        case .success(let object):
-          guard let manifest = ManifestExport.manifest(of: object, type: type) else {
-            return report.leaveOut(
-              String(title),
-              as: ManifestExport.omission(of: object, type: type).map(String.init) ?? "")
-          }
-          try folder.write(
-            String(ManifestExport.header + manifest.yaml), to: location, isSecret: type == .secrets)
-          report.count += 1
+      do {
+        try await source.forEach(scope.selection(of: type, in: source)) {
+          try export($0, matching: labels, to: folder, &report)
         }
-      }
-      if let refusal { report.fail("\(type.qualifiedName): \(refusal)") }
+      } catch let refusal as SourceFailure { report.fail("\(type.qualifiedName): \(refusal)") }
     }
 
     try report.checkComplete()
     try folder.publish()
-    report.print(for: path)
+    report.print(for: output)
   }
 
-  private func types(in source: any ExportSource, _ report: inout ExportReport) throws(Failure)
+  private func export(
+    _ found: StoredObject, matching labels: LabelSelector?, to folder: ExportFolder,
+    _ report: inout ExportReport
+  ) throws {
+    let type = found.type
+    let location = ExportFolder.location(
+      of: String(found.name), in: String(found.namespace ?? ""), type)
+    if isExcluded(location) { return }
+    let title = String(found.title) + (found.namespace.map { " in \($0)" } ?? "")
+    let object: Value
+    do { object = try Self.content(of: found) } catch {
+      return report.fail("\(title): \(error.message)")
+    }
+    if labels?.matches(object) == false { return }
+    guard let manifest = ManifestExport.manifest(of: object, type: type) else {
+      let reason = ManifestExport.omission(of: object, type: type)
+      return report.leaveOut(title, as: reason.map(String.init) ?? "")
+    }
+    try folder.write(
+      String(ManifestExport.header + manifest.yaml), to: location, isSecret: type == .secrets)
+    report.count += 1
+  }
+
+  /// Returns an object in a version that is served, so that its manifest can be applied.
+  private static func content(of found: StoredObject) throws(Failure) -> Value {
+    guard let object = found.stored.object else {
+      throw Failure(.error, "it is \(found.stored.problem)")
+    }
+    if let issue = found.stored.issues.first { throw Failure(.error, "\(issue)") }
+    let type = found.type
+    let version = ResourceTable.groupAndVersion(object.string("apiVersion")).version
+    guard type.isCustom, !type.isServed(version) else { return object }
+    guard type.conversion == nil else {
+      throw Failure(.error, "its version needs a conversion webhook: use --kubeconfig")
+    }
+    return object.with("apiVersion", .string(type.apiVersion(type.versions[0])))
+  }
+
+  private func types(in source: SourceKinds, _ report: inout ExportReport) throws(Failure)
     -> [ResourceType]
   {
     var types = source.table.types.filter { $0.isNamespaced || scope.allNamespaces }

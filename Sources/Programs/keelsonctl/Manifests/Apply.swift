@@ -51,8 +51,7 @@ struct Apply: AsyncParsableCommand {
   @Argument(help: .hidden)
   var words: [String] = []
 
-  @OptionGroup var kube: KubeconfigOptions
-  @OptionGroup var encryption: EncryptionOptions
+  @OptionGroup var server: ServerOptions
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
@@ -69,7 +68,8 @@ struct Apply: AsyncParsableCommand {
 
     let files = try input.files(for: "apply")
     let suffix = dryRun ? " (dry run)" : ""
-    let (summary, version) = try await ApplyTarget(kube, encryption, global).apply(
+    let target = try await server.open(global.connection, for: dryRun ? nil : .unconfirmed)
+    let (summary, version) = try await target.apply(
       files, query, concurrency: concurrency, report: ApplyReport(suffix: suffix, files: files))
     if isAtomic { try summary.checkAtomic() }
     Output.write("\(summary.text)\(version.map { "; version \($0)" } ?? "")\(suffix)\n")

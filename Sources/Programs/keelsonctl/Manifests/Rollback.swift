@@ -45,8 +45,7 @@ struct Rollback: AsyncParsableCommand {
   @Flag(help: "Also prune Namespaces and CRDs that hold other objects, with those objects.")
   var pruneContents = false
 
-  @OptionGroup var kube: KubeconfigOptions
-  @OptionGroup var encryption: EncryptionOptions
+  @OptionGroup var server: ServerOptions
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
@@ -54,7 +53,8 @@ struct Rollback: AsyncParsableCommand {
     if let to, Int64(to) == nil { throw Failure.badArguments("--to must be a number") }
     var query = ["applySet": applyset, "pruneContents": "\(pruneContents)"]
     query["namespace"] = namespace
-    let target = try ApplyTarget(kube, encryption, global)
+    let target = try await server.open(
+      global.connection, for: list || dryRun ? nil : yes ? .confirmed : .unconfirmed)
     let versions = try await target.versions(query)
     guard let current = versions.last?.number else {
       throw Failure(

@@ -48,7 +48,7 @@ struct Validate: AsyncParsableCommand {
     guard let format = ValidationFormat(rawValue: ByteString(output)) else {
       throw Failure.badArguments("--output must be text, json, junit, sarif or github")
     }
-    var options = try ApplyTarget.request(input.query()).options
+    var options = try AtomicRequest(flags: input.query()).options
     options.ignoresMissingSchemas = ignoreMissingSchemas
     let files = try input.files(for: "validate", and: paths)
     let validation = ManifestValidation(

@@ -1,9 +1,10 @@
-internal import KeelsonClient
-internal import ObjectPrinting
-internal import Serialization
-internal import Primitives
 internal import ArgumentParser
 internal import Encryption
+internal import KeelsonClient
+internal import ObjectPrinting
+internal import Primitives
+internal import Serialization
+internal import SourceClients
 
 /// The flags of the commands that read or write objects or the cluster's own keys.
 struct EncryptionOptions: ParsableArguments {
@@ -46,16 +47,25 @@ struct EncryptionOptions: ParsableArguments {
   }
 }
 
-extension EncryptionKeys {
-  /// Returns a value in clear text. One that cannot be decrypted stays as it is, and commands show it as encrypted.
-  func readable(_ value: Bytes, at key: Bytes) -> Bytes {
-    Self.isEncrypted(value.span) ? (try? decrypt(value, at: key))?.value ?? value : value
-  }
-
-  /// Returns a stored record in clear text, with its key under `/registry/`.
-  func readable(_ record: StoredRecord) -> StoredRecord {
-    StoredRecord(
-      key: prefix.canonical(record.key), value: readable(record.value, at: record.key),
-      modRevision: record.modRevision)
+extension KeelsonStore {
+  /// Reads and decodes the value of a key, and returns it with its mod revision; nil if the key does not exist.
+  func content<Content>(
+    at key: Bytes, _ read: (Bytes) -> Content?
+  ) async throws(Failure) -> (value: Content, revision: Revision)? {
+    let found = try await mappingFailure { () async throws(StoreFailure) in
+      try await record(key, revision: .zero)
+    }
+    guard let found else { return nil }
+    do throws(EncryptionError) {
+      if EncryptionKeys.isEncrypted(found.value.span) {
+        _ = try keys.decrypt(found.value, at: stored(key))
+      }
+    } catch { throw Failure(.error, "\(String(decoding: key, as: UTF8.self)): \(error)") }
+    guard let value = read(found.value) else {
+      throw Failure(
+        .error,
+        "the value of \(String(decoding: key, as: UTF8.self)) is damaged: restore it from a backup")
+    }
+    return (value, found.modRevision)
   }
 }

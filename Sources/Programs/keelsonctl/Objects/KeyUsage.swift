@@ -1,10 +1,12 @@
 internal import Archive
 internal import Encryption
 internal import KeelsonClient
+internal import ObjectClient
 internal import ObjectPrinting
 internal import Primitives
+internal import Recovery
 internal import Serialization
-internal import SnapshotFile
+internal import SourceClients
 
 /// Finds where values still have another key than the current one: in the store, its history, and backups.
 struct KeyUsage {
@@ -38,8 +40,10 @@ struct KeyUsage {
 
   mutating func addStore(_ client: StoreClient) async throws {
     var newest: [Bytes: ByteString] = [:]
-    try await StoreHistoryStates(client: client).forEachVersion(of: Self.prefixes(of: keys)) {
-      record in
+    _ = try await EtcdHistory(KeelsonStore(client, .none)).forEachVersion(
+      of: Self.prefixes(of: keys)
+    ) {
+      let record = $0.record
       if let name = newest[record.key] {
         let end = max(uses[name]?.historyEnd ?? .zero, record.modRevision)
         uses[name, default: Uses()].historyEnd = end
@@ -56,25 +60,20 @@ struct KeyUsage {
       unread += (catalog.damaged.map(\.id) + catalog.badSegments.map(\.fileName)).map(
         ByteString.init)
       for (index, backup) in catalog.backups.enumerated() {
-        let states = BackupStates(catalog.interval(from: index), in: archive)
+        let states = BackupHistory(catalog.interval(from: index), in: archive)
         try add(states, as: "\(backup.time.text) in timeline \(catalog.timeline)")
       }
     }
   }
 
-  mutating func add(snapshot path: ByteString) throws(Failure) {
-    do {
-      try add(
-        BackupStates(records: try SnapshotReader(FileAccess(path: String(path))).forEachRecord),
-        as: path)
-    } catch {
-      throw Failure(.error, "\(path): \(error)")
-    }
+  mutating func add(snapshot path: ByteString) throws {
+    try add(BackupHistory(snapshot: String(path)), as: path)
   }
 
-  private mutating func add(_ states: BackupStates, as title: ByteString) throws {
+  private mutating func add(_ states: BackupHistory, as title: ByteString) throws {
     var names: Set<ByteString> = []
-    try states.forEachVersion(of: Self.prefixes(of: keys)) { record in
+    _ = try states.forEachVersion(of: Self.prefixes(of: keys)) {
+      let record = $0.record
       if let name = oldKey(of: record) { names.insert(name) }
       // A restored member needs the keys that wrote then, even those of resources without objects.
       if record.key == EncryptionRecord.key, let then = try? EncryptionRecord(record.value) {

@@ -11,14 +11,28 @@ struct Kube: AsyncParsableCommand {
       Example:
         keelsonctl kube get deployments -A
       """,
-    subcommands: [
-      KubeGet.self, KubeDescribe.self, KubeDelete.self, KubeHistory.self, KubeRecover.self,
-      KubeExplain.self,
-      KubeResources.self, KubeDecode.self, KubeEncode.self, KubeUser.self,
-      KubeRevoke.self, KubeRotateTokenKey.self, KubeRotateCA.self, KubeReencrypt.self, KubeCan.self,
-      KubeWhoCan.self, KubeRights.self, KubeCheckAccess.self, KubeSuggestRole.self, KubeUsers.self,
-      KubePreflight.self,
-      KubeInitCluster.self,
+    groupedSubcommands: [
+      CommandGroup(
+        name: "Object",
+        subcommands: [
+          KubeGet.self, KubeDescribe.self, KubeDelete.self, KubeHistory.self, KubeRecover.self,
+          KubeExplain.self, KubeResources.self,
+        ]),
+      CommandGroup(
+        name: "Access review",
+        subcommands: [
+          KubeCan.self, KubeWhoCan.self, KubeRights.self, KubeCheckAccess.self,
+          KubeSuggestRole.self,
+        ]),
+      CommandGroup(
+        name: "Credential",
+        subcommands: [
+          KubeUser.self, KubeUsers.self, KubeRevoke.self, KubeRotateTokenKey.self,
+          KubeRotateCA.self,
+        ]),
+      CommandGroup(
+        name: "Stored value", subcommands: [KubeDecode.self, KubeEncode.self, KubeReencrypt.self]),
+      CommandGroup(name: "Control plane", subcommands: [KubeInitCluster.self, KubePreflight.self]),
     ])
 }
 

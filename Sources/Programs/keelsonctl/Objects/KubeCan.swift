@@ -1,9 +1,9 @@
 internal import APIMachinery
+internal import AccessReview
 internal import ArgumentParser
 internal import Authorization
 internal import ObjectPrinting
 internal import Primitives
-internal import Serialization
 
 struct KubeCan: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -38,8 +38,8 @@ struct KubeCan: AsyncParsableCommand {
   @Argument(help: "A user, a verb, and a resource or a path.")
   var words: [String] = []
 
-  @OptionGroup var encryption: EncryptionOptions
-
+  @OptionGroup var source: SourceOptions
+  @OptionGroup var manifests: ManifestOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
@@ -48,36 +48,22 @@ struct KubeCan: AsyncParsableCommand {
         "kube can command requires a user, a verb, and a resource or a path")
     }
     try scope.check()
-    let session = try Session(global)
-    let store = try encryption.store(session.client)
-    let (request, _, warning) = try await ReviewTarget(store).request(
+    let source = try await source.open(global, or: manifests, in: scope.namespace)
+    let target = try await ReviewTarget(source)
+    let (request, _, warning) = try await target.request(
       words[1], words[2], subresource: subresource ?? "",
-      namespace: scope.allNamespaces ? "" : scope.namespace ?? "default")
+      namespace: scope.namespace(in: source) ?? "")
     if let warning { Output.writeError("Warning: \(TerminalText.printable(warning))\n") }
     let requester = AccessSubject(ByteString(words[0])).user(in: group.map(ByteString.init))
-    let (roles, nodes) = try await mappingFailure { () async throws(StoreFailure) in
-      (
-        try await Self.index(RBACIndex.self, of: store),
-        requester.node == nil ? NodeIndex() : try await Self.index(NodeIndex.self, of: store)
-      )
+    var access = try await ClusterAccess(source)
+    let explanation = try await access.explain(request, by: requester)
+    // What cannot be read may be what allows the request.
+    guard explanation.isAllowed || access.unseen.isEmpty else {
+      throw Failure(
+        .error, TerminalText.printable("cannot read \(access.unseen.joined(separator: "; "))"))
     }
-    let explanation = AccessExplanation(request, by: requester, roles, nodes)
     let lines = explanation.lines.map { TerminalText.printable($0) + "\n" }
     Output.write((explanation.isAllowed ? "yes\n" : "no\n") + lines.joined())
     if !explanation.isAllowed { throw Failure(.error, "") }
-  }
-
-  /// Builds an authorization index, such as that of RBAC, from the store at one revision.
-  private static func index<Index: ObjectIndex>(
-    _: Index.Type, of store: KeelsonStore
-  ) async throws(StoreFailure) -> Index {
-    var index = Index()
-    var revision = Revision.zero
-    for type in Index.types {
-      revision = try await store.forEach(below: type.prefix(), at: revision) {
-        index.update($0.key, $0.value)
-      }
-    }
-    return index
   }
 }

@@ -3,7 +3,9 @@ internal import Documents
 internal import Encryption
 internal import ObjectPrinting
 internal import Primitives
+internal import Recovery
 internal import Serialization
+internal import SourceClients
 
 struct KubeDecode: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -4,8 +4,10 @@ internal import Documents
 internal import Manifests
 internal import ObjectClient
 internal import ObjectPrinting
+internal import ObjectSources
 internal import Primitives
 internal import Serialization
+internal import SourceClients
 
 struct KubeDelete: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -69,9 +71,7 @@ struct KubeDelete: AsyncParsableCommand {
   func run() async throws {
     let filter = try selectors.filter()
     try scope.check()
-    let session = try Session(global)
-    let store = try encryption.store(session.client)
-    let objectReader = ObjectReader(store)
+    let store = try await KeelsonStore(global, encryption.keys(), for: dryRun ? nil : .unconfirmed)
     var deletion = ObjectDeletion(in: store, now: { WallClock.seconds })
     deletion.isDryRun = dryRun
     deletion.isForced = force
@@ -81,33 +81,28 @@ struct KubeDelete: AsyncParsableCommand {
       guard words.isEmpty, !all, filter.isEmpty else {
         throw Failure.badArguments("objects are named either by files or by kinds, not by both")
       }
-      for target in try await targets(ofFiles: objectReader, &failures) {
+      for target in try await targets(ofFilesIn: store, &failures) {
         count += 1
         try await delete(target, deletion, &failures)
       }
     } else {
-      let query = try await KubeQuery(words, command: "delete", in: objectReader)
+      let query = try await KubeQuery(words, command: "delete", in: StoreSource(store))
       try query.check(filter, all: all, scope, command: "delete")
       for request in query.requests {
-        let namespace = scope.namespace(of: request.type)
+        let source = StoreSource(store)
+        let all = scope.selection(of: request.type, in: source)
         for name in request.names {
           count += 1
-          try await delete(
-            Target(type: request.type, namespace: namespace, name: name), deletion, &failures)
+          let target = Target(type: all.type, namespace: all.namespace.map(String.init), name: name)
+          try await delete(target, deletion, &failures)
         }
         if !request.names.isEmpty { continue }
-        var pages = objectReader.pages(request.type, namespace: namespace.map(ByteString.init))
-        while let page = try await mappingFailure({ () async throws(StoreFailure) in
-          try await pages.next()
-        }) {
-          for object in filter.matching(page) {
-            count += 1
-            try await delete(
-              Target(
-                type: object.type, namespace: object.namespace.map(String.init),
-                name: String(object.name)), deletion,
-              &failures)
-          }
+        try await source.forEach(all) { object in
+          guard filter.matches(object) else { return }
+          count += 1
+          let target = Target(
+            type: all.type, namespace: object.namespace.map(String.init), name: String(object.name))
+          try await delete(target, deletion, &failures)
         }
       }
     }
@@ -117,12 +112,9 @@ struct KubeDelete: AsyncParsableCommand {
 
   private func delete(
     _ target: Target, _ deletion: ObjectDeletion<KeelsonStore>, _ failures: inout [String]
-  ) async throws(Failure) {
-    let outcome = try await mappingFailure { () async throws(StoreFailure) in
-      try await deletion.delete(
-        target.type, namespace: target.namespace.map(ByteString.init), name: ByteString(target.name)
-      )
-    }
+  ) async throws {
+    let outcome = try await deletion.delete(
+      target.type, namespace: target.namespace.map(ByteString.init), name: ByteString(target.name))
     let kind = target.type.singular + (target.type.group.isEmpty ? "" : ".\(target.type.group)")
     let title = "\(kind) \"\(TerminalText.printable(target.name))\""
     let place = target.namespace.map { " from \($0) namespace" } ?? ""
@@ -153,8 +145,8 @@ struct KubeDelete: AsyncParsableCommand {
   /// Returns the objects in the manifests, with namespaces last so that their contents are deleted first. Unknown kinds
   /// are added to `failures`.
   private func targets(
-    ofFiles objectReader: ObjectReader<KeelsonStore>, _ failures: inout [String]
-  ) async throws(Failure) -> [Target] {
+    ofFilesIn store: KeelsonStore, _ failures: inout [String]
+  ) async throws -> [Target] {
     let names = filename.flatMap { $0.split(separator: ",").map(String.init) }
     var table = ResourceTable.kubernetes
     var hasAll = false
@@ -164,9 +156,7 @@ struct KubeDelete: AsyncParsableCommand {
         apiVersion: ByteString(identity.apiVersion), kind: ByteString(identity.kind))
       if type == nil, !hasAll {
         hasAll = true
-        table = try await mappingFailure { () async throws(StoreFailure) in
-          try await objectReader.table()
-        }
+        table = try await store.table()
         type = table.type(
           apiVersion: ByteString(identity.apiVersion), kind: ByteString(identity.kind))
       }

@@ -3,6 +3,7 @@ internal import ArgumentParser
 internal import Documents
 internal import ObjectClient
 internal import ObjectPrinting
+internal import ObjectSources
 internal import Primitives
 internal import Serialization
 
@@ -29,16 +30,15 @@ struct KubeDescribe: AsyncParsableCommand {
   @Argument(help: "Kinds and names.", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
-  @OptionGroup var encryption: EncryptionOptions
-
+  @OptionGroup var source: SourceOptions
+  @OptionGroup var manifests: ManifestOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
     let filter = try selectors.filter()
     try scope.check()
-    let session = try Session(global)
-    let objectReader = ObjectReader(try encryption.store(session.client))
-    let query = try await KubeQuery(words, command: "describe", in: objectReader)
+    let source = try await source.open(global, or: manifests, in: scope.namespace)
+    let query = try await KubeQuery(words, command: "describe", in: source)
     if !filter.isEmpty, query.hasNames {
       throw Failure.badArguments("names cannot be combined with selectors")
     }
@@ -46,58 +46,32 @@ struct KubeDescribe: AsyncParsableCommand {
       throw Failure.badArguments("names cannot be combined with --all-namespaces")
     }
     var count = 0
+    func describe(_ object: StoredObject) async throws {
+      let events = showEvents ? try await source.events(about: object) : []
+      var description = ObjectDescription(now: WallClock.seconds)
+      Output.write((count > 0 ? "\n\n" : "") + description.describe(object, events: events))
+      count += 1
+    }
+
     var missing: [String] = []
     for request in query.requests {
       try filter.check(request.type, query.table.schema)
-      let namespace = scope.namespace(of: request.type)
+      let all = scope.selection(of: request.type, in: source)
+      if request.names.isEmpty {
+        try await source.forEach(all) { if filter.matches($0) { try await describe($0) } }
+      }
       for name in request.names {
-        let object = try await mappingFailure { () async throws(StoreFailure) in
-          try await objectReader.object(
-            request.type, namespace: namespace.map(ByteString.init), name: ByteString(name))
-        }
-        if let object {
-          try await describe(object, objectReader, &count)
-          continue
-        }
         let before = count
-        try await describe(request.type, namespace, objectReader, &count) {
-          $0.name.hasPrefix(ByteString(name))
+        try await source.forEach(
+          scope.selection(of: request.type, named: name, in: source), describe)
+        if count > before { continue }
+        try await source.forEach(all) {
+          if $0.name.hasPrefix(ByteString(name)) { try await describe($0) }
         }
         if count == before { missing.append("\(request.type.qualifiedName) \"\(name)\" not found") }
-      }
-      if request.names.isEmpty {
-        try await describe(request.type, namespace, objectReader, &count) {
-          !filter.matching([$0]).isEmpty
-        }
       }
     }
     guard missing.isEmpty else { throw Failure(.error, missing.joined(separator: "\n")) }
     if count == 0 { Output.writeError("No resources found\n") }
-  }
-
-  private func describe(
-    _ type: ResourceType, _ namespace: String?, _ objectReader: ObjectReader<KeelsonStore>,
-    _ count: inout Int, where matches: (StoredObject) -> Bool
-  ) async throws(Failure) {
-    var pages = objectReader.pages(type, namespace: namespace.map(ByteString.init))
-    while let page = try await mappingFailure({ () async throws(StoreFailure) in
-      try await pages.next()
-    }) {
-      for object in page where matches(object) { try await describe(object, objectReader, &count) }
-    }
-  }
-
-  private func describe(
-    _ object: StoredObject, _ objectReader: ObjectReader<KeelsonStore>, _ count: inout Int
-  ) async throws(Failure) {
-    var events: [Value] = []
-    if showEvents {
-      events = try await mappingFailure { () async throws(StoreFailure) in
-        try await objectReader.events(about: object)
-      }
-    }
-    var description = ObjectDescription(now: WallClock.seconds)
-    Output.write((count > 0 ? "\n\n" : "") + description.describe(object, events: events))
-    count += 1
   }
 }

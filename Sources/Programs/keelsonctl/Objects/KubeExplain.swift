@@ -1,10 +1,9 @@
 internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
-internal import ObjectClient
 internal import ObjectPrinting
+internal import ObjectSources
 internal import Primitives
-internal import Serialization
 
 struct KubeExplain: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -32,8 +31,7 @@ struct KubeExplain: AsyncParsableCommand {
   @Argument(help: "A kind, and names of fields.", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
-  @OptionGroup var encryption: EncryptionOptions
-
+  @OptionGroup var source: SourceOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
@@ -43,10 +41,7 @@ struct KubeExplain: AsyncParsableCommand {
     var table = ResourceTable.kubernetes
     var found = Self.split(words[0], table)
     if found == nil {
-      let store = try encryption.store(Session(global).client)
-      table = try await mappingFailure { () async throws(StoreFailure) in
-        try await ObjectReader(store).table()
-      }
+      table = try await source.open(global).kinds().table
       found = Self.split(words[0], table)
     }
     guard let (type, path) = found else {

@@ -3,20 +3,22 @@ internal import ArgumentParser
 internal import Documents
 internal import ObjectClient
 internal import ObjectPrinting
+internal import ObjectSources
 internal import Primitives
 internal import Serialization
+internal import SourceClients
 
 struct KubeGet: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "get",
-    abstract: "Shows objects, or watches them.",
+    abstract: "Shows objects as they are, or as they were.",
     usage: "keelsonctl kube get [options] <kind>[,<kind>] [<name> ...] | <kind>/<name> ... | all",
     discussion: """
       You can write a kind in the plural, in the singular, or with its short name. If the name is \
       not unique, add .group. 'all' and other categories mean several kinds. All objects are read \
       at one revision. Encrypted objects are listed, but their content is not shown.
 
-      With -w, the command shows the objects, and then every change until you press Ctrl-C. After \
+      With the etcd API, -w shows the objects, and then every change until you press Ctrl-C. After \
       a lost connection it continues by itself.
 
       Example:
@@ -27,7 +29,6 @@ struct KubeGet: AsyncParsableCommand {
         keelsonctl kube get all -n shop --at 10m
         keelsonctl kube get nodes -o jsonpath='{.items[*].metadata.name}'
         keelsonctl kube get pods -o custom-columns=NODE:.spec.nodeName
-        keelsonctl kube get pods -w
       """)
 
   @OptionGroup var scope: NamespaceOptions
@@ -49,18 +50,6 @@ struct KubeGet: AsyncParsableCommand {
 
   @Flag(help: "In a watch: show whether an object was added, modified or deleted.")
   var outputWatchEvents = false
-
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Show the objects as they were at this revision.", valueName: "revision"))
-  var revision: Int64?
-
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Show the objects as they were this long ago (10m), or at this time (2026-01-31T12:00:00Z).",
-      valueName: "time"))
-  var at: String?
 
   @Option(
     parsing: .unconditional,
@@ -90,8 +79,8 @@ struct KubeGet: AsyncParsableCommand {
   @Argument(help: "Kinds and names.", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
-  @OptionGroup var encryption: EncryptionOptions
-
+  @OptionGroup var source: SourceOptions
+  @OptionGroup var manifests: ManifestOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   private var isWatch: Bool { watch || watchOnly }
@@ -101,15 +90,8 @@ struct KubeGet: AsyncParsableCommand {
     let filter = try selectors.filter()
     let order = try orderOfObjects()
     try scope.check()
-    if let revision, revision <= 0 { throw Failure.badArguments("--revision begins at 1") }
-    if revision != nil, at != nil {
-      throw Failure.badArguments("--revision and --at cannot be used together")
-    }
-    let time = try at.map { try PastTime($0) }
-    let store = try encryption.store(Session(global).client)
-    let revision = try await time?.revision(in: store) ?? Revision(revision ?? 0)
-    let objectReader = ObjectReader(store)
-    let query = try await KubeQuery(words, command: "get", in: objectReader)
+    let source = try await source.open(global, or: manifests, in: scope.namespace)
+    let query = try await KubeQuery(words, command: "get", in: source)
     try check(query, filter)
     var options = ObjectPrinter.Options(style: style, table: tableStyle(query, style))
     options.showsTitles = !noHeaders
@@ -117,15 +99,19 @@ struct KubeGet: AsyncParsableCommand {
     options.keepsManagedFields = showManagedFields
     options.order = order
     options.showsEvents = outputWatchEvents && isWatch
-    if isWatch {
-      var watch = ObjectWatch(
-        store: store, request: query.requests[0],
-        filter: filter,
-        namespace: scope.namespace(of: query.requests[0].type), printer: ObjectPrinter(options))
-      try await watch.run(from: revision, listsFirst: !watchOnly)
-      return
+    guard isWatch else { return try await show(query, filter, source, ObjectPrinter(options)) }
+
+    guard let etcd = source as? StoreSource, let store = etcd.store as? KeelsonStore else {
+      throw Failure.badArguments(
+        "--watch needs the etcd API; for the Kubernetes API, use kubectl get")
     }
-    try await show(query, filter, objectReader, ObjectPrinter(options), at: revision)
+    let request = query.requests[0]
+    var watch = ObjectWatch(
+      store: store,
+      selection: scope.selection(of: request.type, named: request.names.first, in: source),
+      filter: filter, printer: ObjectPrinter(options))
+    try await watch.run(
+      from: source.traits.moment == nil ? .zero : etcd.revision, listsFirst: !watchOnly)
   }
 
   private func orderOfObjects() throws(Failure) -> ObjectOrder? {
@@ -166,57 +152,40 @@ struct KubeGet: AsyncParsableCommand {
   }
 
   private func show(
-    _ query: KubeQuery, _ filter: ObjectFilter, _ objectReader: ObjectReader<KeelsonStore>,
-    _ printer: ObjectPrinter, at revision: Revision
+    _ query: KubeQuery, _ filter: ObjectFilter, _ source: any ObjectSource, _ printer: ObjectPrinter
   ) async throws {
     var printer = printer
     var missing: [String] = []
     var leftOut = 0
-    // List all kinds at the same revision as the first kind.
-    var revision = revision
     for request in query.requests {
-      let namespace = scope.namespace(of: request.type)
-      if request.names.isEmpty {
-        var pages = objectReader.pages(
-          request.type, namespace: namespace.map(ByteString.init), revision: revision)
-        while let page = try await mappingFailure({ () async throws(StoreFailure) in
-          try await pages.next()
-        }) {
-          try printer.add(filter.matching(page))
-          if !filter.isEmpty { leftOut += page.count { $0.stored.object == nil } }
+      for name in request.selectedNames {
+        var isFound = false
+        try await source.forEach(scope.selection(of: request.type, named: name, in: source)) {
+          isFound = true
+          if filter.matches($0) {
+            try printer.add($0)
+          } else if $0.stored.object == nil {
+            leftOut += 1
+          }
         }
-        revision = pages.revision
-      }
-      for name in request.names {
-        let object = try await mappingFailure { [revision] () async throws(StoreFailure) in
-          try await objectReader.object(
-            request.type, namespace: namespace.map(ByteString.init), name: ByteString(name),
-            revision: revision)
-        }
-        if let object {
-          try printer.add([object])
-        } else {
+        if let name, !isFound {
           missing.append("\(request.type.qualifiedName) \"\(name)\" not found")
         }
       }
       try printer.endType()
     }
     if !(query.isOne && !missing.isEmpty) { try printer.finish() }
-    try report(printer, missing: ignoreNotFound ? [] : missing, leftOut: leftOut)
-  }
 
-  private func report(_ printer: ObjectPrinter, missing: [String], leftOut: Int) throws(Failure) {
     if leftOut > 0 {
-      Output.writeError(
-        "\(leftOut) object\(leftOut == 1 ? "" : "s") cannot be read, so no selector matches\n")
+      Output.writeError("\(counted(leftOut, "object")) cannot be read, so no selector matches\n")
     }
-    guard missing.isEmpty else { throw Failure(.error, missing.joined(separator: "\n")) }
+    guard missing.isEmpty || ignoreNotFound else {
+      throw Failure(.error, missing.joined(separator: "\n"))
+    }
     if printer.unreadable > 0 { throw Failure(.error, "") }
     if printer.count == 0, printer.isTable, !ignoreNotFound {
-      Output.writeError(
-        scope.allNamespaces
-          ? "No resources found\n"
-          : "No resources found in \(scope.namespace ?? "default") namespace.\n")
+      let place = scope.namespace(in: source).map { " in \($0) namespace." } ?? ""
+      Output.writeError("No resources found\(place)\n")
     }
   }
 }

@@ -1,9 +1,9 @@
 internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
-internal import KeelsonClient
 internal import ObjectClient
 internal import ObjectPrinting
+internal import ObjectSources
 internal import Primitives
 internal import Serialization
 
@@ -42,8 +42,7 @@ struct KubeHistory: AsyncParsableCommand {
   @Argument(help: "A kind and a name.", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
-  @OptionGroup var encryption: EncryptionOptions
-
+  @OptionGroup var source: SourceOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
@@ -55,114 +54,29 @@ struct KubeHistory: AsyncParsableCommand {
     if scope.allNamespaces {
       throw Failure.badArguments("names cannot be combined with --all-namespaces")
     }
-    let session = try Session(global)
-    let store = try encryption.store(session.client)
-    let objectReader = ObjectReader(store)
-    let query = try await KubeQuery(words, command: "history", in: objectReader)
+    let source = try await source.open(global)
+    let query = try await KubeQuery(words, command: "history", in: source)
     guard query.isOne, let request = query.requests.first, let name = request.names.first else {
       throw Failure.badArguments("kube history command needs the kind and the name of one object")
     }
     let type = request.type
-    let key = type.key(
-      namespace: scope.namespace(of: type).map(ByteString.init), name: ByteString(name))
-    var printer = VersionPrinter(
-      style: style, type: type, keepsManagedFields: showManagedFields, now: WallClock.seconds)
-    let history = ObjectHistory(client: session.client, key: store.stored(key))
-    let compacted = try await history.each { version in
-      var version = version
-      version.record = store.keys.readable(version.record)
-      printer.print(version, writtenAt: try await history.seconds(of: version.revision))
+    let object = ObjectReference(
+      type, namespace: scope.namespace(in: source).map(ByteString.init), name: ByteString(name))
+    var printer = VersionPrinter(style: style, keepsManagedFields: showManagedFields)
+    var isComplete = false
+    let compacted = try await source.versions(of: object) { version in
+      isComplete = printer.count == 0 && version.change == .existing && version.number == 1
+      printer.print(version)
     }
     printer.finish()
     if printer.count == 0 {
+      let limit =
+        ", and no trace of it after revision \(compacted), up to which history is compacted"
       throw Failure(
-        .error,
-        "\(type.qualifiedName) \"\(name)\" not found"
-          + (compacted.map {
-            ", and no trace of it after revision \($0), up to which history is compacted"
-          }
-            ?? ""))
+        .error, "\(type.qualifiedName) \"\(name)\" not found" + (compacted == .zero ? "" : limit))
     }
-    if let compacted {
+    if compacted != .zero, !isComplete {
       Output.writeError("earlier versions are compacted: history begins at revision \(compacted)\n")
-    }
-  }
-}
-
-struct ObjectVersion {
-  enum Change: String {
-    /// The version was written before the last compaction.
-    case existing
-    case created, modified, deleted
-  }
-
-  var change: Change
-  var revision: Revision
-  /// The number of writes since the object was created; 0 for a deletion.
-  var number: Int64
-  /// The stored record; its value is empty for a deletion.
-  var record: StoredRecord
-}
-
-/// Reads the versions of a key: the one at the last compaction, and then the later ones through a watch.
-struct ObjectHistory {
-  let client: StoreClient
-  let key: Bytes
-
-  /// Calls `body` with each version, oldest first, up to the one that is current when the call starts.
-  /// - Returns: the revision up to which history is compacted; nil if nothing is missing.
-  func each(_ body: (ObjectVersion) async throws -> Void) async throws -> Revision? {
-    let now = try await client.range(RangeRequest(.key(key)))
-    let current = now.records.first
-    do {
-      try await follow(from: Revision(1), to: now.header.revision, current, body)
-      return nil
-    } catch let error as KeelsonError where error.code == .compacted {
-      let compacted = error.compactRevision
-      if let base = try await client.get(key, revision: compacted) {
-        try await body(
-          ObjectVersion(
-            change: .existing, revision: base.modRevision, number: base.version,
-            record: StoredRecord(base)))
-        if base.modRevision == current?.modRevision { return base.version > 1 ? compacted : nil }
-      }
-      try await follow(from: compacted.next, to: now.header.revision, current, body)
-      return compacted
-    }
-  }
-
-  /// Returns the Unix time at which a revision was written; nil if the store has no record of it.
-  func seconds(of revision: Revision) async throws(KeelsonError) -> Int64? {
-    do throws(KeelsonError) { return try await client.time(of: revision)?.components.seconds } catch
-    {
-      if error.code == .unimplemented { return nil }
-      throw error
-    }
-  }
-
-  private func follow(
-    from revision: Revision, to last: Revision, _ current: KeyValue?,
-    _ body: (ObjectVersion) async throws -> Void
-  ) async throws {
-    if revision > last { return }
-    var request = WatchRequest(.key(key), startRevision: revision)
-    request.announcesCreation = true
-    let watch = client.watch(request)
-    for try await response in watch {
-      // For a deleted object, only a progress notification shows that no more events follow.
-      if response.isCreation, current == nil { await watch.requestProgress() }
-      if response.isProgress, response.header.revision >= last, current == nil { return }
-      for event in response.events {
-        let record = event.record
-        if record.modRevision > last { return }
-        let change: ObjectVersion.Change =
-          event.kind == .delete ? .deleted : record.version == 1 ? .created : .modified
-        try await body(
-          ObjectVersion(
-            change: change, revision: record.modRevision, number: record.version,
-            record: StoredRecord(record)))
-        if let current, record.modRevision >= current.modRevision { return }
-      }
     }
   }
 }
@@ -170,25 +84,21 @@ struct ObjectHistory {
 /// Prints an object's versions in order.
 private struct VersionPrinter {
   let style: KubeHistory.Style
-  let type: ResourceType
   let keepsManagedFields: Bool
-  let now: Int64
   private(set) var count = 0
   private var before: (text: String, revision: Revision)?
   private var rows: [[String]] = []
 
-  init(style: KubeHistory.Style, type: ResourceType, keepsManagedFields: Bool, now: Int64) {
-    self.style = style
-    self.type = type
-    self.keepsManagedFields = keepsManagedFields
-    self.now = now
+  init(style: KubeHistory.Style, keepsManagedFields: Bool) {
+    (self.style, self.keepsManagedFields) = (style, keepsManagedFields)
   }
 
-  mutating func print(_ version: ObjectVersion, writtenAt seconds: Int64?) {
+  mutating func print(_ version: ObjectVersion) {
     count += 1
-    let object = version.change == .deleted ? nil : StoredObject(version.record, type: type)
+    let object = version.object
     let time =
-      seconds.map(Timestamp.text) ?? object?.stored.object?.changeTime(isFirst: version.number == 1)
+      version.seconds.map(Timestamp.text)
+      ?? object?.stored.object?.changeTime(isFirst: version.number == 1)
     var text = ""
     if let object {
       text =
@@ -198,7 +108,7 @@ private struct VersionPrinter {
     case .table:
       rows.append([
         version.revision.description, version.number == 0 ? "-" : String(version.number),
-        version.change.rawValue, String(time ?? "<unknown>"), String(version.record.value.count),
+        version.change.rawValue, String(time ?? "<unknown>"), String(object?.byteCount ?? 0),
       ])
     case .yaml:
       Output.write("\(count > 1 ? "---\n" : "")# \(title(version, time.map(String.init)))\n\(text)")

@@ -2,21 +2,30 @@ internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
 internal import ObjectClient
+internal import ObjectSources
 internal import Primitives
 internal import Serialization
 
 struct NamespaceOptions: ParsableArguments {
   @Option(
     name: [.customShort("n"), .long], parsing: .unconditional,
-    help: ArgumentHelp("The namespace (default: default).", valueName: "name"))
+    help: ArgumentHelp("The namespace (default: the context's, or default).", valueName: "name"))
   var namespace: String?
 
   @Flag(name: [.customShort("A"), .long], help: "All namespaces.")
   var allNamespaces = false
 
-  /// Returns the namespace to use for a type; nil for all namespaces, and for cluster-scoped types.
-  func namespace(of type: ResourceType) -> String? {
-    type.isNamespaced && !allNamespaces ? namespace ?? "default" : nil
+  /// Returns the namespace to use; nil for all namespaces.
+  func namespace(in source: any ObjectSource) -> String? {
+    allNamespaces ? nil : namespace ?? source.traits.namespace
+  }
+
+  /// Selects one object, or all objects of a type.
+  func selection(of type: ResourceType, named name: String? = nil, in source: any ObjectSource)
+    -> ObjectSelection
+  {
+    ObjectSelection(
+      type, in: namespace(in: source).map(ByteString.init), named: name.map(ByteString.init))
   }
 
   func check() throws(Failure) {
@@ -81,9 +90,9 @@ struct ObjectFilter {
     labels?.matches(object) ?? true && fields?.matches(object) ?? true
   }
 
-  /// Returns the matching objects. An undecodable object matches no selector.
-  func matching(_ objects: [StoredObject]) -> [StoredObject] {
-    isEmpty ? objects : objects.filter { $0.stored.object.map(matches) ?? false }
+  /// An undecodable object matches no selector.
+  func matches(_ object: StoredObject) -> Bool {
+    isEmpty || object.stored.object.map(matches) ?? false
   }
 
   /// Rejects field paths that are not in the type's schema.
@@ -103,6 +112,9 @@ struct KubeQuery {
   struct Request {
     var type: ResourceType
     var names: [String]
+
+    /// The names, or one nil for all objects.
+    var selectedNames: [String?] { names.isEmpty ? [nil] : names }
   }
 
   var requests: [Request]
@@ -116,15 +128,11 @@ struct KubeQuery {
   /// Parses `KIND[,KIND] [NAME ...]`, `KIND/NAME ...`, or a category such as `all`.
   ///
   /// CRDs are only read if some kind is not built in.
-  init(
-    _ words: [String], command: String, in objectReader: ObjectReader<KeelsonStore>
-  ) async throws(Failure) {
+  init(_ words: [String], command: String, in source: any ObjectSource) async throws {
     let requested = try Self.split(words, command: command)
     var table = ResourceTable.kubernetes
     if requested.contains(where: { table.type(named: ByteString($0.kind)) == nil }) {
-      table = try await mappingFailure { () async throws(StoreFailure) in
-        try await objectReader.table()
-      }
+      table = try await source.kinds().table
     }
     try self.init(words, command: command, table: table)
   }

@@ -3,7 +3,9 @@ internal import Encryption
 internal import KeelsonClient
 internal import ObjectPrinting
 internal import Primitives
+internal import Recovery
 internal import Serialization
+internal import SourceClients
 internal import StoreMigration
 internal import TakeoverPreflight
 

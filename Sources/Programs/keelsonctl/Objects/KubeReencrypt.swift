@@ -6,6 +6,7 @@ internal import KeelsonClient
 internal import ObjectPrinting
 internal import Primitives
 internal import Serialization
+internal import SourceClients
 
 struct KubeReencrypt: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -64,7 +65,7 @@ struct KubeReencrypt: AsyncParsableCommand {
     let hasTarget =
       archive.target != nil || !Session.environment["KEELSON_BACKUP_TARGET", default: ""].isEmpty
     let target = hasTarget ? try archive.open() : nil
-    let store = KeelsonStore(try Session(global).client, keys)
+    let store = try await KeelsonStore(global, keys, for: .unconfirmed)
     do {
       try await check(keys.writers, in: store)
       let failures = try await rewriteAll(in: store)

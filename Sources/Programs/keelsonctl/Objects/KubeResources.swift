@@ -1,9 +1,8 @@
 internal import APIMachinery
 internal import ArgumentParser
-internal import ObjectClient
 internal import ObjectPrinting
+internal import ObjectSources
 internal import Primitives
-internal import Serialization
 
 struct KubeResources: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -56,8 +55,8 @@ struct KubeResources: AsyncParsableCommand {
   @Argument(help: .hidden)
   var words: [String] = []
 
-  @OptionGroup var encryption: EncryptionOptions
-
+  @OptionGroup var source: SourceOptions
+  @OptionGroup var manifests: ManifestOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
@@ -71,10 +70,7 @@ struct KubeResources: AsyncParsableCommand {
     guard sortBy.map({ ["name", "kind"].contains($0) }) ?? true else {
       throw Failure.badArguments("--sort-by takes name or kind")
     }
-    let store = try encryption.store(Session(global).client)
-    let table = try await mappingFailure { () async throws(StoreFailure) in
-      try await ObjectReader(store).table()
-    }
+    let table = try await source.open(global, or: manifests).kinds().table
     let types = ordered(table.types.filter(matches))
     if output == "name" {
       Output.write(types.map { TerminalText.printable($0.qualifiedName) + "\n" }.joined())

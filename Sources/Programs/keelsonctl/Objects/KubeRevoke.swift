@@ -7,9 +7,11 @@ internal import Glibc
 internal import KeelsonClient
 internal import ObjectClient
 internal import ObjectPrinting
+internal import ObjectSources
 internal import Primitives
 internal import Registry
 internal import Serialization
+internal import SourceClients
 
 struct KubeRevoke: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -89,7 +91,8 @@ struct KubeRevoke: AsyncParsableCommand {
   /// Fails if a recorded certificate is still valid. An unknown name gets only a warning, because
   /// not every certificate has a record.
   private static func checkRecords(of name: String, in store: KeelsonStore) async throws {
-    guard let target = try? await ReviewTarget(store), let issued = try? await target.certificates()
+    guard let target = try? await ReviewTarget(StoreSource(store)),
+      let issued = try? await target.certificates()
     else { return Output.writeError("Warning: the recorded certificates could not be checked\n") }
     for item in issued.items
     where item.string("user") == ByteString(name) && item.string("status") == "valid" {

@@ -5,6 +5,7 @@ internal import ObjectClient
 internal import Primitives
 internal import Registry
 internal import Serialization
+internal import SourceClients
 
 struct KubeRotateTokenKey: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
-internal import KeelsonClient
 internal import ArgumentParser
 internal import Authorization
 internal import Certificates
 internal import Descriptors
 internal import Glibc
+internal import KeelsonClient
 internal import Primitives
 
 struct KubeUser: AsyncParsableCommand {

@@ -1,3 +1,6 @@
+internal import APIMachinery
+internal import Primitives
+
 /// Suggests alternatives for kubectl commands and flags that keelsonctl does not have.
 enum KubectlHint {
   private static let change =
@@ -13,12 +16,41 @@ enum KubectlHint {
     "wait": "use 'keelsonctl kube get KIND NAME --watch'",
   ]
 
+  /// Returns the hint for a `get` that has found no key, if its arguments look like kubectl's.
+  static func text(forMissingKey words: [String]) -> String? {
+    guard let kind = words.first?.prefix(while: { $0 != "/" }), kind.count > 2,
+      let type = ResourceTable.kubernetes.type(named: ByteString(String(kind))),
+      [type.plural, type.singular].contains(ByteString(String(kind)))
+    else { return nil }
+    return forObjects(words)
+  }
+
+  private static func forObjects(_ words: [String]) -> String {
+    let line = words.joined(separator: " ")
+    return
+      "'get' reads keys; for objects, use 'kubectl get \(line)' or 'keelsonctl kube get \(line)'"
+  }
+
+  /// Returns what to do about an error of a command for objects, if its message does not say.
+  static func advice(for message: String, of command: String) -> String? {
+    guard ["kube", "apply", "diff", "rollback", "export"].contains(command),
+      message.contains("etcdserver: user name is empty")
+    else { return nil }
+    return
+      "The etcd API has authentication enabled: give --user or --cert, or use 'kubectl keelson'."
+  }
+
   /// Returns the hint for a normalized command line; nil if it uses no such command or flag.
   static func text(for arguments: [String]) -> String? {
     let words = arguments.prefix { $0 != "--" }.filter { !$0.hasPrefix("-") }
     if words.first == "kube", words.count > 1, let hint = commands[words[1]] {
       return "there is no command \"kube \(words[1])\": \(hint)"
     }
+    let hasKubectlFlag = arguments.prefix { $0 != "--" }.contains {
+      ["--namespace", "--all-namespaces", "--output", "--selector"].contains(
+        $0.prefix { $0 != "=" })
+    }
+    if words.first == "get", hasKubectlFlag { return forObjects(Array(words.dropFirst())) }
     let isKustomized = arguments.contains {
       $0 == "-k" || $0.hasPrefix("--kustomize") || $0.hasPrefix("-k=")
     }

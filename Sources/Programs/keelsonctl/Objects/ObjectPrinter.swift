@@ -45,11 +45,9 @@ struct ObjectPrinter {
     list = ListPrinter(isJSON: isJSON, form: options.form)
   }
 
-  /// Adds the next objects of the current type, in key order.
-  mutating func add(_ objects: [StoredObject]) throws(Failure) {
-    for object in objects {
-      if options.order != nil || needsAll { try hold(object) } else { try write(object) }
-    }
+  /// Adds the next object of the current type, in key order.
+  mutating func add(_ object: StoredObject) throws(Failure) {
+    if options.order != nil || needsAll { try hold(object) } else { try write(object) }
   }
 
   /// Marks the end of the current type's objects, and sorts them if requested.

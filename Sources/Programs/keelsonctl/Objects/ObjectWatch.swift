@@ -1,15 +1,16 @@
 internal import APIMachinery
 internal import KeelsonClient
 internal import ObjectClient
+internal import ObjectSources
 internal import Primitives
 internal import Serialization
+internal import SourceClients
 
 /// Prints the objects of a kind and then their changes, until the program is interrupted.
 struct ObjectWatch {
   let store: KeelsonStore
-  let request: KubeQuery.Request
+  let selection: ObjectSelection
   let filter: ObjectFilter
-  let namespace: String?
   var printer: ObjectPrinter
 
   /// Watches from `revision`, or from the latest if it is zero. `listsFirst` prints the existing objects first.
@@ -36,31 +37,24 @@ struct ObjectWatch {
 
   /// Prints the existing objects, and returns the revision of the list.
   private mutating func list(at revision: Revision) async throws -> Revision {
-    var pages = ObjectReader(store).pages(
-      request.type, namespace: namespace.map(ByteString.init), revision: revision)
-    while let page = try await mappingFailure({ () async throws(StoreFailure) in
-      try await pages.next()
-    }) {
-      for object in filter.matching(page) where isNamed(object) {
-        try printer.add(object, event: "ADDED")
+    let source = StoreSource(store, at: revision)
+    // A list also has a revision if the named object is missing.
+    try await source.forEach(ObjectSelection(selection.type, in: selection.namespace)) {
+      if filter.matches($0), selection.name ?? $0.name == $0.name {
+        try printer.add($0, event: "ADDED")
       }
     }
     printer.flush()
-    return pages.revision
-  }
-
-  private func isNamed(_ object: StoredObject) -> Bool {
-    request.names.isEmpty || request.names.contains(String(object.name))
+    return source.revision
   }
 
   private mutating func follow(from revision: Revision) async throws {
-    var keys = KeySelection.prefix(
-      store.stored(request.type.prefix(namespace: namespace.map(ByteString.init))))
-    if let name = request.names.first {
-      keys = .key(
-        store.stored(
-          request.type.key(namespace: namespace.map(ByteString.init), name: ByteString(name))))
-    }
+    let (type, namespace) = (selection.type, selection.namespace)
+    let keys =
+      selection.name.map {
+        KeySelection.key(store.stored(type.key(namespace: namespace, name: $0)))
+      }
+      ?? .prefix(store.stored(type.prefix(namespace: namespace)))
     var watch = WatchRequest(keys, startRevision: revision)
     watch.returnsPrevious = true
     for try await response in store.client.watch(watch) {
@@ -72,12 +66,12 @@ struct ObjectWatch {
 
   /// Prints an event. An object that stops matching the selectors is DELETED, and one that starts matching is ADDED.
   private mutating func show(_ event: WatchEvent) throws(Failure) {
-    let before = event.previous.flatMap { StoredObject(store.readable($0), type: request.type) }
-    let wasThere = before.map { !filter.matching([$0]).isEmpty } ?? false
+    let before = event.previous.flatMap { StoredObject(store.readable($0), type: selection.type) }
+    let wasThere = before.map(filter.matches) ?? false
     if event.kind == .put,
-      let object = StoredObject(store.readable(event.record), type: request.type)
+      let object = StoredObject(store.readable(event.record), type: selection.type)
     {
-      if !filter.matching([object]).isEmpty {
+      if filter.matches(object) {
         try printer.add(object, event: wasThere ? "MODIFIED" : "ADDED")
         return
       }

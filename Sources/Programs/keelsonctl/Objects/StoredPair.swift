@@ -1,10 +1,12 @@
-internal import Encryption
 internal import Documents
+internal import Encryption
 internal import EtcdProtocol
 internal import ObjectPrinting
 internal import Primitives
+internal import Recovery
 internal import Serialization
 internal import SnapshotFile
+internal import SourceClients
 internal import SwiftProtobuf
 
 /// A key and its stored value.

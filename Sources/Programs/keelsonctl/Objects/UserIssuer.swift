@@ -3,6 +3,7 @@ internal import Authorization
 internal import Certificates
 internal import KeelsonClient
 internal import Primitives
+internal import SourceClients
 
 /// The flags that name the CAs for a new kubeconfig.
 struct SigningOptions: ParsableArguments {

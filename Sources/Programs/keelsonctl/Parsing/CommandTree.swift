@@ -97,7 +97,7 @@ enum CommandTree {
     [command._commandName] + command.configuration.aliases
   }
 
-  private static func similar(
+  static func similar(
     to word: String, among commands: [any ParsableCommand.Type]
   ) -> [String] {
     let farthest = max(2, word.count / 3)

@@ -24,7 +24,7 @@ enum FlagTable {
     "dest-insecure-transport", "diff", "prune", "watch", "watch-only", "output-watch-events",
     "no-headers", "show-labels", "show-kind", "show-managed-fields", "ignore-not-found", "all",
     "force", "learner", "promote-when-ready", "replace", "cut-over", "overwrite", "without-users",
-    "auto-compact", "start",
+    "auto-compact", "start", "from-backups",
     "auto-defrag", "yes", "allow-unencrypted", "finish", "restart", "encrypt", "include-secrets",
   ]
 

@@ -10,7 +10,8 @@ enum HelpPage {
     else { return page }
     let end = page[start...].firstRange(of: "\n\n")?.upperBound ?? page.endIndex
     let rest = String(page[..<start]) + page[end...]
-    return rest + (rest.hasSuffix("\n") ? "" : "\n")
-      + "\n  See 'keelsonctl options' for the flags that all commands have."
+    let reference = "  See 'keelsonctl options' for the flags that all commands have."
+    return rest + (rest.hasSuffix("\n") ? "\n" : "\n\n")
+      + (Plugin.flags == nil ? reference : KubectlFlags.help)
   }
 }

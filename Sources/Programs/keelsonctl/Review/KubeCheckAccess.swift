@@ -26,7 +26,7 @@ struct KubeCheckAccess: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    if namespace != nil, review.filename.isEmpty {
+    if namespace != nil, review.manifests.filename.isEmpty {
       throw Failure.badArguments("--namespace needs -f: a cluster is checked as a whole")
     }
     let report: ReviewReport

@@ -4,7 +4,10 @@ internal import ArgumentParser
 internal import Authorization
 internal import Certificates
 internal import Documents
+internal import Encryption
 internal import Identity
+internal import ObjectClient
+internal import ObjectSources
 internal import Primitives
 internal import Serialization
 
@@ -39,28 +42,31 @@ extension ReviewTarget {
     }
 
     var (revocations, authority) = (StoredRevocations?.none, StoredCA?.none)
-    if let store = source as? StoreReviewSource, !isOffline {
-      if let reason = await store.forEach(
-        below: IssuedCertificate.prefix, { add(IssuedCertificate(stored: $0.value)) })
-      {
-        throw Failure(.error, "the records of certificates cannot be read: \(reason)")
+    if let source = source as? StoreSource, !source.traits.isOffline {
+      do {
+        try await source.store.forEach(below: IssuedCertificate.prefix, at: source.revision) {
+          add(IssuedCertificate(stored: $0.value))
+        }
+      } catch { throw Failure(.error, "the records of certificates cannot be read: \(error)") }
+      func read(_ what: String, at key: Bytes) async -> Bytes? {
+        do throws(StoreFailure) {
+          let value = try await source.store.record(key, revision: source.revision)?.value
+          guard let value, EncryptionKeys.isEncrypted(value.span) else { return value }
+          note(what, "some are encrypted; give --encryption-provider-config")
+        } catch { note(what, error.message) }
+        return nil
       }
-      revocations = StoredRevocations()
-      note(
-        "revocations",
-        await store.forEach(below: StoredRevocations.key) {
-          revocations = StoredRevocations($0.value)
-        })
-      note(
-        "the cluster's CA",
-        await store.forEach(below: StoredCA.key) { authority = StoredCA($0.value) })
+      revocations =
+        await read("revocations", at: StoredRevocations.key).map(StoredRevocations.init)
+        ?? StoredRevocations()
+      authority = await read("the cluster's CA", at: StoredCA.key).flatMap(StoredCA.init)
     } else {
       note(
         "the records of certificates and revocations", "only the etcd API and snapshots have them")
     }
     // A kube-controller-manager that signs CSRs leaves no record.
     let recorded = Set(issued.keys)
-    let denial = try await source.list(.certificateSigningRequests, in: nil) {
+    let denial = try await source.readAvailable(.certificateSigningRequests, in: nil) {
       add(
         Base64.decoded($0.value?.string("status", "certificate") ?? "").flatMap {
           IssuedCertificate(pem: $0, origin: "CSR")

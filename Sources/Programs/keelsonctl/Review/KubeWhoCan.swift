@@ -32,7 +32,7 @@ struct KubeWhoCan: AsyncParsableCommand {
       throw Failure.badArguments("kube who-can command requires a verb, and a resource or a path")
     }
     let target = try await review.target(global, namespace: scope.namespace)
-    let namespace = scope.allNamespaces ? "" : scope.namespace ?? target.namespace ?? "default"
+    let namespace = scope.namespace(in: target.source) ?? ""
     review.print(
       try await target.whoCan(
         words[0], words[1], subresource: subresource ?? "", namespace: namespace))

@@ -2,8 +2,10 @@ internal import APIMachinery
 internal import AccessReview
 internal import Authorization
 internal import Documents
+internal import ObjectSources
 internal import Primitives
 internal import Requests
+internal import Serialization
 
 extension ReviewTarget {
   /// The API groups of resources that exist only in roles.
@@ -34,7 +36,7 @@ extension ReviewTarget {
         apiGroup: ByteString(group), name: ByteString(name), namespace: ByteString(namespace))
     }
 
-    if let type = try await type(named: word) {
+    if let type = try await type(named: ByteString(word)) {
       // A RoleBinding can allow to bind a ClusterRole in its namespace.
       let scope =
         type.isA(.namespaces) ? name : type.isNamespaced || verb == "bind" ? namespace : ""
@@ -47,26 +49,17 @@ extension ReviewTarget {
       )
     }
     if let group = Self.pseudoResources[word] {
-      return (
-        attributes(word, group, in: ["*", "history"].contains(word) ? namespace : ""), nil, nil
-      )
+      let isNamespaced = word == "*" || word == "history" && verb != "recover"
+      return (attributes(word, group, in: isNamespaced ? namespace : ""), nil, nil)
     }
     let words = word.split(separator: ".", maxSplits: 1).map(String.init)
     let guess = attributes(words.first ?? word, words.count > 1 ? words[1] : "", in: namespace)
     return (guess, nil, "the store knows no kind \"\(word)\"")
   }
 
-  /// Custom resources are only read if no built-in one matches.
-  private func type(named word: String) async throws -> ResourceType? {
-    var table = ResourceTable.kubernetes
-    if let type = table.type(named: ByteString(word)) { return type }
-    if let api = source as? APIReviewSource {
-      return try await APIExportSource(api.client).table.type(named: ByteString(word))
-    }
-    _ = try await source.list(.customResourceDefinitions, in: nil) {
-      if let crd = $0.value { table.define(crd) }
-    }
-    return table.type(named: ByteString(word))
+  /// A user who may not read CRDs can still ask about their resources.
+  private func type(named word: ByteString) async throws -> ResourceType? {
+    do { return try await source.type(named: word) } catch is StoreFailure { return nil }
   }
 
   func whoCan(_ verb: String, _ target: String, subresource: String, namespace: String) async throws

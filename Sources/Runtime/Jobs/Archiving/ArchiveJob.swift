@@ -124,6 +124,13 @@ public final class ArchiveJob: Sendable {
   /// The archive for listings, which need no key.
   package var keylessArchive: Archive { archive(with: ArchiveKeys()) }
 
+  /// Returns the archive for reading objects, with a cache in the job's directory.
+  package func readableArchive() throws -> Archive {
+    var archive = archive(with: try ArchiveKeys(path: settings.keyFile))
+    archive.cache = DownloadCache(directory: settings.directory)
+    return archive
+  }
+
   func archive(with keys: ArchiveKeys) -> Archive {
     var archive = Archive(target, keys: keys)
     if environment.isSingleThreaded { archive.parallelism = 1 }

@@ -66,8 +66,10 @@ final class ConnectionAcceptor: Sendable {
       let handler = ProtocolSelector(acceptor: self, channel: channel)
       let pipeline = channel.pipeline.syncOperations
       if let tls {
+        let isPlain = configuration.acceptsPlainText
         try pipeline.addHandler(
-          configuration.acceptsPlainText ? TLSDetector(tls) : tls.makeHandler(for: channel))
+          isPlain || configuration.explainsTLSToPlainText
+            ? TLSDetector(tls, acceptsPlainText: isPlain) : tls.makeHandler(for: channel))
       }
       try pipeline.addHandler(handler)
     }

@@ -26,6 +26,8 @@ public struct ServerConfiguration: Sendable {
   public var tls: TLSConfiguration?
   /// Whether a TLS listener also serves connections that do not start with a TLS handshake, as plain text.
   public var acceptsPlainText = false
+  /// Whether a request without TLS gets a 400 that says so, unless it is accepted.
+  package var explainsTLSToPlainText = false
   /// Called before each TLS handshake. If the result has changed, the TLS files are reloaded.
   ///
   /// It is typically derived from the files' modification times. If nil, the files are read only once.

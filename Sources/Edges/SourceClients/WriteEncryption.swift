@@ -1,14 +1,14 @@
 internal import APIMachinery
 internal import Authorization
-internal import Encryption
+package import Encryption
 internal import KeelsonClient
-internal import Primitives
-internal import Serialization
+package import Primitives
+package import Serialization
 
 /// Encrypts what a command writes, after checking that the members would use the same key.
 ///
 /// So a command without the configuration writes nothing in clear text, and one with the wrong keys nothing unreadable.
-actor WriteEncryption {
+package actor WriteEncryption {
   /// What the store says about encryption.
   private enum Cluster {
     /// Nothing: no member serves the Kubernetes API, or this user may not read its keys.
@@ -29,7 +29,7 @@ actor WriteEncryption {
   init(_ client: StoreClient, _ keys: EncryptionKeys) { (self.client, self.keys) = (client, keys) }
 
   /// Returns the stored form of a value. One that is encrypted already, as from a backup, stays as it is.
-  func encrypted(_ value: Bytes, at key: Bytes) async throws(StoreFailure) -> Bytes {
+  package func encrypted(_ value: Bytes, at key: Bytes) async throws(StoreFailure) -> Bytes {
     guard let resource = ResourcePattern(key: key) else { return value }
     let stored = keys.prefix.stored(key)
     // The members know nothing about the objects under another prefix.
@@ -93,7 +93,7 @@ actor WriteEncryption {
   }
 
   /// Returns what the members encrypt; nil if that is unknown.
-  func record() async throws(StoreFailure) -> EncryptionRecord? {
+  package func record() async throws(StoreFailure) -> EncryptionRecord? {
     let reading = cluster ?? Task { [client] in await Self.read(from: client) }
     cluster = reading
     guard case .record(let record) = try await reading.value.get() else { return nil }

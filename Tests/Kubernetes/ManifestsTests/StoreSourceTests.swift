@@ -1,3 +1,4 @@
+import ObjectSources
 import Primitives
 import Testing
 
@@ -7,7 +8,7 @@ import Testing
 @testable import Serialization
 
 @Suite("Reading objects of a store")
-struct ObjectReaderTests {
+struct StoreSourceTests {
   @Test("a list has all pages, in the order of the keys, with the revision of each object")
   func lists() async throws {
     let store = FakeStore()
@@ -18,14 +19,19 @@ struct ObjectReaderTests {
     }
     _ = try await importing(text, into: store)
     let type = try #require(ResourceTable.kubernetes.type(named: "cm"))
-    let catalogue = ObjectReader(store)
-    let all = try await catalogue.list(type)
+    let source = StoreSource(store)
+    func list(in namespace: ByteString?) async throws -> [StoredObject] {
+      var objects: [StoredObject] = []
+      try await source.forEach(ObjectSelection(type, in: namespace)) { objects.append($0) }
+      return objects
+    }
+    let all = try await list(in: nil)
     #expect(all.map(\.name) == ["m0", "m2", "m4", "m6", "m1", "m3", "m5"])
-    #expect(try await catalogue.list(type, namespace: "n1").map(\.name) == ["m1", "m3", "m5"])
+    #expect(try await list(in: "n1").map(\.name) == ["m1", "m3", "m5"])
     // An import writes several objects at the same time, so they take their revisions in any order.
     let revisions = all.map { $0.stored.object?.string("metadata", "resourceVersion") ?? "" }
     #expect(revisions.sorted() == (2...8).map(ByteString.init))
-    #expect(try await catalogue.object(type, namespace: "n0", name: "m1") == nil)
-    #expect(try await catalogue.object(type, namespace: "n1", name: "m1")?.title == "configmap/m1")
+    #expect(try await source.object(type, namespace: "n0", name: "m1") == nil)
+    #expect(try await source.object(type, namespace: "n1", name: "m1")?.title == "configmap/m1")
   }
 }

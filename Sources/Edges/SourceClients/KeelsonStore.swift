@@ -1,27 +1,29 @@
-internal import Encryption
-internal import KeelsonClient
-internal import ObjectClient
-internal import Primitives
-internal import Registry
-internal import Serialization
+package import Encryption
+package import KeelsonClient
+package import ObjectClient
+package import Primitives
+internal import Recovery
+package import Registry
+package import Serialization
 
 /// Adapts a `StoreClient` to the object store protocols. It decrypts what it reads, and encrypts what it writes.
 /// Callers see objects under `/registry/`, whatever `--etcd-prefix` is.
-struct KeelsonStore: WritableObjectStore {
-  let client: StoreClient
-  let keys: EncryptionKeys
-  let writing: WriteEncryption
+package struct KeelsonStore: WritableObjectStore {
+  package let client: StoreClient
+  package let keys: EncryptionKeys
+  package let writing: WriteEncryption
 
-  init(_ client: StoreClient, _ keys: EncryptionKeys) {
+  package init(_ client: StoreClient, _ keys: EncryptionKeys) {
     (self.client, self.keys, writing) = (client, keys, WriteEncryption(client, keys))
   }
 
   /// Returns the key to use with `client`.
-  func stored(_ key: Bytes) -> Bytes { keys.prefix.stored(key) }
+  package func stored(_ key: Bytes) -> Bytes { keys.prefix.stored(key) }
 
-  func readable(_ record: KeyValue) -> StoredRecord { keys.readable(StoredRecord(record)) }
+  package func readable(_ record: KeyValue) -> StoredRecord { keys.readable(StoredRecord(record)) }
 
-  func record(_ key: Bytes, revision: Revision) async throws(StoreFailure) -> StoredRecord? {
+  package func record(_ key: Bytes, revision: Revision) async throws(StoreFailure) -> StoredRecord?
+  {
     do throws(KeelsonError) {
       return try await client.get(stored(key), revision: revision).map(readable)
     } catch {
@@ -29,7 +31,7 @@ struct KeelsonStore: WritableObjectStore {
     }
   }
 
-  func records(
+  package func records(
     prefix: Bytes, from key: Bytes, limit: Int, revision: Revision
   ) async throws(StoreFailure) -> RecordPage {
     var keys = KeySelection.prefix(stored(prefix))
@@ -47,7 +49,7 @@ struct KeelsonStore: WritableObjectStore {
     }
   }
 
-  func records(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord] {
+  package func records(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord] {
     var records: [StoredRecord] = []
     for start in stride(from: 0, to: keys.count, by: Self.readsMax) {
       let part = keys[start..<min(keys.count, start + Self.readsMax)].map(stored)
@@ -73,16 +75,16 @@ struct KeelsonStore: WritableObjectStore {
   }
 
   /// The etcd API does not tell a server's limit, so a user who has raised it raises the client's too.
-  var transactionBytes: Int { client.configuration.maxRequestBytes }
+  package var transactionBytes: Int { client.configuration.maxRequestBytes }
 
-  func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {
+  package func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {
     _ = try await writing.encrypted(value, at: key)
   }
 
   /// The number of reads per transaction, below the default of `--max-txn-ops`.
   private static let readsMax = 100
 
-  func commit(_ changes: RecordTransaction) async throws(StoreFailure) -> WriteOutcome {
+  package func commit(_ changes: RecordTransaction) async throws(StoreFailure) -> WriteOutcome {
     var transaction = Transaction()
     transaction.conditions = changes.conditions.map { key, state in
       switch state {
@@ -138,38 +140,15 @@ struct KeelsonStore: WritableObjectStore {
   }
 }
 
-extension KeelsonStore {
-  /// Reads and decodes the value of a key, and returns it with its mod revision; nil if the key does not exist.
-  func content<Content>(
-    at key: Bytes, _ read: (Bytes) -> Content?
-  ) async throws(Failure) -> (value: Content, revision: Revision)? {
-    let found = try await mappingFailure { () async throws(StoreFailure) in
-      try await record(key, revision: .zero)
-    }
-    guard let found else { return nil }
-    do throws(EncryptionError) {
-      if EncryptionKeys.isEncrypted(found.value.span) {
-        _ = try keys.decrypt(found.value, at: stored(key))
-      }
-    } catch { throw Failure(.error, "\(String(decoding: key, as: UTF8.self)): \(error)") }
-    guard let value = read(found.value) else {
-      throw Failure(
-        .error,
-        "the value of \(String(decoding: key, as: UTF8.self)) is damaged: restore it from a backup")
-    }
-    return (value, found.modRevision)
-  }
-}
-
 extension StoredRecord {
-  init(_ record: KeyValue) {
+  package init(_ record: KeyValue) {
     self.init(key: record.key, value: record.value, modRevision: record.modRevision)
   }
 }
 
 extension StoreFailure {
   /// Converts a client error. A rejected request affects only one object, while any other failure is final.
-  init(_ error: KeelsonError) {
+  package init(_ error: KeelsonError) {
     let isRefusal = [.invalidArgument, .resourceExhausted, .unknown].contains(error.code)
     self.init(ByteString(error.message), isFinal: !isRefusal)
     isRequestTooLarge = error.isRequestTooLarge

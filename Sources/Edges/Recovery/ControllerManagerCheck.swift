@@ -1,6 +1,8 @@
 internal import APIMachinery
 internal import Documents
-internal import KeelsonClient
+internal import Environment
+internal import LinuxEnvironment
+internal import ObjectClient
 internal import Primitives
 internal import Serialization
 
@@ -10,7 +12,8 @@ internal import Serialization
 /// deletes a dependent whenever it has a reason to examine it, which may be days later. So no order of writes is safe,
 /// but only a process that became the leader after the deletions.
 struct ControllerManagerCheck {
-  let store: KeelsonStore
+  let store: any WritableObjectStore
+  let history: DecryptedHistory
 
   static let advice = """
     nothing was written: the running kube-controller-manager remembers the deleted owners as absent, \
@@ -30,26 +33,24 @@ struct ControllerManagerCheck {
     else { return false }
     guard let holder = Self.holder(of: lease) else { return true }
 
-    let history = DecryptedStates(StoreHistoryStates(client: store.client), store.keys)
     var acquired: Revision?
     try await history.forEachVersion(of: [Self.leaseKey]) {
-      if acquired == nil, Self.holder(of: $0) == holder { acquired = $0.modRevision }
+      if acquired == nil, Self.holder(of: $0.record) == holder { acquired = $0.record.modRevision }
     }
-    guard let acquired else { return true }
+    // If the revision before is compacted, the manager is older than the history.
+    guard let acquired,
+      try await history.revision(at: .revision(Revision(max(1, acquired.rawValue - 1)))) != nil
+    else { return true }
 
+    let last = try await store.records(
+      prefix: Self.leaseKey, from: Self.leaseKey, limit: 1, revision: .zero
+    ).revision
     var hasSeenDeletion = false
-    do {
-      // If this is compacted, the manager is older than the history.
-      let before = Revision(max(1, acquired.rawValue - 1))
-      let last = try await store.client.range(
-        RangeRequest(.key(store.stored(Self.leaseKey)), revision: before)
-      ).header.revision
-      try await history.forEachChange(
-        below: Bytes(ResourceType.root.utf8), in: acquired...max(acquired, last)
-      ) {
-        if $0.value.isEmpty, keys.contains($0.key) { hasSeenDeletion = true }
-      }
-    } catch let error as KeelsonError where error.code == .compacted { return true }
+    try await history.forEachChange(
+      below: Bytes(ResourceType.root.utf8), in: acquired...max(acquired, last)
+    ) {
+      if $0.value.isEmpty, keys.contains($0.key) { hasSeenDeletion = true }
+    }
     return hasSeenDeletion
   }
 
@@ -62,7 +63,7 @@ struct ControllerManagerCheck {
     if Self.holder(of: lease) == "" { return false }
     if let spec = StoredValue(lease.value).object?["spec"],
       let renewed = Timestamp.seconds(spec.string("renewTime")),
-      renewed &+ spec.number("leaseDurationSeconds") > WallClock.seconds
+      renewed &+ spec.number("leaseDurationSeconds") > LinuxClock().wallTime().seconds
     {
       return true
     }

@@ -1,0 +1,58 @@
+internal import APIMachinery
+internal import Archive
+internal import Encryption
+internal import KubernetesRuntime
+internal import Member
+internal import ObjectClient
+internal import ObjectRecovery
+internal import Primitives
+internal import Recovery
+internal import Serialization
+
+/// A recovery by a member, with its own keys and backup target.
+struct ServerRecovery: Sendable {
+  let store: MemberObjectStore
+  let audit: ApplyAudit?
+
+  func run(_ request: RecoveryRequest) async throws(APIError) -> RecoveryReport {
+    try await store.catchUp()
+    do {
+      let recovery = StoreRecovery(
+        request, in: store, history: MemberHistory(store: store),
+        keys: store.context.store.encryption.keys ?? .none, olderStates: "--from-backups")
+      var preparation = try await recovery.prepare(from: request.usesBackups ? backups() : .history)
+      if request.isDryRun || preparation.report.refusal != nil { return preparation.report }
+      return try await execute(&preparation, recovery)
+    } catch {
+      throw store.failure ?? error as? APIError ?? APIError(422, "Invalid", "\(error)")
+    }
+  }
+
+  private func execute(_ preparation: inout StoreRecovery.Preparation, _ recovery: StoreRecovery)
+    async throws -> RecoveryReport
+  {
+    let planned = preparation.plan.items
+    for item in planned where item.isWritten {
+      try audit?.record(recoveryOf: item, isCommitted: nil)
+    }
+    let outcome: Result<RecoveryReport, any Error>
+    do { outcome = .success(try await recovery.execute(&preparation)) } catch {
+      outcome = .failure(error)
+    }
+    for (item, done) in zip(planned, preparation.plan.items) where item.isWritten {
+      try audit?.record(recoveryOf: item, isCommitted: done.isCommitted)
+    }
+    await audit?.finish(failure: nil)
+    return try outcome.get()
+  }
+
+  private func backups() throws -> StoreRecovery.Origin {
+    guard let archive = try store.context.options.archive() else {
+      throw APIError.badRequest("this member has no --backup-target")
+    }
+    let branch = try store.records(at: [ArchiveBranch.key]).first?.value
+    return .archive(
+      archive,
+      own: store.context.member.timeline.map { ArchiveBranch.timeline(of: $0, value: branch) })
+  }
+}

@@ -1,0 +1,125 @@
+package import Archive
+internal import Environment
+internal import EtcdProtocol
+package import ObjectClient
+package import Primitives
+package import Serialization
+package import SnapshotFile
+internal import SwiftProtobuf
+
+/// The history in a snapshot file or an archive. Each call reads all records, and holds only the wanted ones.
+package struct BackupHistory: RecordHistory {
+  private let records: SnapshotHash.Records
+  /// Returns the compacted revision, and the users and roles.
+  package let state: () throws -> SnapshotState
+  private let compacted: () throws -> Revision
+
+  private static let slash = UInt8(ascii: "/")
+
+  package init(snapshot path: String) throws {
+    func naming<Result>(_ body: () throws -> Result) throws -> Result {
+      do { return try body() } catch let error as SnapshotError {
+        throw SourceFailure("\(path): \(error)")
+      }
+    }
+    let reader = try naming { try SnapshotReader(FileAccess(path: path)) }
+    records = { body in try naming { try reader.forEachRecord(body) } }
+    state = { try naming(reader.state) }
+    compacted = { try naming(reader.state).compacted }
+  }
+
+  package init(_ plan: RestorePlan, in archive: Archive) {
+    records = { body in
+      let reader = ArchiveReader(plan, in: archive)
+      while let record = try reader.next(), try body(record) {}
+    }
+    state = {
+      let reader = ArchiveReader(plan, in: archive)
+      while try reader.next() != nil {}
+      return reader.snapshotState
+    }
+    compacted = {
+      let reader = ArchiveReader(plan, in: archive)
+      _ = try reader.next()
+      return reader.snapshotState.compacted
+    }
+  }
+
+  package func forEachVersion(of keys: [Bytes], _ body: (RecordVersion) throws -> Void) throws
+    -> Revision
+  {
+    let compacted = try compacted()
+    try scan(keys, through: nil) {
+      try body(RecordVersion($0, number: $1, isCompacted: $0.modRevision <= compacted))
+    }
+    return compacted
+  }
+
+  package func forEachChange(
+    below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void
+  ) throws {
+    try scan([prefix], through: revisions.upperBound) { record, _ in
+      if revisions.contains(record.modRevision) { body(record) }
+    }
+  }
+
+  package func records(
+    at keys: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool
+  )
+    throws -> [StoredRecord]
+  {
+    var newest: [Bytes: StoredRecord] = [:]
+    try scan(keys, through: revision) { record, _ in
+      newest[record.key] = !record.value.isEmpty && isWanted(record) ? record : nil
+    }
+    return Array(newest.values)
+  }
+
+  package func revision(at moment: PastMoment) throws -> Revision? {
+    guard case .revision(let revision) = moment else {
+      throw SourceFailure("a snapshot has no times: use --revision")
+    }
+    var newest = try compacted()
+    if revision < newest { return nil }
+    try records {
+      newest = max(newest, $0.revision.main)
+      return newest < revision
+    }
+    guard revision <= newest else {
+      throw SourceFailure("--revision \(revision): the snapshot ends at revision \(newest)")
+    }
+    return revision
+  }
+
+  private func scan(
+    _ keys: [Bytes], through last: Revision?,
+    _ body: (StoredRecord, _ number: Int64) throws -> Void
+  ) throws {
+    let wanted = Set(keys.map { $0[...] })
+    let lengths = Array(Set(keys.filter { $0.last == Self.slash }.map(\.count)))
+    try records { record in
+      if let last, record.revision.main > last { return false }
+      let pair = try Mvccpb_KeyValue(serializedBytes: record.stored)
+      let key = Bytes(pair.key)
+      let isBelowPrefix = lengths.contains {
+        $0 < key.count && key[$0 - 1] == Self.slash && wanted.contains(key[..<$0])
+      }
+      if isBelowPrefix || wanted.contains(key[...]) {
+        let found = StoredRecord(
+          key: key, value: Bytes(pair.value), modRevision: record.revision.main)
+        try body(found, pair.version)
+      }
+      return true
+    }
+  }
+}
+
+extension RestorePoint {
+  package init(_ moment: PastMoment?) {
+    switch moment {
+    case nil: self = .latest
+    case .revision(let revision): self = .revision(revision)
+    case .time(let time, _): self = .time(WallTime(nanoseconds: time.saturatingNanoseconds))
+    }
+  }
+}

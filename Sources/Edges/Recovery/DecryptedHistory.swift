@@ -1,0 +1,60 @@
+package import Encryption
+package import ObjectClient
+package import Primitives
+package import Serialization
+
+/// A history with its values decrypted, and its objects under `/registry/`.
+package struct DecryptedHistory: RecordHistory {
+  private let base: any RecordHistory
+  private let keys: EncryptionKeys
+
+  package init(_ base: any RecordHistory, _ keys: EncryptionKeys) {
+    (self.base, self.keys) = (base, keys)
+  }
+
+  @discardableResult
+  package func forEachVersion(of wanted: [Bytes], _ body: (RecordVersion) throws -> Void)
+    async throws -> Revision
+  {
+    try await base.forEachVersion(of: wanted.map(keys.prefix.stored)) {
+      var version = $0
+      version.record = keys.readable(version.record)
+      try body(version)
+    }
+  }
+
+  package func forEachChange(
+    below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void
+  ) async throws {
+    try await base.forEachChange(below: keys.prefix.stored(prefix), in: revisions) {
+      body(keys.readable($0))
+    }
+  }
+
+  package func records(
+    at wanted: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool
+  ) async throws -> [StoredRecord] {
+    let found = try await base.records(at: wanted.map(keys.prefix.stored), revision: revision) {
+      isWanted(keys.readable($0))
+    }
+    return found.map(keys.readable)
+  }
+
+  package func revision(at moment: PastMoment) async throws -> Revision? {
+    try await base.revision(at: moment)
+  }
+}
+
+extension EncryptionKeys {
+  /// Returns a value in clear text. One that cannot be decrypted stays as it is, and commands show it as encrypted.
+  package func readable(_ value: Bytes, at key: Bytes) -> Bytes {
+    Self.isEncrypted(value.span) ? (try? decrypt(value, at: key))?.value ?? value : value
+  }
+
+  /// Returns a stored record in clear text, with its key under `/registry/`.
+  package func readable(_ record: StoredRecord) -> StoredRecord {
+    StoredRecord(
+      key: prefix.canonical(record.key), value: readable(record.value, at: record.key),
+      modRevision: record.modRevision)
+  }
+}

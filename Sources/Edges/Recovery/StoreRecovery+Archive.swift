@@ -1,0 +1,92 @@
+internal import Archive
+internal import Environment
+internal import ObjectClient
+internal import ObjectRecovery
+internal import Primitives
+
+extension StoreRecovery {
+  func fill(_ search: inout RecoverySearch, from archive: Archive, own: TimelineID?) async throws
+    -> Findings
+  {
+    let point = RestorePoint(request.moment)
+    var warnings: [ByteString] = []
+    let catalog = try catalog(
+      in: archive, point == .latest ? .newest(ArchiveLimits.searchedBackups) : .near(point),
+      own: own, &warnings)
+    var findings = Findings(
+      source: "timeline \(catalog.timeline) of \(archive.target)", warnings: warnings)
+
+    if point == .latest {
+      try await searchBackwards(&search, through: catalog, in: archive, &findings)
+    } else {
+      let plan = try archive.plan(to: point, in: catalog.timeline)
+      try await search.addObjects(
+        at: nil, in: DecryptedHistory(BackupHistory(plan, in: archive), keys))
+      findings.moment = try archive.moment(of: plan)
+    }
+    return findings
+  }
+
+  /// Goes back one full backup at a time until the named objects turn up.
+  private func searchBackwards(
+    _ search: inout RecoverySearch, through catalog: TimelineCatalog, in archive: Archive,
+    _ findings: inout Findings
+  ) async throws {
+    if search.missing.contains(where: { $0.name == nil }), catalog.backups.count > 1,
+      let newest = catalog.backups.last
+    {
+      findings.warnings.append(
+        "note: for objects that were deleted before \(newest.time.text), give their names or --at")
+    }
+    var gap: String?
+    for index in catalog.backups.indices.reversed() {
+      let (plan, count) = (catalog.interval(from: index), search.objects.count)
+      gap = gap ?? catalog.gap(after: plan)
+      try await search.addDeletedObjects(
+        in: DecryptedHistory(BackupHistory(plan, in: archive), keys), isBackup: true)
+      if let gap, search.objects.count > count {
+        let revision = search.revisions.min() ?? plan.end.revision
+        throw SourceFailure(
+          "nothing was written, because a later version may be lost: \(gap). "
+            + "--revision \(revision) takes the last known one")
+      }
+      if findings.moment == nil, search.objects.count > count {
+        let revision = search.revisions.max() ?? plan.end.revision
+        let stop = try archive.moment(of: plan.stopping(at: .revision(revision)))
+        findings.moment = (min(revision, stop.revision), stop.time)
+      }
+      if !search.missing.contains(where: { $0.name != nil }) { break }
+    }
+    if let gap { findings.warnings.append("warning: \(gap)") }
+    if search.missing.contains(where: { $0.name != nil }), let oldest = catalog.backups.first {
+      findings.warnings.append(
+        "note: the search went back to \(oldest.time.text); --at selects any other time")
+    }
+  }
+
+  /// Returns the catalog of the requested timeline, or else of the store's own.
+  private func catalog(
+    in archive: Archive, _ scope: CatalogScope, own: TimelineID?, _ warnings: inout [ByteString]
+  ) throws -> TimelineCatalog {
+    if let timeline = request.timeline { return try archive.catalogs(only: timeline, scope)[0] }
+    guard let own else {
+      let all = try archive.catalogs(only: nil, scope)
+      if all.count == 1 { return all[0] }
+      throw SourceFailure(
+        "there are several timelines; choose one with --timeline:" + Archive.describe(all))
+    }
+
+    let catalog = try archive.catalog(of: own, scope)
+    if catalog.isEmpty {
+      throw SourceFailure(
+        "the target has no backups of this store's timeline \(own); choose another with --timeline:"
+          + Archive.describe(try archive.catalogs(only: nil)))
+    }
+    if try archive.target.directories().count(where: { TimelineID($0) != nil }) > 1 {
+      warnings.append(
+        "note: the target has other timelines, such as those from before a restore; --timeline selects one"
+      )
+    }
+    return catalog
+  }
+}

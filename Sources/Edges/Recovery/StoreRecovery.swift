@@ -1,0 +1,135 @@
+internal import APIMachinery
+package import Archive
+package import Encryption
+internal import Environment
+internal import LinuxEnvironment
+package import ObjectClient
+package import ObjectRecovery
+package import Primitives
+package import Serialization
+
+/// Brings deleted objects back. keelsonctl runs it on the etcd API, and a member on its own store.
+package struct StoreRecovery {
+  package enum Origin {
+    case history
+    case snapshot(path: String)
+    /// `own` is the timeline under which the store is archived, if it has one.
+    case archive(Archive, own: TimelineID?)
+  }
+
+  /// The planned writes, which `execute` makes.
+  package struct Preparation {
+    package fileprivate(set) var plan: RecoveryPlan
+    package let report: RecoveryReport
+  }
+
+  /// The name of what was searched and, for a backup target, the newest state that objects came from.
+  struct Findings {
+    var source: String
+    var moment: (revision: Revision, time: WallTime)?
+    var warnings: [ByteString] = []
+  }
+
+  let request: RecoveryRequest
+  let keys: EncryptionKeys
+  private let store: any WritableObjectStore
+  private let history: DecryptedHistory
+  /// The flags that select older states than the history has.
+  private let olderStates: String
+  /// Whether the members are known to have the key of a value that `keys` cannot decrypt.
+  package var membersDecrypt: (StoredRecord) -> Bool = { _ in false }
+
+  /// How long controllers get to react before the written objects are read again.
+  private static let settleTime = Duration.seconds(2)
+
+  /// - Parameter history: that of `store`, with the values as they are stored.
+  package init(
+    _ request: RecoveryRequest, in store: any WritableObjectStore, history: any RecordHistory,
+    keys: EncryptionKeys, olderStates: String
+  ) {
+    (self.request, self.store, self.keys, self.olderStates) = (request, store, keys, olderStates)
+    self.history = DecryptedHistory(history, keys)
+  }
+
+  /// Finds the objects, and compares them with the store.
+  package func prepare(from origin: Origin) async throws -> Preparation {
+    var search = try request.search(in: await store.table())
+    let findings = try await fill(&search, from: origin)
+    if let lost = search.missing.first(where: { $0.name != nil })
+      ?? (search.objects.isEmpty && search.undecided.isEmpty ? search.missing.first : nil)
+    {
+      let lines = [notFound(lost, in: findings.source, origin)] + findings.warnings.map(String.init)
+      throw SourceFailure(lines.joined(separator: "\n"))
+    }
+    let plan = try await RecoveryPlan(
+      search, in: store, overwrites: request.overwrites, membersDecrypt: membersDecrypt)
+
+    let revisions = search.revisions.union([findings.moment?.revision].compactMap(\.self)).sorted()
+    let span = revisions.count > 1 ? " at revisions \(revisions[0]) to " : " at revision "
+    let time = findings.moment.map { ", written by \($0.time.text)" } ?? ""
+    let source = findings.source + (revisions.last.map { "\(span)\($0)" } ?? "") + time
+    var refusal: ByteString?
+    if !request.isForced,
+      try await ControllerManagerCheck(store: store, history: history)
+        .remembersDeletion(of: plan.revivedOwnership)
+    {
+      refusal = ByteString(ControllerManagerCheck.advice)
+    } else if let expected = request.expectedPlan, expected != plan.digest {
+      refusal = "nothing was written, because the objects have changed since the preview; try again"
+    }
+    let report = RecoveryReport(
+      source: ByteString(source), objects: objects(of: plan), omissions: plan.omissions,
+      notes: plan.notes, warnings: findings.warnings, refusal: refusal, digest: plan.digest)
+    return Preparation(plan: plan, report: report)
+  }
+
+  /// Writes the objects, checks that they stay, and returns the outcome for each.
+  /// - Parameter preparation: afterwards its plan has the outcomes so far, also after an error.
+  package func execute(_ preparation: inout Preparation) async throws -> RecoveryReport {
+    let stamp = RequestStamp(
+      seconds: LinuxClock().wallTime().seconds, random: .random(in: 0 ... .max))
+    try await preparation.plan.execute(in: store, at: stamp)
+    try await Task.sleep(for: Self.settleTime)
+    try await preparation.plan.confirm(in: store)
+    var report = preparation.report
+    report.objects = objects(of: preparation.plan)
+    return report
+  }
+
+  private func objects(of plan: RecoveryPlan) -> [RecoveryReport.Object] {
+    plan.items.map { .init($0, showsContents: request.showsContents) }
+  }
+
+  private func fill(_ search: inout RecoverySearch, from origin: Origin) async throws -> Findings {
+    var (states, name, isBackup) = (history, "the store's history", false)
+    switch origin {
+    case .history: break
+    case .archive(let archive, let own): return try await fill(&search, from: archive, own: own)
+    case .snapshot(let path):
+      states = DecryptedHistory(try BackupHistory(snapshot: path), keys)
+      (name, isBackup) = (path, true)
+    }
+
+    if let moment = request.moment {
+      guard let revision = try await states.revision(at: moment) else {
+        throw moment.tooOld(in: name, hint: isBackup ? "" : "; add \(olderStates)")
+      }
+      try await search.addObjects(at: revision, in: states)
+    } else {
+      try await search.addDeletedObjects(in: states, isBackup: isBackup)
+    }
+    return Findings(source: name)
+  }
+
+  private func notFound(_ selection: RecoverySearch.Selection, in source: String, _ origin: Origin)
+    -> String
+  {
+    let title =
+      selection.name.map(selection.type.title) ?? "matching \(selection.type.qualifiedName)"
+    let place = selection.namespace.map { " in the namespace \($0)" } ?? ""
+    guard request.moment == nil else { return "\(source) has no \(title)\(place) at that point" }
+    guard case .history = origin else { return "\(source) has no \(title)\(place)" }
+    return "\(source) has no deletion of \(title)\(place). For an older one, add \(olderStates);"
+      + " for an earlier state of a live object, add --at or --revision"
+  }
+}

@@ -1,0 +1,61 @@
+internal import APIMachinery
+internal import Authorization
+internal import Documents
+internal import KubernetesConnection
+package import Manifests
+internal import ObjectClient
+package import ObjectSources
+internal import Primitives
+package import Recovery
+
+extension APISource {
+  /// How often a request is sent while the member's queue is full, once a second.
+  private static let attemptsMax = 10
+
+  package func apply(
+    _ files: [any ManifestFile], _ query: Query, concurrency: Int, report: (ImportEvent) -> Void
+  ) async throws -> ApplyResult {
+    guard traits.moment == nil else {
+      throw SourceFailure(
+        "a member plans only against its current state: give --snapshot or --target")
+    }
+    let body = query["rollbackTo"] == nil ? AtomicRequest.body(of: try LoadedFile.all(files)) : []
+    return ApplyResult(try await sendApply("POST", query, body))
+  }
+
+  package func applySetVersions(_ query: Query) async throws -> [ApplySetHistory.Version] {
+    try await sendApply("GET", query, []).list("versions").map { .init($0) }
+  }
+
+  /// Has a member plan a recovery and, unless it is a dry run, execute it.
+  package func recover(_ request: RecoveryRequest) async throws -> RecoveryReport {
+    RecoveryReport(
+      try await send("POST", InspectionEndpoint.recover.rawValue, body: request.value.json))
+  }
+
+  private func sendApply(_ method: String, _ query: Query, _ body: Bytes) async throws -> Value {
+    var query = query
+    query["defaultNamespace"] = client.namespace
+    return try await send(
+      method, AtomicRequest.path, query, type: String(AtomicRequest.filesType), body: body)
+  }
+
+  private func send(
+    _ method: String, _ path: ByteString, _ query: Query = [:], type: String? = nil, body: Bytes
+  ) async throws -> Value {
+    var attempts = 0
+    while true {
+      let (status, response) = try await client.send(
+        method, String(path), query: query.sorted(by: <).map { ($0, $1) }, contentType: type,
+        body: body)
+      // An apply with errors has another status, and still a result.
+      if status == 200 || response["summary"] != nil { return response }
+      attempts += 1
+      guard status == 429, attempts < Self.attemptsMax else {
+        try await requireKeelson(for: String(path), after: status)
+        throw SourceFailure(String(response.string("message", or: "unexpected response \(status)")))
+      }
+      try await Task.sleep(for: .seconds(1))
+    }
+  }
+}

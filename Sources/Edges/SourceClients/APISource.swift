@@ -1,0 +1,230 @@
+internal import APIMachinery
+package import Access
+internal import Authorization
+internal import Documents
+package import KubernetesConnection
+package import ObjectClient
+package import ObjectSources
+package import Primitives
+internal import Recovery
+internal import URLs
+
+/// The objects that a user may read through the Kubernetes API, of Keelson or of a kube-apiserver.
+package final class APISource: ObjectSource {
+  package let client: APIClient
+  package private(set) var traits = SourceTraits()
+  /// The preferred `apiVersion` of each served resource by its qualified name, once it is known.
+  private var discovered: (kinds: SourceKinds, apiVersions: [ByteString: ByteString])?
+  private var resourceVersion: ByteString?
+
+  /// A page of the largest objects must fit into one response.
+  private static let pageObjects = 100
+
+  /// - Parameter moment: a past state, which only Keelson's history has.
+  package init(_ client: APIClient, at moment: PastMoment? = nil) {
+    self.client = client
+    traits.namespace = client.namespace ?? "default"
+    (traits.moment, traits.masksSecrets) = (moment, moment != nil)
+  }
+
+  package func etcdAccess() throws -> AccessState {
+    throw SourceFailure("the Kubernetes API does not show them")
+  }
+
+  // MARK: Kinds
+
+  /// Uses discovery, because few users may list CRDs. Those who may also get the kinds' columns.
+  package func kinds() async throws -> SourceKinds {
+    if let discovered { return discovered.kinds }
+    var (kinds, apiVersions) = (SourceKinds(), [ByteString: ByteString]())
+    var crds: [StoredObject] = []
+    do {
+      try await forEach(ObjectSelection(.customResourceDefinitions, in: nil)) { crds.append($0) }
+    } catch let failure as SourceFailure where failure.status == 403 || failure.status == 404 {}
+    kinds.define(crds)
+
+    // The versions of a group are ordered by preference.
+    let versions = try await get("/apis").list("groups").flatMap { $0.list("versions") }
+    for apiVersion in ["v1"] + versions.map({ $0.string("groupVersion") }) {
+      do {
+        let resources = try await get(APIClient.path(apiVersion)).list("resources")
+        Self.add(resources, of: apiVersion, to: &kinds.table, &apiVersions)
+      } catch let failure as SourceFailure {
+        kinds.unavailableGroups.append(
+          (ResourceTable.groupAndVersion(apiVersion).group, "\(failure)"))
+      }
+    }
+    discovered = (kinds, apiVersions)
+    return kinds
+  }
+
+  private static func add(
+    _ resources: [Value], of apiVersion: ByteString, to table: inout ResourceTable,
+    _ apiVersions: inout [ByteString: ByteString]
+  ) {
+    let (group, version) = ResourceTable.groupAndVersion(apiVersion)
+    for resource in resources {
+      let (plural, verbs) = (resource.string("name"), resource.list("verbs"))
+      let name = group.isEmpty ? plural : "\(plural).\(group)"
+      guard verbs.contains("list"), apiVersions[name] == nil else { continue }
+      apiVersions[name] = apiVersion
+      // A kind that cannot be created, such as metrics, is not stored.
+      guard verbs.contains("create"), table.type(group: group, plural: plural) == nil else {
+        continue
+      }
+
+      let names = resource.with("plural", .string(plural)).with(
+        "singular", resource["singularName"])
+      var spec = Value.emptyObject.with("group", .string(group)).with("version", .string(version))
+        .with("names", names)
+      if resource["namespaced"]?.boolValue == true { spec = spec.with("scope", "Namespaced") }
+      if resources.contains(where: { $0.string("name") == plural + "/status" }) {
+        spec = spec.with(path: ["subresources", "status"], .emptyObject)
+      }
+      table.define(Value.emptyObject.with("spec", spec))
+    }
+  }
+
+  // MARK: Objects
+
+  package func list(_ selection: ObjectSelection, _ body: (SourceObject) async throws -> Void)
+    async throws
+  {
+    let type = selection.type
+    var apiVersion = type.apiVersion(type.versions[0])
+    if let (kinds, apiVersions) = discovered {
+      guard let served = apiVersions[type.qualifiedName] else {
+        guard let group = kinds.unavailableGroups.first(where: { $0.name == type.group }) else {
+          return
+        }
+        throw SourceFailure(String(group.reason))
+      }
+      apiVersion = served
+    }
+    func pass(_ item: Value) async throws {
+      let name = item.string("metadata", "name")
+      guard selection.name == nil || selection.name == name else { return }
+      // The items of a built-in kind's list lack `apiVersion` and `kind`.
+      let object = item.with("apiVersion", item["apiVersion"] ?? .string(apiVersion))
+        .with("kind", .string(type.kind))
+      let key = type.key(namespace: item[path: "metadata", "namespace"]?.string, name: name)
+      try await body(.served(key: key, object))
+    }
+
+    let path = APIClient.path(apiVersion, type.plural, in: selection.namespace)
+    if traits.moment != nil {
+      let query = historyQuery(type, in: selection.namespace) + [("object", selection.name ?? "")]
+      try await pages(query: query, pass) { try await history($0) }
+    } else if let name = selection.name {
+      // Such a name would address a list or a subresource.
+      if ["", ".", ".."].contains(name) || name.contains("/") { return }
+      let (status, object) = try await client.send("GET", path + "/" + percentEncoded(String(name)))
+      if status != 404 { try await pass(Self.accepted((status, object))) }
+    } else {
+      let query: Parameters = [
+        ("limit", ByteString(Self.pageObjects)), ("fieldSelector", selection.fieldHint ?? ""),
+      ]
+      let start: Parameters =
+        resourceVersion.map { [("resourceVersion", $0), ("resourceVersionMatch", "Exact")] } ?? []
+      try await pages(query: query, start: start, pass) {
+        let page = try await get(path, $0)
+        resourceVersion = resourceVersion ?? page.string("metadata", "resourceVersion")
+        return page
+      }
+    }
+  }
+
+  private func pages(
+    query: Parameters, start: Parameters = [], _ body: (Value) async throws -> Void,
+    read: (Parameters) async throws -> Value
+  ) async throws {
+    var position = start
+    while true {
+      let page = try await read(query + position)
+      for item in page.list("items") { try await body(item) }
+      let token = page.string("metadata", "continue")
+      if token.isEmpty { return }
+      position = [("continue", token)]
+    }
+  }
+
+  package func versions(of object: ObjectReference, _ body: (ObjectVersion) throws -> Void)
+    async throws -> Revision
+  {
+    var compacted = Revision.zero
+    let query = historyQuery(object.type, in: object.namespace) + [("name", object.name)]
+    try await pages(query: query) { item in
+      var found = item["object"].map { StoredObject(served: $0, type: object.type) }
+      found?.byteCount = Int(item.number("bytes"))
+      let revision = Revision(item.number("revision"))
+      try body(
+        ObjectVersion(
+          found, at: revision, number: item.number("version"),
+          seconds: Timestamp.seconds(item.string("time")), isCompacted: revision <= compacted))
+    } read: {
+      let page = try await history($0)
+      guard let floor = page["compactedRevision"]?.integerValue else {
+        throw SourceFailure("the member is an earlier release, whose history only the etcd API has")
+      }
+      if compacted == .zero { compacted = Revision(floor) }
+      return page
+    }
+    return compacted
+  }
+
+  // MARK: Requests
+
+  typealias Parameters = [(String, ByteString)]
+
+  private func historyQuery(_ type: ResourceType, in namespace: ByteString?) -> Parameters {
+    [
+      ("complete", "true"), ("resource", type.qualifiedName), ("namespace", namespace ?? ""),
+      ("at", traits.moment?.parameter ?? ""),
+    ]
+  }
+
+  private func history(_ query: Parameters) async throws -> Value {
+    do { return try await get(String(InspectionEndpoint.history.rawValue), query) } catch let
+      failure as SourceFailure
+    {
+      if failure.status == 410, let moment = traits.moment { throw moment.tooOld() }
+      try await requireKeelson(for: "history", after: failure.status)
+      throw failure
+    }
+  }
+
+  private func get(_ path: String, _ query: Parameters = []) async throws -> Value {
+    let query = query.filter { !$0.1.isEmpty }.map { ($0, String($1)) }
+    return try Self.accepted(await client.send("GET", path, query: query))
+  }
+
+  static func accepted(_ response: (status: Int, body: Value)) throws -> Value {
+    if response.status == 200 { return response.body }
+    throw SourceFailure(String(response.body.string("message")), status: response.status)
+  }
+
+  /// Throws if one of Keelson's own routes has failed because the server is not Keelson.
+  ///
+  /// A kube-apiserver responds with 403 to most users, which would suggest a missing role.
+  package func requireKeelson(for feature: String, after status: Int?) async throws {
+    guard status == 403 || status == 404 else { return }
+    let probe = try await client.send(
+      "GET", String(InspectionEndpoint.search.rawValue), query: [("kinds", "true")])
+    if probe.status == 200 { return }
+    throw SourceFailure(
+      "the server has no \(feature): it is a kube-apiserver, or an earlier release of Keelson")
+  }
+}
+
+extension APIClient {
+  /// Returns the percent-encoded path of an API version, or of a collection in it.
+  package static func path(
+    _ apiVersion: ByteString, _ plural: ByteString? = nil, in namespace: ByteString? = nil
+  ) -> String {
+    let (group, version) = ResourceTable.groupAndVersion(apiVersion)
+    let parts: [ByteString] =
+      (group.isEmpty ? ["api", version] : ["apis", group, version])
+      + (namespace.map { ["namespaces", $0] } ?? [])
+    return (parts + [plural].compactMap(\.self)).map { "/" + percentEncoded(String($0)) }.joined()
+  }
+}

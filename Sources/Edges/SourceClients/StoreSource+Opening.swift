@@ -1,0 +1,81 @@
+internal import APIMachinery
+internal import Access
+internal import Authorization
+package import Encryption
+internal import KeelsonClient
+package import ObjectClient
+package import ObjectSources
+package import Primitives
+package import Recovery
+internal import ReplicaCore
+internal import Serialization
+internal import SnapshotFile
+
+extension StoreSource {
+  /// Opens a running store through the etcd API.
+  package static func etcd(_ store: KeelsonStore, at moment: PastMoment? = nil) async throws
+    -> StoreSource
+  {
+    let history = DecryptedHistory(EtcdHistory(store, readsTimes: true), store.keys)
+    var revision = Revision.zero
+    if let moment {
+      guard let found = try await history.revision(at: moment) else { throw moment.tooOld() }
+      revision = found
+    }
+    let source = StoreSource(store, at: revision)
+    (source.history, source.traits.moment) = (history, moment)
+    source.traits.root = store.keys.prefix.root
+    source.readEtcdAccess = {
+      guard moment == nil else { throw SourceFailure("they have no history") }
+      return try await users(of: store.client)
+    }
+    return source
+  }
+
+  /// Reads the objects of a snapshot or a backup into memory.
+  /// - Parameter revision: nil for its last state.
+  package static func backup(
+    _ backup: BackupHistory, at revision: Revision?, _ keys: EncryptionKeys
+  )
+    throws -> StoreSource
+  {
+    let history = DecryptedHistory(backup, keys)
+    let wanted = [
+      Bytes(ResourceType.root.utf8), ApplySetKeys.prefix, IssuedCertificate.prefix,
+      StoredRevocations.key, StoredCA.key,
+    ]
+    let records = try backup.records(at: wanted.map(keys.prefix.stored), revision: revision) { _ in
+      true
+    }
+    let source = StoreSource(
+      StagedStore(holding: records.map(keys.readable)), at: revision ?? .zero)
+    (source.history, source.traits.root) = (history, keys.prefix.root)
+    source.traits.moment = revision.map(PastMoment.revision)
+    source.readEtcdAccess = {
+      guard revision == nil else { throw SourceFailure("they have no history") }
+      let state = try backup.state()
+      return try AccessState(
+        isEnabled: state.isAuthEnabled, users: state.users.map { try AccessCodec.user($0.encoded) },
+        roles: state.roles.map { try AccessCodec.role($0.encoded) })
+    }
+    return source
+  }
+
+  private static func users(of client: StoreClient) async throws -> AccessState {
+    guard try await client.authStatus().isEnabled else { return AccessState() }
+    var (users, roles) = ([User](), [Role]())
+    for name in try await client.users().names {
+      let granted = try await client.user(name).roles.map { AccessName($0) }
+      users.append(User(name: AccessName(name), passwordHash: nil, roles: granted))
+    }
+    for name in try await client.roles().names {
+      let permissions = try await client.role(name).permissions.map {
+        KeyPermission(
+          $0.kind == .read ? .read : $0.kind == .write ? .write : .readWrite,
+          KeyRange($0.keys.key, end: $0.keys.rangeEnd))
+      }
+      roles.append(Role(name: AccessName(name), permissions: permissions))
+    }
+    return AccessState(isEnabled: true, users: users, roles: roles)
+  }
+}

@@ -1,0 +1,80 @@
+package import Primitives
+public import Serialization
+
+/// The versions of a store's records: in a running store, a snapshot or a backup.
+///
+/// In all methods, a key that ends with a slash is a prefix.
+package protocol RecordHistory {
+  /// Passes the versions of some keys to `body`, oldest first for each key.
+  /// - Returns: the revision up to which the history is compacted, or zero.
+  @discardableResult
+  func forEachVersion(of keys: [Bytes], _ body: (RecordVersion) throws -> Void) async throws
+    -> Revision
+
+  /// Passes the changes below a prefix in a range of revisions to `body`, in order.
+  func forEachChange(
+    below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void)
+    async throws
+
+  /// Returns the records of some keys at a revision, or in the last state for nil.
+  func records(
+    at keys: [Bytes], revision: Revision?, where isWanted: (StoredRecord) -> Bool
+  ) async throws -> [StoredRecord]
+
+  /// Returns the revision of a moment, or nil if the history does not reach back that far.
+  func revision(at moment: PastMoment) async throws -> Revision?
+}
+
+package struct RecordVersion {
+  /// Its value is empty for a deletion.
+  package var record: StoredRecord
+  /// The number of writes since the key was created; 0 for a deletion.
+  package var number: Int64
+  /// Whether it was written before the last compaction.
+  package var isCompacted: Bool
+  /// The Unix time of the write, if it is known.
+  package var seconds: Int64?
+
+  package init(_ record: StoredRecord, number: Int64, isCompacted: Bool, seconds: Int64? = nil) {
+    (self.record, self.number) = (record, number)
+    (self.isCompacted, self.seconds) = (isCompacted, seconds)
+  }
+}
+
+/// The state that `--at` or `--revision` selects.
+package enum PastMoment: Sendable {
+  case revision(Revision)
+  /// The time since 1970, and how the user wrote it.
+  case time(Duration, text: String)
+
+  /// Returns the error for a moment before the last compaction.
+  package func tooOld(in source: String = "the store's history", hint: String = "") -> SourceFailure
+  {
+    let flag: String =
+      switch self {
+      case .revision(let revision): "--revision \(revision)"
+      case .time(_, let text): "--at \(text)"
+      }
+    return SourceFailure("\(flag): \(source) does not reach back that far\(hint)")
+  }
+}
+
+/// Why a source of objects cannot be read.
+package struct SourceFailure: Error, CustomStringConvertible {
+  package let message: String
+  /// The HTTP status, if an API server has refused the request.
+  package let status: Int?
+
+  package init(_ message: String, status: Int? = nil) {
+    (self.message, self.status) = (message, status)
+  }
+
+  package var description: String {
+    guard let status else { return message }
+    return "\(message) (status \(status))"
+  }
+}
+
+extension StoreFailure: CustomStringConvertible {
+  public var description: String { String(message) }
+}

@@ -1,0 +1,45 @@
+internal import APIMachinery
+internal import Documents
+internal import Manifests
+internal import ObjectPrinting
+internal import ObjectSources
+internal import Primitives
+internal import Requests
+
+extension AtomicRequest {
+  /// Parses the parameters that a command's flags have produced.
+  init(flags query: ObjectSource.Query) throws(Failure) {
+    do throws(APIError) { try self.init(query.map { .init(ByteString($0), ByteString($1)) }) } catch
+    {
+      throw .badArguments(String(error.message))
+    }
+  }
+}
+
+extension ObjectSource {
+  /// Applies files, and passes each object and error to `report`.
+  func apply(
+    _ files: [any ManifestFile], _ query: Query, concurrency: Int = 16, report: ApplyReport
+  ) async throws -> (summary: ImportSummary, version: Int64?) {
+    defer { report.finish() }
+    let result = try await reporting(query) {
+      try await apply(files, query, concurrency: concurrency) { report.take($0) }
+    }
+    report.take(result)
+    return (result.summary, result.version)
+  }
+
+  /// Returns the versions of an apply set, oldest first.
+  func versions(_ query: Query) async throws -> [ApplySetHistory.Version] {
+    try await reporting(query) { try await applySetVersions(query) }
+  }
+
+  private func reporting<Result>(_ query: Query, _ body: () async throws -> Result) async throws
+    -> Result
+  {
+    _ = try AtomicRequest(flags: query)
+    do { return try await body() } catch let error as APIError {
+      throw Failure(.error, TerminalText.printable(error.message))
+    } catch let error as SourceError { throw Failure(.inputOutput, error.message) }
+  }
+}

@@ -1,0 +1,27 @@
+internal import Documents
+internal import Environment
+internal import LinuxEnvironment
+internal import ObjectClient
+internal import Primitives
+
+extension PastMoment {
+  /// Parses the value of `--at` or `--to-time`: a duration before now, or an RFC 3339 time.
+  init(at text: String, flag: String = "--at") throws(Failure) {
+    let now = Duration.nanoseconds(LinuxClock().wallTime().nanoseconds)
+    if let age = GoSyntax.duration(text), age >= .zero {
+      self = .time(now - age, text: text)
+    } else if let seconds = Timestamp.seconds(ByteString(text)) {
+      guard .seconds(seconds) <= now else {
+        throw .badArguments("\(flag) \(text) is in the future")
+      }
+      // A time without a fraction means the end of that second, so a time from `kube history` selects that version.
+      let digits = text.dropFirst(19).prefix { $0 == "." || $0.isNumber }
+      let fraction = digits.isEmpty ? nil : GoSyntax.duration("0\(digits)s")
+      self = .time(.seconds(seconds) + (fraction ?? .nanoseconds(999_999_999)), text: text)
+    } else {
+      throw .badArguments(
+        "\(flag) \"\(text)\" is neither a duration such as 10m nor a time such as 2026-01-31T12:00:00Z"
+      )
+    }
+  }
+}

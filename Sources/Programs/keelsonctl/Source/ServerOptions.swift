@@ -1,0 +1,122 @@
+internal import APIMachinery
+internal import ArgumentParser
+internal import Documents
+internal import Encryption
+internal import Glibc
+internal import KeelsonClient
+internal import KubernetesConnection
+internal import ObjectClient
+internal import ObjectSources
+internal import Primitives
+internal import Serialization
+internal import SourceClients
+
+/// The flags that choose between the Kubernetes API and the etcd API.
+struct KubeconfigOptions: ParsableArguments {
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("Use the Kubernetes API, as the user of this file.", valueName: "file"),
+    completion: .file())
+  var kubeconfig: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The kubeconfig's context (default: its current one).", valueName: "name"))
+  var context: String?
+
+  /// Connects as kubectl would: without `--kubeconfig`, by `KUBECONFIG` or `~/.kube/config`.
+  func connect(timeoutSeconds: Double = 300) throws(ConnectionError) -> APIClient {
+    var selection = Plugin.flags?.selection ?? KubeconfigSelection()
+    (selection.path, selection.context) = (kubeconfig, context)
+    return APIClient(
+      try KubernetesAccess(selection),
+      timeoutSeconds: Plugin.flags?.timeoutSeconds ?? timeoutSeconds)
+  }
+}
+
+/// The flags that select a running server.
+struct ServerOptions: ParsableArguments {
+  @OptionGroup var kube: KubeconfigOptions
+  @OptionGroup var encryption: EncryptionOptions
+
+  /// Returns nil if the command uses the etcd API. keelsonctl ignores `KUBECONFIG`, because scripts
+  /// rely on its default endpoint.
+  func client(_ global: ConnectionOptions) throws -> APIClient? {
+    guard kube.kubeconfig != nil || Plugin.flags != nil else {
+      if kube.context != nil { throw Failure.badArguments("--context needs --kubeconfig") }
+      return nil
+    }
+    if global.endpoints != nil {
+      Output.writeError("Warning: --endpoints has no effect beside --kubeconfig\n")
+    }
+    return try kube.connect()
+  }
+
+  /// - Parameter change: nil if the command only reads.
+  func open(_ global: ConnectionOptions, at moment: PastMoment? = nil, for change: Change? = nil)
+    async throws -> any ObjectSource
+  {
+    if let client = try client(global) { return APISource(client, at: moment) }
+    let source = try await StoreSource.etcd(
+      KeelsonStore(global, encryption.keys(), for: change), at: moment)
+    source.planning = .local
+    return source
+  }
+}
+
+/// How a command changes objects.
+enum Change {
+  case unconfirmed
+  /// The user has given `--yes`.
+  case confirmed
+}
+
+extension KeelsonStore {
+  /// Connects to the etcd API. Before a change it names the server, which may not be kubectl's.
+  init(_ global: ConnectionOptions, _ keys: EncryptionKeys, for change: Change?) async throws {
+    let session = try Session(global)
+    self.init(session.client, keys)
+    guard let change else { return }
+    let server = session.settings.endpoints.joined(separator: ",")
+    Output.writeError("Using the etcd API at \(server)\n")
+
+    guard session.settings.hasDefaultEndpoint, Session.environment["KUBECONFIG"]?.isEmpty == false
+    else { return }
+    Output.writeError(
+      "Warning: keelsonctl does not use KUBECONFIG; kubectl and 'kubectl keelson' do\n")
+    if change == .unconfirmed, isatty(STDIN_FILENO) == 1,
+      (try? await isServedByKubeconfig()) != true
+    {
+      try Confirmation.ask("Change the objects at \(server)?", skippedBy: "--endpoints")
+    }
+  }
+
+  /// Returns whether kubectl's server has this store. A restored copy has the same UIDs, so the
+  /// revisions must agree too.
+  private func isServedByKubeconfig() async throws -> Bool {
+    let key = ResourceType.namespaces.key(namespace: nil, name: "kube-system")
+    func read() async throws -> RecordPage {
+      try await records(prefix: key, from: key, limit: 1, revision: .zero)
+    }
+    let client = APIClient(try KubernetesAccess(KubeconfigSelection()), timeoutSeconds: 3)
+    let before = try await read()
+    let list = try await client.send(
+      "GET", "/api/v1/namespaces", query: [("fieldSelector", "metadata.name=kube-system")]
+    ).body
+    let after = try await read()
+    guard let uid = before.records.first.flatMap({ ObjectMetadata($0.value) })?.uid,
+      let revision = Int64(list.string("metadata", "resourceVersion")).map({ Revision($0) })
+    else { return false }
+    return list.list("items").first?.string("metadata", "uid") == uid
+      && before.revision <= revision && revision <= after.revision
+  }
+}
+
+extension StoreSource.Planning {
+  static var local: Self {
+    let login = unsafe getpwuid(getuid()).map { unsafe String(cString: $0.pointee.pw_name) }
+    return Self(
+      user: "\(login ?? "\(getuid())") (etcd API)", now: { WallClock.seconds },
+      random: { SystemRandomNumberGenerator.number })
+  }
+}

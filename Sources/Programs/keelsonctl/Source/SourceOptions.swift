@@ -1,0 +1,115 @@
+internal import Archive
+internal import ArgumentParser
+internal import Manifests
+internal import ObjectClient
+internal import ObjectSources
+internal import Primitives
+internal import Recovery
+internal import SourceClients
+
+/// The flags that select where a command reads objects, and from when.
+struct SourceOptions: ParsableArguments {
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The state this long ago (10m), or at this time (2026-01-31T12:00:00Z).", valueName: "time"))
+  var at: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("The state at this revision.", valueName: "revision"))
+  var revision: Int64?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("Read a snapshot instead of a server.", valueName: "file"),
+    completion: .file())
+  var snapshot: String?
+
+  @OptionGroup var archive: ArchiveOptions
+  @OptionGroup var server: ServerOptions
+
+  /// Checks that the flags fit together, and returns the moment that they select.
+  func moment() throws(Failure) -> PastMoment? {
+    if at != nil, revision != nil { throw .badArguments("--at and --revision exclude each other") }
+    if revision ?? 1 < 1 { throw .badArguments("--revision begins at 1") }
+    if snapshot != nil, archive.target != nil {
+      throw .badArguments("--snapshot and --target exclude each other")
+    }
+    if snapshot != nil, at != nil { throw .badArguments("a snapshot has no times: use --revision") }
+    if let at { return try PastMoment(at: at) }
+    return revision.map { .revision(Revision($0)) }
+  }
+
+  /// - Parameter namespace: that of the manifests that name none.
+  func open(
+    _ global: ConnectionOptions, or manifests: ManifestOptions? = nil, in namespace: String? = nil
+  )
+    async throws -> any ObjectSource
+  {
+    let moment = try moment()
+    let given = [
+      ("--kubeconfig", server.kube.kubeconfig), ("--snapshot", snapshot),
+      ("--target", archive.target), ("-f", manifests?.filename.first),
+    ].filter { $0.1 != nil }.map(\.0)
+    guard given.count < 2 else {
+      throw Failure.badArguments("\(given[1]) cannot be combined with \(given[0])")
+    }
+    if archive.timeline != nil, archive.target == nil {
+      throw Failure.badArguments("--timeline needs --target")
+    }
+
+    if let manifests, !manifests.filename.isEmpty {
+      guard moment == nil else { throw Failure.badArguments("manifests have no past states") }
+      return try await manifests.open(in: namespace)
+    }
+    guard let (backup, revision) = try backup(at: moment) else {
+      return try await server.open(global, at: moment)
+    }
+    let source = try StoreSource.backup(backup, at: revision, server.encryption.keys())
+    (source.planning, source.traits.moment) = (.local, moment)
+    return source
+  }
+
+  private func backup(at moment: PastMoment?) throws -> (BackupHistory, Revision?)? {
+    if let snapshot {
+      let backup = try BackupHistory(snapshot: snapshot)
+      guard let moment else { return (backup, nil) }
+      guard let revision = try backup.revision(at: moment) else {
+        throw moment.tooOld(in: snapshot)
+      }
+      return (backup, revision)
+    }
+    guard archive.target != nil else { return nil }
+    let opened = try archive.open().caching
+    let plan = try opened.plan(to: RestorePoint(moment), in: archive.timelineID())
+    return (BackupHistory(plan, in: opened), nil)
+  }
+}
+
+/// The flags with which a command reads manifests in place of a store.
+struct ManifestOptions: ParsableArguments {
+  @Option(
+    name: [.customShort("f"), .long], parsing: .unconditionalSingleValue,
+    help: ArgumentHelp(
+      "Read a new cluster with these manifests instead of a server; may be repeated.",
+      valueName: "file"), completion: .file())
+  var filename: [String] = []
+
+  @Flag(name: [.customShort("R"), .long], help: "Also read subfolders.")
+  var recursive = false
+
+  fileprivate func open(in namespace: String?) async throws -> any ObjectSource {
+    var options = ImportOptions()
+    (options.namespace, options.ignoresMissingSchemas) = (namespace.map(ByteString.init), true)
+    let validation = ManifestValidation(
+      options, now: { WallClock.seconds }, random: { SystemRandomNumberGenerator.number })
+    let errors = try await validation.assume(ManifestFiles.find(filename, isRecursive: recursive))
+    guard errors.isEmpty else {
+      throw Failure(.error, errors.map { "\($0)" }.joined(separator: "\n"))
+    }
+    let source = StoreSource(validation.context)
+    source.traits.isOffline = true
+    return source
+  }
+}
