@@ -13,7 +13,7 @@ public final class Informer<Object: KubernetesObject>: AsyncSequence, Sendable {
   public enum Event: Sendable {
     case added(Object)
     case modified(Object, old: Object)
-    /// The last known state of an object that is deleted, or no longer selected.
+    /// The last known state of an object that is deleted, no longer selected, or no longer decodable.
     case deleted(Object)
     /// The cache holds a complete list.
     case synced
@@ -41,18 +41,21 @@ public final class Informer<Object: KubernetesObject>: AsyncSequence, Sendable {
 
   public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(informer: self) }
 
-  /// Brings a change into the cache, and returns its event, unless the cache had it.
-  private func store(_ value: Value, isDeleted: Bool) -> Event? {
+  /// Brings a change into the cache, and returns its events. There are none if the cache had it.
+  private func store(_ value: Value, isDeleted: Bool) -> [Event] {
     let key = Self.key(value.metadata)
-    if isDeleted { return cache.withLock { $0.removeValue(forKey: key) }.map(Event.deleted) }
+    func remove() -> [Event] {
+      cache.withLock { $0.removeValue(forKey: key) }.map { [.deleted($0)] } ?? []
+    }
+    if isDeleted { return remove() }
     do {
       let object = try Object.decoded(value)
       guard let old = cache.withLock({ $0.updateValue(object, forKey: key) }) else {
-        return .added(object)
+        return [.added(object)]
       }
       let isKnown = old.metadata.resourceVersion == object.metadata.resourceVersion
-      return isKnown ? nil : .modified(object, old: old)
-    } catch { return .failed(error) }
+      return isKnown ? [] : [.modified(object, old: old)]
+    } catch { return [.failed(error)] + remove() }
   }
 
   private static func key(_ metadata: ObjectMeta) -> ByteString {
@@ -63,6 +66,8 @@ public final class Informer<Object: KubernetesObject>: AsyncSequence, Sendable {
     private let informer: Informer
     /// The rest of a list, after the objects that it lacks.
     private var listed: ArraySlice<(Value, isDeleted: Bool)>?
+    /// The remaining events of the last change.
+    private var events: ArraySlice<Event> = []
     /// Where the watch resumes; nil if a list is needed.
     private var resourceVersion: ByteString?
     private var watch: WatchRequest?
@@ -86,8 +91,10 @@ public final class Informer<Object: KubernetesObject>: AsyncSequence, Sendable {
     }
 
     private mutating func step() async throws(KubernetesError) -> Event? {
+      if let event = events.popFirst() { return event }
       if let (value, isDeleted) = listed?.popFirst() {
-        return informer.store(value, isDeleted: isDeleted)
+        events = informer.store(value, isDeleted: isDeleted)[...]
+        return events.popFirst()
       }
       if listed.take() != nil { return .synced }
       guard let watch else {
@@ -101,8 +108,9 @@ public final class Informer<Object: KubernetesObject>: AsyncSequence, Sendable {
         return nil
       }
       (resourceVersion, failures) = (object.metadata.resourceVersion, 0)
-      return event.type == "BOOKMARK"
-        ? nil : informer.store(object, isDeleted: event.type == "DELETED")
+      if event.type == "BOOKMARK" { return nil }
+      events = informer.store(object, isDeleted: event.type == "DELETED")[...]
+      return events.popFirst()
     }
 
     private mutating func connect() async throws(KubernetesError) {

@@ -10,20 +10,25 @@ public struct KubernetesClient: Sendable {
   /// The namespace of the kubeconfig's context or of the pod, or else `default`.
   public var namespace: ByteString { ByteString(connection.namespace ?? "default") }
 
+  /// How long a request may take, including its wait for a connection. It does not limit watches.
+  public var timeout = Duration.seconds(120)
+
   /// Reads the configuration, without connecting.
-  /// - Parameter kubeconfig: a file. The default is the first one in `KUBECONFIG`; or else, in a
+  /// - Parameter kubeconfig: a file. The default is the merged files in `KUBECONFIG`; or else, in a
   ///   pod, its service account; or else `~/.kube/config`.
   /// - Parameter context: the kubeconfig's context, if not its current one.
   public init(kubeconfig: String? = nil, context: String? = nil) throws(KubernetesError) {
-    let environment = Subprocess.environment
-    let path = kubeconfig ?? environment["KUBECONFIG"]?.split(separator: ":").first.map(String.init)
-    let isInPod = path == nil && context == nil && environment["KUBERNETES_SERVICE_HOST"] != nil
+    let environment = Subprocess.environment.filter { !$0.value.isEmpty }
+    let isInPod =
+      kubeconfig ?? context ?? environment["KUBECONFIG"] == nil
+      && environment["KUBERNETES_SERVICE_HOST"] != nil
+    var selection = KubeconfigSelection()
+    (selection.path, selection.context) = (kubeconfig, context)
     do {
       let access =
         try isInPod
-        ? KubernetesAccess(serviceAccount: "/var/run/secrets/kubernetes.io/serviceaccount")
-        : KubernetesAccess(
-          kubeconfig: path ?? "\(environment["HOME"] ?? "")/.kube/config", context: context)
+        ? KubernetesAccess(serviceAccount: KubernetesAccess.serviceAccountFolder)
+        : KubernetesAccess(selection)
       connection = APIClient(access, timeoutSeconds: Double(Self.watchSeconds + 30))
     } catch { throw KubernetesError("\(error)") }
   }
@@ -64,7 +69,7 @@ public struct KubernetesClient: Sendable {
     let response: (status: Int, body: Value)
     do {
       response = try await connection.send(
-        method, path, query: query, contentType: type, body: body?.json ?? [])
+        method, path, query: query, contentType: type, body: body?.json ?? [], timeout: timeout)
     } catch { throw KubernetesError(error.description) }
     if response.status >= 300 { throw KubernetesError(status: response.status, response.body) }
     return response.body

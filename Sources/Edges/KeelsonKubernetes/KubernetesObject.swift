@@ -35,6 +35,9 @@ extension KubernetesObject {
     }
   }
 
+  /// Whether the object is deleted, and only waits for its finalizers.
+  public var isBeingDeleted: Bool { !metadata.raw.string("deletionTimestamp").isEmpty }
+
   private static func withKind(_ value: Value) -> Value {
     value.with("apiVersion", resource.apiVersion.raw).with("kind", resource.kind.raw)
   }

@@ -38,13 +38,59 @@ public struct ResourceClient<Object: KubernetesObject>: Sendable {
   }
 
   /// Replaces an object. It fails with 409 if the object has changed since it was read.
-  /// A custom resource loses the fields that its `Codable` type lacks.
+  ///
+  /// For a `Codable` type it first gets the object, to keep the fields that the type lacks.
   @discardableResult
   public func update(_ object: Object, subresource: ByteString? = nil) async throws(KubernetesError)
     -> Object
   {
     let path = try scope(of: object).path(of: object.metadata.name, subresource)
-    return try Object.decoded(await client.send("PUT", path, body: object.encoded()))
+    var body = try object.encoded()
+    if !(object is any ObjectView) {
+      let stored = try await client.send("GET", scope(of: object).path(of: object.metadata.name))
+      if body.metadata.resourceVersion.isEmpty {
+        body.metadata.resourceVersion = stored.metadata.resourceVersion
+      }
+      // Otherwise the server responds with 409.
+      if body.metadata.resourceVersion == stored.metadata.resourceVersion {
+        body = body.keepingFields(of: stored, notIn: try Object.decoded(stored).encoded())
+      }
+    }
+    return try Object.decoded(await client.send("PUT", path, body: body))
+  }
+
+  /// Adds a finalizer, so that the object stays after its deletion until the finalizer is removed.
+  /// It fails with 409 if the object has changed since it was read.
+  @discardableResult
+  public func addFinalizer(_ name: ByteString, to object: Object) async throws(KubernetesError)
+    -> Object
+  {
+    let finalizers = Array(object.metadata.finalizers)
+    return finalizers.contains(name)
+      ? object : try await setFinalizers(finalizers + [name], of: object)
+  }
+
+  /// Removes a finalizer, unless the object is gone. It fails with 409 if the object has changed.
+  public func removeFinalizer(_ name: ByteString, from object: Object) async throws(KubernetesError)
+  {
+    let finalizers = Array(object.metadata.finalizers)
+    guard finalizers.contains(name) else { return }
+    do { _ = try await setFinalizers(finalizers.filter { $0 != name }, of: object) } catch {
+      if error.status != 404 { throw error }
+    }
+  }
+
+  private func setFinalizers(_ names: [ByteString], of object: Object) async throws(KubernetesError)
+    -> Object
+  {
+    // Without the version, the patch could drop a finalizer that another controller has just added.
+    let version = object.metadata.resourceVersion
+    guard !version.isEmpty else { throw KubernetesError("the object has no resourceVersion") }
+    let metadata = Value.object([
+      "finalizers": .array(names.map(Value.string)), "resourceVersion": .string(version),
+    ])
+    return try await scope(of: object).patch(
+      object.metadata.name, .merge(.object(["metadata": metadata])))
   }
 
   @discardableResult

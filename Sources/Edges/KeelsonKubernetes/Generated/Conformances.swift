@@ -4,786 +4,786 @@
 public import APITypes
 internal import Primitives
 
-extension APIVersions: Codable {}
-extension ServerAddressByClientCIDR: Codable {}
-extension BoundObjectReference: Codable {}
-extension AuthenticationV1TokenRequest: Codable {}
-extension TokenRequestSpec: Codable {}
-extension TokenRequestStatus: Codable {}
-extension AutoscalingV1Scale: Codable {}
-extension ScaleSpec: Codable {}
-extension ScaleStatus: Codable {}
-extension AWSElasticBlockStoreVolumeSource: Codable {}
-extension Affinity: Codable {}
-extension AppArmorProfile: Codable {}
-extension AttachedVolume: Codable {}
-extension AzureDiskVolumeSource: Codable {}
-extension AzureFilePersistentVolumeSource: Codable {}
-extension AzureFileVolumeSource: Codable {}
-extension Binding: KubernetesObject {
+extension APIVersions: Codable, CustomStringConvertible {}
+extension ServerAddressByClientCIDR: Codable, CustomStringConvertible {}
+extension BoundObjectReference: Codable, CustomStringConvertible {}
+extension AuthenticationV1TokenRequest: Codable, CustomStringConvertible {}
+extension TokenRequestSpec: Codable, CustomStringConvertible {}
+extension TokenRequestStatus: Codable, CustomStringConvertible {}
+extension AutoscalingV1Scale: Codable, CustomStringConvertible {}
+extension ScaleSpec: Codable, CustomStringConvertible {}
+extension ScaleStatus: Codable, CustomStringConvertible {}
+extension AWSElasticBlockStoreVolumeSource: Codable, CustomStringConvertible {}
+extension Affinity: Codable, CustomStringConvertible {}
+extension AppArmorProfile: Codable, CustomStringConvertible {}
+extension AttachedVolume: Codable, CustomStringConvertible {}
+extension AzureDiskVolumeSource: Codable, CustomStringConvertible {}
+extension AzureFilePersistentVolumeSource: Codable, CustomStringConvertible {}
+extension AzureFileVolumeSource: Codable, CustomStringConvertible {}
+extension Binding: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "Binding", plural: "bindings", isNamespaced: true)
   }
 }
-extension CSIPersistentVolumeSource: Codable {}
-extension CSIVolumeSource: Codable {}
-extension Capabilities: Codable {}
-extension CephFSPersistentVolumeSource: Codable {}
-extension CephFSVolumeSource: Codable {}
-extension CinderPersistentVolumeSource: Codable {}
-extension CinderVolumeSource: Codable {}
-extension ClientIPConfig: Codable {}
-extension ClusterTrustBundleProjection: Codable {}
-extension ComponentCondition: Codable {}
-extension ComponentStatus: KubernetesObject {
+extension CSIPersistentVolumeSource: Codable, CustomStringConvertible {}
+extension CSIVolumeSource: Codable, CustomStringConvertible {}
+extension Capabilities: Codable, CustomStringConvertible {}
+extension CephFSPersistentVolumeSource: Codable, CustomStringConvertible {}
+extension CephFSVolumeSource: Codable, CustomStringConvertible {}
+extension CinderPersistentVolumeSource: Codable, CustomStringConvertible {}
+extension CinderVolumeSource: Codable, CustomStringConvertible {}
+extension ClientIPConfig: Codable, CustomStringConvertible {}
+extension ClusterTrustBundleProjection: Codable, CustomStringConvertible {}
+extension ComponentCondition: Codable, CustomStringConvertible {}
+extension ComponentStatus: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "ComponentStatus", plural: "componentstatuses", isNamespaced: false)
   }
 }
-extension ConfigMap: KubernetesObject {
+extension ConfigMap: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "ConfigMap", plural: "configmaps", isNamespaced: true)
   }
 }
-extension ConfigMapEnvSource: Codable {}
-extension ConfigMapKeySelector: Codable {}
-extension ConfigMapNodeConfigSource: Codable {}
-extension ConfigMapProjection: Codable {}
-extension ConfigMapVolumeSource: Codable {}
-extension Container: Codable {}
-extension ContainerExtendedResourceRequest: Codable {}
-extension ContainerImage: Codable {}
-extension ContainerPort: Codable {}
-extension ContainerResizePolicy: Codable {}
-extension ContainerRestartRule: Codable {}
-extension ContainerRestartRuleOnExitCodes: Codable {}
-extension ContainerState: Codable {}
-extension ContainerStateRunning: Codable {}
-extension ContainerStateTerminated: Codable {}
-extension ContainerStateWaiting: Codable {}
-extension ContainerStatus: Codable {}
-extension ContainerUser: Codable {}
-extension DaemonEndpoint: Codable {}
-extension DownwardAPIProjection: Codable {}
-extension DownwardAPIVolumeFile: Codable {}
-extension DownwardAPIVolumeSource: Codable {}
-extension EmptyDirVolumeSource: Codable {}
-extension EndpointAddress: Codable {}
-extension EndpointPort: Codable {}
-extension EndpointSubset: Codable {}
-extension Endpoints: KubernetesObject {
+extension ConfigMapEnvSource: Codable, CustomStringConvertible {}
+extension ConfigMapKeySelector: Codable, CustomStringConvertible {}
+extension ConfigMapNodeConfigSource: Codable, CustomStringConvertible {}
+extension ConfigMapProjection: Codable, CustomStringConvertible {}
+extension ConfigMapVolumeSource: Codable, CustomStringConvertible {}
+extension Container: Codable, CustomStringConvertible {}
+extension ContainerExtendedResourceRequest: Codable, CustomStringConvertible {}
+extension ContainerImage: Codable, CustomStringConvertible {}
+extension ContainerPort: Codable, CustomStringConvertible {}
+extension ContainerResizePolicy: Codable, CustomStringConvertible {}
+extension ContainerRestartRule: Codable, CustomStringConvertible {}
+extension ContainerRestartRuleOnExitCodes: Codable, CustomStringConvertible {}
+extension ContainerState: Codable, CustomStringConvertible {}
+extension ContainerStateRunning: Codable, CustomStringConvertible {}
+extension ContainerStateTerminated: Codable, CustomStringConvertible {}
+extension ContainerStateWaiting: Codable, CustomStringConvertible {}
+extension ContainerStatus: Codable, CustomStringConvertible {}
+extension ContainerUser: Codable, CustomStringConvertible {}
+extension DaemonEndpoint: Codable, CustomStringConvertible {}
+extension DownwardAPIProjection: Codable, CustomStringConvertible {}
+extension DownwardAPIVolumeFile: Codable, CustomStringConvertible {}
+extension DownwardAPIVolumeSource: Codable, CustomStringConvertible {}
+extension EmptyDirVolumeSource: Codable, CustomStringConvertible {}
+extension EndpointAddress: Codable, CustomStringConvertible {}
+extension EndpointPort: Codable, CustomStringConvertible {}
+extension EndpointSubset: Codable, CustomStringConvertible {}
+extension Endpoints: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "Endpoints", plural: "endpoints", isNamespaced: true)
   }
 }
-extension EnvFromSource: Codable {}
-extension EnvVar: Codable {}
-extension EnvVarSource: Codable {}
-extension EphemeralContainer: Codable {}
-extension EphemeralVolumeSource: Codable {}
-extension Event: KubernetesObject {
+extension EnvFromSource: Codable, CustomStringConvertible {}
+extension EnvVar: Codable, CustomStringConvertible {}
+extension EnvVarSource: Codable, CustomStringConvertible {}
+extension EphemeralContainer: Codable, CustomStringConvertible {}
+extension EphemeralVolumeSource: Codable, CustomStringConvertible {}
+extension Event: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "Event", plural: "events", isNamespaced: true)
   }
 }
-extension EventSeries: Codable {}
-extension EventSource: Codable {}
-extension ExecAction: Codable {}
-extension FCVolumeSource: Codable {}
-extension FileKeySelector: Codable {}
-extension FlexPersistentVolumeSource: Codable {}
-extension FlexVolumeSource: Codable {}
-extension FlockerVolumeSource: Codable {}
-extension GCEPersistentDiskVolumeSource: Codable {}
-extension GRPCAction: Codable {}
-extension GitRepoVolumeSource: Codable {}
-extension GlusterfsPersistentVolumeSource: Codable {}
-extension GlusterfsVolumeSource: Codable {}
-extension HTTPGetAction: Codable {}
-extension HTTPHeader: Codable {}
-extension HostAlias: Codable {}
-extension HostIP: Codable {}
-extension HostPathVolumeSource: Codable {}
-extension ISCSIPersistentVolumeSource: Codable {}
-extension ISCSIVolumeSource: Codable {}
-extension ImageVolumeSource: Codable {}
-extension ImageVolumeStatus: Codable {}
-extension KeyToPath: Codable {}
-extension Lifecycle: Codable {}
-extension LifecycleHandler: Codable {}
-extension LimitRange: KubernetesObject {
+extension EventSeries: Codable, CustomStringConvertible {}
+extension EventSource: Codable, CustomStringConvertible {}
+extension ExecAction: Codable, CustomStringConvertible {}
+extension FCVolumeSource: Codable, CustomStringConvertible {}
+extension FileKeySelector: Codable, CustomStringConvertible {}
+extension FlexPersistentVolumeSource: Codable, CustomStringConvertible {}
+extension FlexVolumeSource: Codable, CustomStringConvertible {}
+extension FlockerVolumeSource: Codable, CustomStringConvertible {}
+extension GCEPersistentDiskVolumeSource: Codable, CustomStringConvertible {}
+extension GRPCAction: Codable, CustomStringConvertible {}
+extension GitRepoVolumeSource: Codable, CustomStringConvertible {}
+extension GlusterfsPersistentVolumeSource: Codable, CustomStringConvertible {}
+extension GlusterfsVolumeSource: Codable, CustomStringConvertible {}
+extension HTTPGetAction: Codable, CustomStringConvertible {}
+extension HTTPHeader: Codable, CustomStringConvertible {}
+extension HostAlias: Codable, CustomStringConvertible {}
+extension HostIP: Codable, CustomStringConvertible {}
+extension HostPathVolumeSource: Codable, CustomStringConvertible {}
+extension ISCSIPersistentVolumeSource: Codable, CustomStringConvertible {}
+extension ISCSIVolumeSource: Codable, CustomStringConvertible {}
+extension ImageVolumeSource: Codable, CustomStringConvertible {}
+extension ImageVolumeStatus: Codable, CustomStringConvertible {}
+extension KeyToPath: Codable, CustomStringConvertible {}
+extension Lifecycle: Codable, CustomStringConvertible {}
+extension LifecycleHandler: Codable, CustomStringConvertible {}
+extension LimitRange: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "LimitRange", plural: "limitranges", isNamespaced: true)
   }
 }
-extension LimitRangeItem: Codable {}
-extension LimitRangeSpec: Codable {}
-extension LinuxContainerUser: Codable {}
-extension LoadBalancerIngress: Codable {}
-extension LoadBalancerStatus: Codable {}
-extension LocalObjectReference: Codable {}
-extension LocalVolumeSource: Codable {}
-extension ModifyVolumeStatus: Codable {}
-extension NFSVolumeSource: Codable {}
-extension Namespace: KubernetesObject {
+extension LimitRangeItem: Codable, CustomStringConvertible {}
+extension LimitRangeSpec: Codable, CustomStringConvertible {}
+extension LinuxContainerUser: Codable, CustomStringConvertible {}
+extension LoadBalancerIngress: Codable, CustomStringConvertible {}
+extension LoadBalancerStatus: Codable, CustomStringConvertible {}
+extension LocalObjectReference: Codable, CustomStringConvertible {}
+extension LocalVolumeSource: Codable, CustomStringConvertible {}
+extension ModifyVolumeStatus: Codable, CustomStringConvertible {}
+extension NFSVolumeSource: Codable, CustomStringConvertible {}
+extension Namespace: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "Namespace", plural: "namespaces", isNamespaced: false)
   }
 }
-extension NamespaceCondition: Codable {}
-extension NamespaceSpec: Codable {}
-extension NamespaceStatus: Codable {}
-extension Node: KubernetesObject {
+extension NamespaceCondition: Codable, CustomStringConvertible {}
+extension NamespaceSpec: Codable, CustomStringConvertible {}
+extension NamespaceStatus: Codable, CustomStringConvertible {}
+extension Node: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "Node", plural: "nodes", isNamespaced: false)
   }
 }
-extension NodeAddress: Codable {}
-extension NodeAffinity: Codable {}
-extension NodeAllocatableResourceClaimStatus: Codable {}
-extension NodeCondition: Codable {}
-extension NodeConfigSource: Codable {}
-extension NodeConfigStatus: Codable {}
-extension NodeDaemonEndpoints: Codable {}
-extension NodeFeatures: Codable {}
-extension NodeRuntimeHandler: Codable {}
-extension NodeRuntimeHandlerFeatures: Codable {}
-extension NodeSelector: Codable {}
-extension NodeSelectorRequirement: Codable {}
-extension NodeSelectorTerm: Codable {}
-extension NodeSpec: Codable {}
-extension NodeStatus: Codable {}
-extension NodeSwapStatus: Codable {}
-extension NodeSystemInfo: Codable {}
-extension ObjectFieldSelector: Codable {}
-extension ObjectReference: Codable {}
-extension PersistentVolume: KubernetesObject {
+extension NodeAddress: Codable, CustomStringConvertible {}
+extension NodeAffinity: Codable, CustomStringConvertible {}
+extension NodeAllocatableResourceClaimStatus: Codable, CustomStringConvertible {}
+extension NodeCondition: Codable, CustomStringConvertible {}
+extension NodeConfigSource: Codable, CustomStringConvertible {}
+extension NodeConfigStatus: Codable, CustomStringConvertible {}
+extension NodeDaemonEndpoints: Codable, CustomStringConvertible {}
+extension NodeFeatures: Codable, CustomStringConvertible {}
+extension NodeRuntimeHandler: Codable, CustomStringConvertible {}
+extension NodeRuntimeHandlerFeatures: Codable, CustomStringConvertible {}
+extension NodeSelector: Codable, CustomStringConvertible {}
+extension NodeSelectorRequirement: Codable, CustomStringConvertible {}
+extension NodeSelectorTerm: Codable, CustomStringConvertible {}
+extension NodeSpec: Codable, CustomStringConvertible {}
+extension NodeStatus: Codable, CustomStringConvertible {}
+extension NodeSwapStatus: Codable, CustomStringConvertible {}
+extension NodeSystemInfo: Codable, CustomStringConvertible {}
+extension ObjectFieldSelector: Codable, CustomStringConvertible {}
+extension ObjectReference: Codable, CustomStringConvertible {}
+extension PersistentVolume: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "PersistentVolume", plural: "persistentvolumes", isNamespaced: false)
   }
 }
-extension PersistentVolumeClaim: KubernetesObject {
+extension PersistentVolumeClaim: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "PersistentVolumeClaim", plural: "persistentvolumeclaims", isNamespaced: true)
   }
 }
-extension PersistentVolumeClaimCondition: Codable {}
-extension PersistentVolumeClaimSpec: Codable {}
-extension PersistentVolumeClaimStatus: Codable {}
-extension PersistentVolumeClaimTemplate: Codable {}
-extension PersistentVolumeClaimVolumeSource: Codable {}
-extension PersistentVolumeSpec: Codable {}
-extension PersistentVolumeStatus: Codable {}
-extension PhotonPersistentDiskVolumeSource: Codable {}
-extension Pod: KubernetesObject {
+extension PersistentVolumeClaimCondition: Codable, CustomStringConvertible {}
+extension PersistentVolumeClaimSpec: Codable, CustomStringConvertible {}
+extension PersistentVolumeClaimStatus: Codable, CustomStringConvertible {}
+extension PersistentVolumeClaimTemplate: Codable, CustomStringConvertible {}
+extension PersistentVolumeClaimVolumeSource: Codable, CustomStringConvertible {}
+extension PersistentVolumeSpec: Codable, CustomStringConvertible {}
+extension PersistentVolumeStatus: Codable, CustomStringConvertible {}
+extension PhotonPersistentDiskVolumeSource: Codable, CustomStringConvertible {}
+extension Pod: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "Pod", plural: "pods", isNamespaced: true)
   }
 }
-extension PodAffinity: Codable {}
-extension PodAffinityTerm: Codable {}
-extension PodAntiAffinity: Codable {}
-extension PodCertificateProjection: Codable {}
-extension PodCondition: Codable {}
-extension PodDNSConfig: Codable {}
-extension PodDNSConfigOption: Codable {}
-extension PodExtendedResourceClaimStatus: Codable {}
-extension PodIP: Codable {}
-extension PodOS: Codable {}
-extension PodReadinessGate: Codable {}
-extension PodResourceClaim: Codable {}
-extension PodResourceClaimStatus: Codable {}
-extension PodSchedulingGate: Codable {}
-extension PodSchedulingGroup: Codable {}
-extension PodSecurityContext: Codable {}
-extension PodSpec: Codable {}
-extension PodStatus: Codable {}
-extension PodTemplate: KubernetesObject {
+extension PodAffinity: Codable, CustomStringConvertible {}
+extension PodAffinityTerm: Codable, CustomStringConvertible {}
+extension PodAntiAffinity: Codable, CustomStringConvertible {}
+extension PodCertificateProjection: Codable, CustomStringConvertible {}
+extension PodCondition: Codable, CustomStringConvertible {}
+extension PodDNSConfig: Codable, CustomStringConvertible {}
+extension PodDNSConfigOption: Codable, CustomStringConvertible {}
+extension PodExtendedResourceClaimStatus: Codable, CustomStringConvertible {}
+extension PodIP: Codable, CustomStringConvertible {}
+extension PodOS: Codable, CustomStringConvertible {}
+extension PodReadinessGate: Codable, CustomStringConvertible {}
+extension PodResourceClaim: Codable, CustomStringConvertible {}
+extension PodResourceClaimStatus: Codable, CustomStringConvertible {}
+extension PodSchedulingGate: Codable, CustomStringConvertible {}
+extension PodSchedulingGroup: Codable, CustomStringConvertible {}
+extension PodSecurityContext: Codable, CustomStringConvertible {}
+extension PodSpec: Codable, CustomStringConvertible {}
+extension PodStatus: Codable, CustomStringConvertible {}
+extension PodTemplate: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "PodTemplate", plural: "podtemplates", isNamespaced: true)
   }
 }
-extension PodTemplateSpec: Codable {}
-extension PortStatus: Codable {}
-extension PortworxVolumeSource: Codable {}
-extension PreferredSchedulingTerm: Codable {}
-extension Probe: Codable {}
-extension ProjectedVolumeSource: Codable {}
-extension QuobyteVolumeSource: Codable {}
-extension RBDPersistentVolumeSource: Codable {}
-extension RBDVolumeSource: Codable {}
-extension ReplicationController: KubernetesObject {
+extension PodTemplateSpec: Codable, CustomStringConvertible {}
+extension PortStatus: Codable, CustomStringConvertible {}
+extension PortworxVolumeSource: Codable, CustomStringConvertible {}
+extension PreferredSchedulingTerm: Codable, CustomStringConvertible {}
+extension Probe: Codable, CustomStringConvertible {}
+extension ProjectedVolumeSource: Codable, CustomStringConvertible {}
+extension QuobyteVolumeSource: Codable, CustomStringConvertible {}
+extension RBDPersistentVolumeSource: Codable, CustomStringConvertible {}
+extension RBDVolumeSource: Codable, CustomStringConvertible {}
+extension ReplicationController: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "ReplicationController", plural: "replicationcontrollers", isNamespaced: true)
   }
 }
-extension ReplicationControllerCondition: Codable {}
-extension ReplicationControllerSpec: Codable {}
-extension ReplicationControllerStatus: Codable {}
-extension CoreV1ResourceClaim: Codable {}
-extension ResourceFieldSelector: Codable {}
-extension ResourceHealth: Codable {}
-extension ResourceQuota: KubernetesObject {
+extension ReplicationControllerCondition: Codable, CustomStringConvertible {}
+extension ReplicationControllerSpec: Codable, CustomStringConvertible {}
+extension ReplicationControllerStatus: Codable, CustomStringConvertible {}
+extension CoreV1ResourceClaim: Codable, CustomStringConvertible {}
+extension ResourceFieldSelector: Codable, CustomStringConvertible {}
+extension ResourceHealth: Codable, CustomStringConvertible {}
+extension ResourceQuota: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "ResourceQuota", plural: "resourcequotas", isNamespaced: true)
   }
 }
-extension ResourceQuotaSpec: Codable {}
-extension ResourceQuotaStatus: Codable {}
-extension ResourceRequirements: Codable {}
-extension ResourceStatus: Codable {}
-extension SELinuxOptions: Codable {}
-extension ScaleIOPersistentVolumeSource: Codable {}
-extension ScaleIOVolumeSource: Codable {}
-extension ScopeSelector: Codable {}
-extension ScopedResourceSelectorRequirement: Codable {}
-extension SeccompProfile: Codable {}
-extension Secret: KubernetesObject {
+extension ResourceQuotaSpec: Codable, CustomStringConvertible {}
+extension ResourceQuotaStatus: Codable, CustomStringConvertible {}
+extension ResourceRequirements: Codable, CustomStringConvertible {}
+extension ResourceStatus: Codable, CustomStringConvertible {}
+extension SELinuxOptions: Codable, CustomStringConvertible {}
+extension ScaleIOPersistentVolumeSource: Codable, CustomStringConvertible {}
+extension ScaleIOVolumeSource: Codable, CustomStringConvertible {}
+extension ScopeSelector: Codable, CustomStringConvertible {}
+extension ScopedResourceSelectorRequirement: Codable, CustomStringConvertible {}
+extension SeccompProfile: Codable, CustomStringConvertible {}
+extension Secret: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "Secret", plural: "secrets", isNamespaced: true)
   }
 }
-extension SecretEnvSource: Codable {}
-extension SecretKeySelector: Codable {}
-extension SecretProjection: Codable {}
-extension SecretReference: Codable {}
-extension SecretVolumeSource: Codable {}
-extension SecurityContext: Codable {}
-extension Service: KubernetesObject {
+extension SecretEnvSource: Codable, CustomStringConvertible {}
+extension SecretKeySelector: Codable, CustomStringConvertible {}
+extension SecretProjection: Codable, CustomStringConvertible {}
+extension SecretReference: Codable, CustomStringConvertible {}
+extension SecretVolumeSource: Codable, CustomStringConvertible {}
+extension SecurityContext: Codable, CustomStringConvertible {}
+extension Service: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "Service", plural: "services", isNamespaced: true)
   }
 }
-extension ServiceAccount: KubernetesObject {
+extension ServiceAccount: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "v1", kind: "ServiceAccount", plural: "serviceaccounts", isNamespaced: true)
   }
 }
-extension ServiceAccountTokenProjection: Codable {}
-extension ServicePort: Codable {}
-extension ServiceSpec: Codable {}
-extension ServiceStatus: Codable {}
-extension SessionAffinityConfig: Codable {}
-extension SleepAction: Codable {}
-extension StorageOSPersistentVolumeSource: Codable {}
-extension StorageOSVolumeSource: Codable {}
-extension Sysctl: Codable {}
-extension TCPSocketAction: Codable {}
-extension Taint: Codable {}
-extension Toleration: Codable {}
-extension TopologySpreadConstraint: Codable {}
-extension TypedLocalObjectReference: Codable {}
-extension TypedObjectReference: Codable {}
-extension Volume: Codable {}
-extension VolumeDevice: Codable {}
-extension VolumeMount: Codable {}
-extension VolumeMountStatus: Codable {}
-extension VolumeNodeAffinity: Codable {}
-extension VolumeProjection: Codable {}
-extension VolumeResourceRequirements: Codable {}
-extension VolumeStatus: Codable {}
-extension VsphereVirtualDiskVolumeSource: Codable {}
-extension WeightedPodAffinityTerm: Codable {}
-extension WindowsSecurityContextOptions: Codable {}
-extension Eviction: Codable {}
-extension APIResource: Codable {}
-extension APIResourceList: Codable {}
-extension Condition: Codable {}
-extension DeleteOptions: Codable {}
-extension MetaV1LabelSelector: Codable {}
-extension LabelSelectorRequirement: Codable {}
-extension ListMeta: Codable {}
-extension ManagedFieldsEntry: Codable {}
-extension ObjectMeta: Codable {}
-extension OwnerReference: Codable {}
-extension Preconditions: Codable {}
-extension ShardInfo: Codable {}
-extension Status: Codable {}
-extension StatusCause: Codable {}
-extension StatusDetails: Codable {}
-extension WatchEvent: Codable {}
-extension APIGroup: Codable {}
-extension APIGroupList: Codable {}
-extension GroupVersionForDiscovery: Codable {}
-extension ApplyConfiguration: Codable {}
-extension AuditAnnotation: Codable {}
-extension ExpressionWarning: Codable {}
-extension AdmissionregistrationV1JSONPatch: Codable {}
-extension MatchCondition: Codable {}
-extension MatchResources: Codable {}
-extension MutatingAdmissionPolicy: KubernetesObject {
+extension ServiceAccountTokenProjection: Codable, CustomStringConvertible {}
+extension ServicePort: Codable, CustomStringConvertible {}
+extension ServiceSpec: Codable, CustomStringConvertible {}
+extension ServiceStatus: Codable, CustomStringConvertible {}
+extension SessionAffinityConfig: Codable, CustomStringConvertible {}
+extension SleepAction: Codable, CustomStringConvertible {}
+extension StorageOSPersistentVolumeSource: Codable, CustomStringConvertible {}
+extension StorageOSVolumeSource: Codable, CustomStringConvertible {}
+extension Sysctl: Codable, CustomStringConvertible {}
+extension TCPSocketAction: Codable, CustomStringConvertible {}
+extension Taint: Codable, CustomStringConvertible {}
+extension Toleration: Codable, CustomStringConvertible {}
+extension TopologySpreadConstraint: Codable, CustomStringConvertible {}
+extension TypedLocalObjectReference: Codable, CustomStringConvertible {}
+extension TypedObjectReference: Codable, CustomStringConvertible {}
+extension Volume: Codable, CustomStringConvertible {}
+extension VolumeDevice: Codable, CustomStringConvertible {}
+extension VolumeMount: Codable, CustomStringConvertible {}
+extension VolumeMountStatus: Codable, CustomStringConvertible {}
+extension VolumeNodeAffinity: Codable, CustomStringConvertible {}
+extension VolumeProjection: Codable, CustomStringConvertible {}
+extension VolumeResourceRequirements: Codable, CustomStringConvertible {}
+extension VolumeStatus: Codable, CustomStringConvertible {}
+extension VsphereVirtualDiskVolumeSource: Codable, CustomStringConvertible {}
+extension WeightedPodAffinityTerm: Codable, CustomStringConvertible {}
+extension WindowsSecurityContextOptions: Codable, CustomStringConvertible {}
+extension Eviction: Codable, CustomStringConvertible {}
+extension APIResource: Codable, CustomStringConvertible {}
+extension APIResourceList: Codable, CustomStringConvertible {}
+extension Condition: Codable, CustomStringConvertible {}
+extension DeleteOptions: Codable, CustomStringConvertible {}
+extension MetaV1LabelSelector: Codable, CustomStringConvertible {}
+extension LabelSelectorRequirement: Codable, CustomStringConvertible {}
+extension ListMeta: Codable, CustomStringConvertible {}
+extension ManagedFieldsEntry: Codable, CustomStringConvertible {}
+extension ObjectMeta: Codable, CustomStringConvertible {}
+extension OwnerReference: Codable, CustomStringConvertible {}
+extension Preconditions: Codable, CustomStringConvertible {}
+extension ShardInfo: Codable, CustomStringConvertible {}
+extension Status: Codable, CustomStringConvertible {}
+extension StatusCause: Codable, CustomStringConvertible {}
+extension StatusDetails: Codable, CustomStringConvertible {}
+extension WatchEvent: Codable, CustomStringConvertible {}
+extension APIGroup: Codable, CustomStringConvertible {}
+extension APIGroupList: Codable, CustomStringConvertible {}
+extension GroupVersionForDiscovery: Codable, CustomStringConvertible {}
+extension ApplyConfiguration: Codable, CustomStringConvertible {}
+extension AuditAnnotation: Codable, CustomStringConvertible {}
+extension ExpressionWarning: Codable, CustomStringConvertible {}
+extension AdmissionregistrationV1JSONPatch: Codable, CustomStringConvertible {}
+extension MatchCondition: Codable, CustomStringConvertible {}
+extension MatchResources: Codable, CustomStringConvertible {}
+extension MutatingAdmissionPolicy: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "admissionregistration.k8s.io/v1", kind: "MutatingAdmissionPolicy", plural: "mutatingadmissionpolicies", isNamespaced: false)
   }
 }
-extension MutatingAdmissionPolicyBinding: KubernetesObject {
+extension MutatingAdmissionPolicyBinding: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "admissionregistration.k8s.io/v1", kind: "MutatingAdmissionPolicyBinding", plural: "mutatingadmissionpolicybindings", isNamespaced: false)
   }
 }
-extension MutatingAdmissionPolicyBindingSpec: Codable {}
-extension MutatingAdmissionPolicySpec: Codable {}
-extension MutatingWebhook: Codable {}
-extension MutatingWebhookConfiguration: KubernetesObject {
+extension MutatingAdmissionPolicyBindingSpec: Codable, CustomStringConvertible {}
+extension MutatingAdmissionPolicySpec: Codable, CustomStringConvertible {}
+extension MutatingWebhook: Codable, CustomStringConvertible {}
+extension MutatingWebhookConfiguration: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "admissionregistration.k8s.io/v1", kind: "MutatingWebhookConfiguration", plural: "mutatingwebhookconfigurations", isNamespaced: false)
   }
 }
-extension Mutation: Codable {}
-extension NamedRuleWithOperations: Codable {}
-extension ParamKind: Codable {}
-extension ParamRef: Codable {}
-extension RuleWithOperations: Codable {}
-extension ServiceReference: Codable {}
-extension TypeChecking: Codable {}
-extension ValidatingAdmissionPolicy: KubernetesObject {
+extension Mutation: Codable, CustomStringConvertible {}
+extension NamedRuleWithOperations: Codable, CustomStringConvertible {}
+extension ParamKind: Codable, CustomStringConvertible {}
+extension ParamRef: Codable, CustomStringConvertible {}
+extension RuleWithOperations: Codable, CustomStringConvertible {}
+extension ServiceReference: Codable, CustomStringConvertible {}
+extension TypeChecking: Codable, CustomStringConvertible {}
+extension ValidatingAdmissionPolicy: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingAdmissionPolicy", plural: "validatingadmissionpolicies", isNamespaced: false)
   }
 }
-extension ValidatingAdmissionPolicyBinding: KubernetesObject {
+extension ValidatingAdmissionPolicyBinding: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingAdmissionPolicyBinding", plural: "validatingadmissionpolicybindings", isNamespaced: false)
   }
 }
-extension ValidatingAdmissionPolicyBindingSpec: Codable {}
-extension ValidatingAdmissionPolicySpec: Codable {}
-extension ValidatingAdmissionPolicyStatus: Codable {}
-extension ValidatingWebhook: Codable {}
-extension ValidatingWebhookConfiguration: KubernetesObject {
+extension ValidatingAdmissionPolicyBindingSpec: Codable, CustomStringConvertible {}
+extension ValidatingAdmissionPolicySpec: Codable, CustomStringConvertible {}
+extension ValidatingAdmissionPolicyStatus: Codable, CustomStringConvertible {}
+extension ValidatingWebhook: Codable, CustomStringConvertible {}
+extension ValidatingWebhookConfiguration: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingWebhookConfiguration", plural: "validatingwebhookconfigurations", isNamespaced: false)
   }
 }
-extension Validation: Codable {}
-extension Variable: Codable {}
-extension WebhookClientConfig: Codable {}
-extension CustomResourceColumnDefinition: Codable {}
-extension CustomResourceConversion: Codable {}
-extension CustomResourceDefinition: KubernetesObject {
+extension Validation: Codable, CustomStringConvertible {}
+extension Variable: Codable, CustomStringConvertible {}
+extension WebhookClientConfig: Codable, CustomStringConvertible {}
+extension CustomResourceColumnDefinition: Codable, CustomStringConvertible {}
+extension CustomResourceConversion: Codable, CustomStringConvertible {}
+extension CustomResourceDefinition: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", plural: "customresourcedefinitions", isNamespaced: false)
   }
 }
-extension CustomResourceDefinitionCondition: Codable {}
-extension CustomResourceDefinitionNames: Codable {}
-extension CustomResourceDefinitionSpec: Codable {}
-extension CustomResourceDefinitionStatus: Codable {}
-extension CustomResourceDefinitionVersion: Codable {}
-extension CustomResourceSubresourceScale: Codable {}
-extension CustomResourceSubresourceStatus: Codable {}
-extension CustomResourceSubresources: Codable {}
-extension CustomResourceValidation: Codable {}
-extension ExternalDocumentation: Codable {}
-extension JSONSchemaProps: Codable {}
-extension ApiextensionsV1SelectableField: Codable {}
-extension ApiextensionsV1ServiceReference: Codable {}
-extension ApiextensionsV1ValidationRule: Codable {}
-extension ApiextensionsV1WebhookClientConfig: Codable {}
-extension WebhookConversion: Codable {}
-extension APIService: KubernetesObject {
+extension CustomResourceDefinitionCondition: Codable, CustomStringConvertible {}
+extension CustomResourceDefinitionNames: Codable, CustomStringConvertible {}
+extension CustomResourceDefinitionSpec: Codable, CustomStringConvertible {}
+extension CustomResourceDefinitionStatus: Codable, CustomStringConvertible {}
+extension CustomResourceDefinitionVersion: Codable, CustomStringConvertible {}
+extension CustomResourceSubresourceScale: Codable, CustomStringConvertible {}
+extension CustomResourceSubresourceStatus: Codable, CustomStringConvertible {}
+extension CustomResourceSubresources: Codable, CustomStringConvertible {}
+extension CustomResourceValidation: Codable, CustomStringConvertible {}
+extension ExternalDocumentation: Codable, CustomStringConvertible {}
+extension JSONSchemaProps: Codable, CustomStringConvertible {}
+extension ApiextensionsV1SelectableField: Codable, CustomStringConvertible {}
+extension ApiextensionsV1ServiceReference: Codable, CustomStringConvertible {}
+extension ApiextensionsV1ValidationRule: Codable, CustomStringConvertible {}
+extension ApiextensionsV1WebhookClientConfig: Codable, CustomStringConvertible {}
+extension WebhookConversion: Codable, CustomStringConvertible {}
+extension APIService: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "apiregistration.k8s.io/v1", kind: "APIService", plural: "apiservices", isNamespaced: false)
   }
 }
-extension APIServiceCondition: Codable {}
-extension APIServiceSpec: Codable {}
-extension APIServiceStatus: Codable {}
-extension ApiregistrationV1ServiceReference: Codable {}
-extension ControllerRevision: KubernetesObject {
+extension APIServiceCondition: Codable, CustomStringConvertible {}
+extension APIServiceSpec: Codable, CustomStringConvertible {}
+extension APIServiceStatus: Codable, CustomStringConvertible {}
+extension ApiregistrationV1ServiceReference: Codable, CustomStringConvertible {}
+extension ControllerRevision: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "apps/v1", kind: "ControllerRevision", plural: "controllerrevisions", isNamespaced: true)
   }
 }
-extension DaemonSet: KubernetesObject {
+extension DaemonSet: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "apps/v1", kind: "DaemonSet", plural: "daemonsets", isNamespaced: true)
   }
 }
-extension DaemonSetCondition: Codable {}
-extension DaemonSetSpec: Codable {}
-extension DaemonSetStatus: Codable {}
-extension DaemonSetUpdateStrategy: Codable {}
-extension Deployment: KubernetesObject {
+extension DaemonSetCondition: Codable, CustomStringConvertible {}
+extension DaemonSetSpec: Codable, CustomStringConvertible {}
+extension DaemonSetStatus: Codable, CustomStringConvertible {}
+extension DaemonSetUpdateStrategy: Codable, CustomStringConvertible {}
+extension Deployment: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "apps/v1", kind: "Deployment", plural: "deployments", isNamespaced: true)
   }
 }
-extension DeploymentCondition: Codable {}
-extension DeploymentSpec: Codable {}
-extension DeploymentStatus: Codable {}
-extension AppsV1DeploymentStrategy: Codable {}
-extension ReplicaSet: KubernetesObject {
+extension DeploymentCondition: Codable, CustomStringConvertible {}
+extension DeploymentSpec: Codable, CustomStringConvertible {}
+extension DeploymentStatus: Codable, CustomStringConvertible {}
+extension AppsV1DeploymentStrategy: Codable, CustomStringConvertible {}
+extension ReplicaSet: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "apps/v1", kind: "ReplicaSet", plural: "replicasets", isNamespaced: true)
   }
 }
-extension ReplicaSetCondition: Codable {}
-extension ReplicaSetSpec: Codable {}
-extension ReplicaSetStatus: Codable {}
-extension RollingUpdateDaemonSet: Codable {}
-extension RollingUpdateDeployment: Codable {}
-extension RollingUpdateStatefulSetStrategy: Codable {}
-extension StatefulSet: KubernetesObject {
+extension ReplicaSetCondition: Codable, CustomStringConvertible {}
+extension ReplicaSetSpec: Codable, CustomStringConvertible {}
+extension ReplicaSetStatus: Codable, CustomStringConvertible {}
+extension RollingUpdateDaemonSet: Codable, CustomStringConvertible {}
+extension RollingUpdateDeployment: Codable, CustomStringConvertible {}
+extension RollingUpdateStatefulSetStrategy: Codable, CustomStringConvertible {}
+extension StatefulSet: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "apps/v1", kind: "StatefulSet", plural: "statefulsets", isNamespaced: true)
   }
 }
-extension StatefulSetCondition: Codable {}
-extension StatefulSetOrdinals: Codable {}
-extension StatefulSetPersistentVolumeClaimRetentionPolicy: Codable {}
-extension StatefulSetSpec: Codable {}
-extension StatefulSetStatus: Codable {}
-extension StatefulSetUpdateStrategy: Codable {}
-extension SelfSubjectReview: KubernetesObject {
+extension StatefulSetCondition: Codable, CustomStringConvertible {}
+extension StatefulSetOrdinals: Codable, CustomStringConvertible {}
+extension StatefulSetPersistentVolumeClaimRetentionPolicy: Codable, CustomStringConvertible {}
+extension StatefulSetSpec: Codable, CustomStringConvertible {}
+extension StatefulSetStatus: Codable, CustomStringConvertible {}
+extension StatefulSetUpdateStrategy: Codable, CustomStringConvertible {}
+extension SelfSubjectReview: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview", plural: "selfsubjectreviews", isNamespaced: false)
   }
 }
-extension SelfSubjectReviewStatus: Codable {}
-extension TokenReview: KubernetesObject {
+extension SelfSubjectReviewStatus: Codable, CustomStringConvertible {}
+extension TokenReview: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", plural: "tokenreviews", isNamespaced: false)
   }
 }
-extension TokenReviewSpec: Codable {}
-extension TokenReviewStatus: Codable {}
-extension AuthenticationV1UserInfo: Codable {}
-extension FieldSelectorAttributes: Codable {}
-extension LabelSelectorAttributes: Codable {}
-extension LocalSubjectAccessReview: KubernetesObject {
+extension TokenReviewSpec: Codable, CustomStringConvertible {}
+extension TokenReviewStatus: Codable, CustomStringConvertible {}
+extension AuthenticationV1UserInfo: Codable, CustomStringConvertible {}
+extension FieldSelectorAttributes: Codable, CustomStringConvertible {}
+extension LabelSelectorAttributes: Codable, CustomStringConvertible {}
+extension LocalSubjectAccessReview: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "authorization.k8s.io/v1", kind: "LocalSubjectAccessReview", plural: "localsubjectaccessreviews", isNamespaced: true)
   }
 }
-extension NonResourceAttributes: Codable {}
-extension NonResourceRule: Codable {}
-extension ResourceAttributes: Codable {}
-extension ResourceRule: Codable {}
-extension SelfSubjectAccessReview: KubernetesObject {
+extension NonResourceAttributes: Codable, CustomStringConvertible {}
+extension NonResourceRule: Codable, CustomStringConvertible {}
+extension ResourceAttributes: Codable, CustomStringConvertible {}
+extension ResourceRule: Codable, CustomStringConvertible {}
+extension SelfSubjectAccessReview: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", plural: "selfsubjectaccessreviews", isNamespaced: false)
   }
 }
-extension SelfSubjectAccessReviewSpec: Codable {}
-extension SelfSubjectRulesReview: KubernetesObject {
+extension SelfSubjectAccessReviewSpec: Codable, CustomStringConvertible {}
+extension SelfSubjectRulesReview: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectRulesReview", plural: "selfsubjectrulesreviews", isNamespaced: false)
   }
 }
-extension SelfSubjectRulesReviewSpec: Codable {}
-extension SubjectAccessReview: KubernetesObject {
+extension SelfSubjectRulesReviewSpec: Codable, CustomStringConvertible {}
+extension SubjectAccessReview: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", plural: "subjectaccessreviews", isNamespaced: false)
   }
 }
-extension SubjectAccessReviewSpec: Codable {}
-extension SubjectAccessReviewStatus: Codable {}
-extension SubjectRulesReviewStatus: Codable {}
-extension FieldSelectorRequirement: Codable {}
-extension AutoscalingV1CrossVersionObjectReference: Codable {}
-extension AutoscalingV1HorizontalPodAutoscaler: KubernetesObject {
+extension SubjectAccessReviewSpec: Codable, CustomStringConvertible {}
+extension SubjectAccessReviewStatus: Codable, CustomStringConvertible {}
+extension SubjectRulesReviewStatus: Codable, CustomStringConvertible {}
+extension FieldSelectorRequirement: Codable, CustomStringConvertible {}
+extension AutoscalingV1CrossVersionObjectReference: Codable, CustomStringConvertible {}
+extension AutoscalingV1HorizontalPodAutoscaler: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "autoscaling/v1", kind: "HorizontalPodAutoscaler", plural: "horizontalpodautoscalers", isNamespaced: true)
   }
 }
-extension AutoscalingV1HorizontalPodAutoscalerSpec: Codable {}
-extension AutoscalingV1HorizontalPodAutoscalerStatus: Codable {}
-extension ContainerResourceMetricSource: Codable {}
-extension ContainerResourceMetricStatus: Codable {}
-extension CrossVersionObjectReference: Codable {}
-extension ExternalMetricSource: Codable {}
-extension ExternalMetricStatus: Codable {}
-extension HPAScalingPolicy: Codable {}
-extension HPAScalingRules: Codable {}
-extension HorizontalPodAutoscaler: KubernetesObject {
+extension AutoscalingV1HorizontalPodAutoscalerSpec: Codable, CustomStringConvertible {}
+extension AutoscalingV1HorizontalPodAutoscalerStatus: Codable, CustomStringConvertible {}
+extension ContainerResourceMetricSource: Codable, CustomStringConvertible {}
+extension ContainerResourceMetricStatus: Codable, CustomStringConvertible {}
+extension CrossVersionObjectReference: Codable, CustomStringConvertible {}
+extension ExternalMetricSource: Codable, CustomStringConvertible {}
+extension ExternalMetricStatus: Codable, CustomStringConvertible {}
+extension HPAScalingPolicy: Codable, CustomStringConvertible {}
+extension HPAScalingRules: Codable, CustomStringConvertible {}
+extension HorizontalPodAutoscaler: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", plural: "horizontalpodautoscalers", isNamespaced: true)
   }
 }
-extension HorizontalPodAutoscalerBehavior: Codable {}
-extension HorizontalPodAutoscalerCondition: Codable {}
-extension HorizontalPodAutoscalerSpec: Codable {}
-extension HorizontalPodAutoscalerStatus: Codable {}
-extension MetricIdentifier: Codable {}
-extension MetricSpec: Codable {}
-extension MetricStatus: Codable {}
-extension MetricTarget: Codable {}
-extension MetricValueStatus: Codable {}
-extension ObjectMetricSource: Codable {}
-extension ObjectMetricStatus: Codable {}
-extension PodsMetricSource: Codable {}
-extension PodsMetricStatus: Codable {}
-extension ResourceMetricSource: Codable {}
-extension ResourceMetricStatus: Codable {}
-extension CronJob: KubernetesObject {
+extension HorizontalPodAutoscalerBehavior: Codable, CustomStringConvertible {}
+extension HorizontalPodAutoscalerCondition: Codable, CustomStringConvertible {}
+extension HorizontalPodAutoscalerSpec: Codable, CustomStringConvertible {}
+extension HorizontalPodAutoscalerStatus: Codable, CustomStringConvertible {}
+extension MetricIdentifier: Codable, CustomStringConvertible {}
+extension MetricSpec: Codable, CustomStringConvertible {}
+extension MetricStatus: Codable, CustomStringConvertible {}
+extension MetricTarget: Codable, CustomStringConvertible {}
+extension MetricValueStatus: Codable, CustomStringConvertible {}
+extension ObjectMetricSource: Codable, CustomStringConvertible {}
+extension ObjectMetricStatus: Codable, CustomStringConvertible {}
+extension PodsMetricSource: Codable, CustomStringConvertible {}
+extension PodsMetricStatus: Codable, CustomStringConvertible {}
+extension ResourceMetricSource: Codable, CustomStringConvertible {}
+extension ResourceMetricStatus: Codable, CustomStringConvertible {}
+extension CronJob: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "batch/v1", kind: "CronJob", plural: "cronjobs", isNamespaced: true)
   }
 }
-extension CronJobSpec: Codable {}
-extension CronJobStatus: Codable {}
-extension Job: KubernetesObject {
+extension CronJobSpec: Codable, CustomStringConvertible {}
+extension CronJobStatus: Codable, CustomStringConvertible {}
+extension Job: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "batch/v1", kind: "Job", plural: "jobs", isNamespaced: true)
   }
 }
-extension JobCondition: Codable {}
-extension JobSpec: Codable {}
-extension JobStatus: Codable {}
-extension JobTemplateSpec: Codable {}
-extension PodFailurePolicy: Codable {}
-extension PodFailurePolicyOnExitCodesRequirement: Codable {}
-extension PodFailurePolicyOnPodConditionsPattern: Codable {}
-extension PodFailurePolicyRule: Codable {}
-extension SuccessPolicy: Codable {}
-extension SuccessPolicyRule: Codable {}
-extension UncountedTerminatedPods: Codable {}
-extension CertificateSigningRequest: KubernetesObject {
+extension JobCondition: Codable, CustomStringConvertible {}
+extension JobSpec: Codable, CustomStringConvertible {}
+extension JobStatus: Codable, CustomStringConvertible {}
+extension JobTemplateSpec: Codable, CustomStringConvertible {}
+extension PodFailurePolicy: Codable, CustomStringConvertible {}
+extension PodFailurePolicyOnExitCodesRequirement: Codable, CustomStringConvertible {}
+extension PodFailurePolicyOnPodConditionsPattern: Codable, CustomStringConvertible {}
+extension PodFailurePolicyRule: Codable, CustomStringConvertible {}
+extension SuccessPolicy: Codable, CustomStringConvertible {}
+extension SuccessPolicyRule: Codable, CustomStringConvertible {}
+extension UncountedTerminatedPods: Codable, CustomStringConvertible {}
+extension CertificateSigningRequest: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "certificates.k8s.io/v1", kind: "CertificateSigningRequest", plural: "certificatesigningrequests", isNamespaced: false)
   }
 }
-extension CertificateSigningRequestCondition: Codable {}
-extension CertificateSigningRequestSpec: Codable {}
-extension CertificateSigningRequestStatus: Codable {}
-extension Lease: KubernetesObject {
+extension CertificateSigningRequestCondition: Codable, CustomStringConvertible {}
+extension CertificateSigningRequestSpec: Codable, CustomStringConvertible {}
+extension CertificateSigningRequestStatus: Codable, CustomStringConvertible {}
+extension Lease: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "coordination.k8s.io/v1", kind: "Lease", plural: "leases", isNamespaced: true)
   }
 }
-extension LeaseSpec: Codable {}
-extension Endpoint: Codable {}
-extension EndpointConditions: Codable {}
-extension EndpointHints: Codable {}
-extension DiscoveryV1EndpointPort: Codable {}
-extension EndpointSlice: KubernetesObject {
+extension LeaseSpec: Codable, CustomStringConvertible {}
+extension Endpoint: Codable, CustomStringConvertible {}
+extension EndpointConditions: Codable, CustomStringConvertible {}
+extension EndpointHints: Codable, CustomStringConvertible {}
+extension DiscoveryV1EndpointPort: Codable, CustomStringConvertible {}
+extension EndpointSlice: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", plural: "endpointslices", isNamespaced: true)
   }
 }
-extension ForNode: Codable {}
-extension ForZone: Codable {}
-extension EventsV1Event: KubernetesObject {
+extension ForNode: Codable, CustomStringConvertible {}
+extension ForZone: Codable, CustomStringConvertible {}
+extension EventsV1Event: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "events.k8s.io/v1", kind: "Event", plural: "events", isNamespaced: true)
   }
 }
-extension EventsV1EventSeries: Codable {}
-extension ExemptPriorityLevelConfiguration: Codable {}
-extension FlowDistinguisherMethod: Codable {}
-extension FlowSchema: KubernetesObject {
+extension EventsV1EventSeries: Codable, CustomStringConvertible {}
+extension ExemptPriorityLevelConfiguration: Codable, CustomStringConvertible {}
+extension FlowDistinguisherMethod: Codable, CustomStringConvertible {}
+extension FlowSchema: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "flowcontrol.apiserver.k8s.io/v1", kind: "FlowSchema", plural: "flowschemas", isNamespaced: false)
   }
 }
-extension FlowSchemaCondition: Codable {}
-extension FlowSchemaSpec: Codable {}
-extension FlowSchemaStatus: Codable {}
-extension GroupSubject: Codable {}
-extension LimitResponse: Codable {}
-extension LimitedPriorityLevelConfiguration: Codable {}
-extension NonResourcePolicyRule: Codable {}
-extension PolicyRulesWithSubjects: Codable {}
-extension PriorityLevelConfiguration: KubernetesObject {
+extension FlowSchemaCondition: Codable, CustomStringConvertible {}
+extension FlowSchemaSpec: Codable, CustomStringConvertible {}
+extension FlowSchemaStatus: Codable, CustomStringConvertible {}
+extension GroupSubject: Codable, CustomStringConvertible {}
+extension LimitResponse: Codable, CustomStringConvertible {}
+extension LimitedPriorityLevelConfiguration: Codable, CustomStringConvertible {}
+extension NonResourcePolicyRule: Codable, CustomStringConvertible {}
+extension PolicyRulesWithSubjects: Codable, CustomStringConvertible {}
+extension PriorityLevelConfiguration: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "flowcontrol.apiserver.k8s.io/v1", kind: "PriorityLevelConfiguration", plural: "prioritylevelconfigurations", isNamespaced: false)
   }
 }
-extension PriorityLevelConfigurationCondition: Codable {}
-extension PriorityLevelConfigurationReference: Codable {}
-extension PriorityLevelConfigurationSpec: Codable {}
-extension PriorityLevelConfigurationStatus: Codable {}
-extension QueuingConfiguration: Codable {}
-extension ResourcePolicyRule: Codable {}
-extension ServiceAccountSubject: Codable {}
-extension FlowcontrolV1Subject: Codable {}
-extension UserSubject: Codable {}
-extension HTTPIngressPath: Codable {}
-extension HTTPIngressRuleValue: Codable {}
-extension NetworkingV1IPAddress: KubernetesObject {
+extension PriorityLevelConfigurationCondition: Codable, CustomStringConvertible {}
+extension PriorityLevelConfigurationReference: Codable, CustomStringConvertible {}
+extension PriorityLevelConfigurationSpec: Codable, CustomStringConvertible {}
+extension PriorityLevelConfigurationStatus: Codable, CustomStringConvertible {}
+extension QueuingConfiguration: Codable, CustomStringConvertible {}
+extension ResourcePolicyRule: Codable, CustomStringConvertible {}
+extension ServiceAccountSubject: Codable, CustomStringConvertible {}
+extension FlowcontrolV1Subject: Codable, CustomStringConvertible {}
+extension UserSubject: Codable, CustomStringConvertible {}
+extension HTTPIngressPath: Codable, CustomStringConvertible {}
+extension HTTPIngressRuleValue: Codable, CustomStringConvertible {}
+extension NetworkingV1IPAddress: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "networking.k8s.io/v1", kind: "IPAddress", plural: "ipaddresses", isNamespaced: false)
   }
 }
-extension IPAddressSpec: Codable {}
-extension IPBlock: Codable {}
-extension Ingress: KubernetesObject {
+extension IPAddressSpec: Codable, CustomStringConvertible {}
+extension IPBlock: Codable, CustomStringConvertible {}
+extension Ingress: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "networking.k8s.io/v1", kind: "Ingress", plural: "ingresses", isNamespaced: true)
   }
 }
-extension IngressBackend: Codable {}
-extension IngressClass: KubernetesObject {
+extension IngressBackend: Codable, CustomStringConvertible {}
+extension IngressClass: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "networking.k8s.io/v1", kind: "IngressClass", plural: "ingressclasses", isNamespaced: false)
   }
 }
-extension IngressClassParametersReference: Codable {}
-extension IngressClassSpec: Codable {}
-extension IngressLoadBalancerIngress: Codable {}
-extension IngressLoadBalancerStatus: Codable {}
-extension IngressPortStatus: Codable {}
-extension IngressRule: Codable {}
-extension IngressServiceBackend: Codable {}
-extension IngressSpec: Codable {}
-extension IngressStatus: Codable {}
-extension IngressTLS: Codable {}
-extension NetworkPolicy: KubernetesObject {
+extension IngressClassParametersReference: Codable, CustomStringConvertible {}
+extension IngressClassSpec: Codable, CustomStringConvertible {}
+extension IngressLoadBalancerIngress: Codable, CustomStringConvertible {}
+extension IngressLoadBalancerStatus: Codable, CustomStringConvertible {}
+extension IngressPortStatus: Codable, CustomStringConvertible {}
+extension IngressRule: Codable, CustomStringConvertible {}
+extension IngressServiceBackend: Codable, CustomStringConvertible {}
+extension IngressSpec: Codable, CustomStringConvertible {}
+extension IngressStatus: Codable, CustomStringConvertible {}
+extension IngressTLS: Codable, CustomStringConvertible {}
+extension NetworkPolicy: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", plural: "networkpolicies", isNamespaced: true)
   }
 }
-extension NetworkPolicyEgressRule: Codable {}
-extension NetworkPolicyIngressRule: Codable {}
-extension NetworkPolicyPeer: Codable {}
-extension NetworkPolicyPort: Codable {}
-extension NetworkPolicySpec: Codable {}
-extension ParentReference: Codable {}
-extension ServiceBackendPort: Codable {}
-extension ServiceCIDR: KubernetesObject {
+extension NetworkPolicyEgressRule: Codable, CustomStringConvertible {}
+extension NetworkPolicyIngressRule: Codable, CustomStringConvertible {}
+extension NetworkPolicyPeer: Codable, CustomStringConvertible {}
+extension NetworkPolicyPort: Codable, CustomStringConvertible {}
+extension NetworkPolicySpec: Codable, CustomStringConvertible {}
+extension ParentReference: Codable, CustomStringConvertible {}
+extension ServiceBackendPort: Codable, CustomStringConvertible {}
+extension ServiceCIDR: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "networking.k8s.io/v1", kind: "ServiceCIDR", plural: "servicecidrs", isNamespaced: false)
   }
 }
-extension ServiceCIDRSpec: Codable {}
-extension ServiceCIDRStatus: Codable {}
-extension Overhead: Codable {}
-extension RuntimeClass: KubernetesObject {
+extension ServiceCIDRSpec: Codable, CustomStringConvertible {}
+extension ServiceCIDRStatus: Codable, CustomStringConvertible {}
+extension Overhead: Codable, CustomStringConvertible {}
+extension RuntimeClass: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "node.k8s.io/v1", kind: "RuntimeClass", plural: "runtimeclasses", isNamespaced: false)
   }
 }
-extension Scheduling: Codable {}
-extension PodDisruptionBudget: KubernetesObject {
+extension Scheduling: Codable, CustomStringConvertible {}
+extension PodDisruptionBudget: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "policy/v1", kind: "PodDisruptionBudget", plural: "poddisruptionbudgets", isNamespaced: true)
   }
 }
-extension PodDisruptionBudgetSpec: Codable {}
-extension PodDisruptionBudgetStatus: Codable {}
-extension AggregationRule: Codable {}
-extension ClusterRole: KubernetesObject {
+extension PodDisruptionBudgetSpec: Codable, CustomStringConvertible {}
+extension PodDisruptionBudgetStatus: Codable, CustomStringConvertible {}
+extension AggregationRule: Codable, CustomStringConvertible {}
+extension ClusterRole: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", plural: "clusterroles", isNamespaced: false)
   }
 }
-extension ClusterRoleBinding: KubernetesObject {
+extension ClusterRoleBinding: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRoleBinding", plural: "clusterrolebindings", isNamespaced: false)
   }
 }
-extension RbacV1PolicyRule: Codable {}
-extension Role: KubernetesObject {
+extension RbacV1PolicyRule: Codable, CustomStringConvertible {}
+extension Role: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", plural: "roles", isNamespaced: true)
   }
 }
-extension RoleBinding: KubernetesObject {
+extension RoleBinding: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "rbac.authorization.k8s.io/v1", kind: "RoleBinding", plural: "rolebindings", isNamespaced: true)
   }
 }
-extension RoleRef: Codable {}
-extension Subject: Codable {}
-extension AllocatedDeviceStatus: Codable {}
-extension AllocationResult: Codable {}
-extension CELDeviceSelector: Codable {}
-extension CapacityRequestPolicy: Codable {}
-extension CapacityRequestPolicyRange: Codable {}
-extension CapacityRequirements: Codable {}
-extension Counter: Codable {}
-extension CounterSet: Codable {}
-extension Device: Codable {}
-extension DeviceAllocationConfiguration: Codable {}
-extension DeviceAllocationResult: Codable {}
-extension DeviceAttribute: Codable {}
-extension DeviceCapacity: Codable {}
-extension DeviceClaim: Codable {}
-extension DeviceClaimConfiguration: Codable {}
-extension DeviceClass: KubernetesObject {
+extension RoleRef: Codable, CustomStringConvertible {}
+extension Subject: Codable, CustomStringConvertible {}
+extension AllocatedDeviceStatus: Codable, CustomStringConvertible {}
+extension AllocationResult: Codable, CustomStringConvertible {}
+extension CELDeviceSelector: Codable, CustomStringConvertible {}
+extension CapacityRequestPolicy: Codable, CustomStringConvertible {}
+extension CapacityRequestPolicyRange: Codable, CustomStringConvertible {}
+extension CapacityRequirements: Codable, CustomStringConvertible {}
+extension Counter: Codable, CustomStringConvertible {}
+extension CounterSet: Codable, CustomStringConvertible {}
+extension Device: Codable, CustomStringConvertible {}
+extension DeviceAllocationConfiguration: Codable, CustomStringConvertible {}
+extension DeviceAllocationResult: Codable, CustomStringConvertible {}
+extension DeviceAttribute: Codable, CustomStringConvertible {}
+extension DeviceCapacity: Codable, CustomStringConvertible {}
+extension DeviceClaim: Codable, CustomStringConvertible {}
+extension DeviceClaimConfiguration: Codable, CustomStringConvertible {}
+extension DeviceClass: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "resource.k8s.io/v1", kind: "DeviceClass", plural: "deviceclasses", isNamespaced: false)
   }
 }
-extension DeviceClassConfiguration: Codable {}
-extension DeviceClassSpec: Codable {}
-extension DeviceConstraint: Codable {}
-extension DeviceCounterConsumption: Codable {}
-extension DeviceRequest: Codable {}
-extension DeviceRequestAllocationResult: Codable {}
-extension DeviceSelector: Codable {}
-extension DeviceSubRequest: Codable {}
-extension DeviceTaint: Codable {}
-extension DeviceToleration: Codable {}
-extension ExactDeviceRequest: Codable {}
-extension NetworkDeviceData: Codable {}
-extension NodeAllocatableResourceMapping: Codable {}
-extension OpaqueDeviceConfiguration: Codable {}
-extension ResourceClaim: KubernetesObject {
+extension DeviceClassConfiguration: Codable, CustomStringConvertible {}
+extension DeviceClassSpec: Codable, CustomStringConvertible {}
+extension DeviceConstraint: Codable, CustomStringConvertible {}
+extension DeviceCounterConsumption: Codable, CustomStringConvertible {}
+extension DeviceRequest: Codable, CustomStringConvertible {}
+extension DeviceRequestAllocationResult: Codable, CustomStringConvertible {}
+extension DeviceSelector: Codable, CustomStringConvertible {}
+extension DeviceSubRequest: Codable, CustomStringConvertible {}
+extension DeviceTaint: Codable, CustomStringConvertible {}
+extension DeviceToleration: Codable, CustomStringConvertible {}
+extension ExactDeviceRequest: Codable, CustomStringConvertible {}
+extension NetworkDeviceData: Codable, CustomStringConvertible {}
+extension NodeAllocatableResourceMapping: Codable, CustomStringConvertible {}
+extension OpaqueDeviceConfiguration: Codable, CustomStringConvertible {}
+extension ResourceClaim: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "resource.k8s.io/v1", kind: "ResourceClaim", plural: "resourceclaims", isNamespaced: true)
   }
 }
-extension ResourceClaimConsumerReference: Codable {}
-extension ResourceClaimSpec: Codable {}
-extension ResourceClaimStatus: Codable {}
-extension ResourceClaimTemplate: KubernetesObject {
+extension ResourceClaimConsumerReference: Codable, CustomStringConvertible {}
+extension ResourceClaimSpec: Codable, CustomStringConvertible {}
+extension ResourceClaimStatus: Codable, CustomStringConvertible {}
+extension ResourceClaimTemplate: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "resource.k8s.io/v1", kind: "ResourceClaimTemplate", plural: "resourceclaimtemplates", isNamespaced: true)
   }
 }
-extension ResourceClaimTemplateSpec: Codable {}
-extension ResourcePool: Codable {}
-extension ResourceSlice: KubernetesObject {
+extension ResourceClaimTemplateSpec: Codable, CustomStringConvertible {}
+extension ResourcePool: Codable, CustomStringConvertible {}
+extension ResourceSlice: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "resource.k8s.io/v1", kind: "ResourceSlice", plural: "resourceslices", isNamespaced: false)
   }
 }
-extension ResourceSliceSpec: Codable {}
-extension PriorityClass: KubernetesObject {
+extension ResourceSliceSpec: Codable, CustomStringConvertible {}
+extension PriorityClass: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", plural: "priorityclasses", isNamespaced: false)
   }
 }
-extension TopologySelectorLabelRequirement: Codable {}
-extension TopologySelectorTerm: Codable {}
-extension CSIDriver: KubernetesObject {
+extension TopologySelectorLabelRequirement: Codable, CustomStringConvertible {}
+extension TopologySelectorTerm: Codable, CustomStringConvertible {}
+extension CSIDriver: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", plural: "csidrivers", isNamespaced: false)
   }
 }
-extension CSIDriverSpec: Codable {}
-extension CSINode: KubernetesObject {
+extension CSIDriverSpec: Codable, CustomStringConvertible {}
+extension CSINode: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "storage.k8s.io/v1", kind: "CSINode", plural: "csinodes", isNamespaced: false)
   }
 }
-extension CSINodeDriver: Codable {}
-extension CSINodeSpec: Codable {}
-extension CSIStorageCapacity: KubernetesObject {
+extension CSINodeDriver: Codable, CustomStringConvertible {}
+extension CSINodeSpec: Codable, CustomStringConvertible {}
+extension CSIStorageCapacity: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "storage.k8s.io/v1", kind: "CSIStorageCapacity", plural: "csistoragecapacities", isNamespaced: true)
   }
 }
-extension StorageClass: KubernetesObject {
+extension StorageClass: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "storage.k8s.io/v1", kind: "StorageClass", plural: "storageclasses", isNamespaced: false)
   }
 }
-extension StorageV1TokenRequest: Codable {}
-extension VolumeAttachment: KubernetesObject {
+extension StorageV1TokenRequest: Codable, CustomStringConvertible {}
+extension VolumeAttachment: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "storage.k8s.io/v1", kind: "VolumeAttachment", plural: "volumeattachments", isNamespaced: false)
   }
 }
-extension VolumeAttachmentSource: Codable {}
-extension VolumeAttachmentSpec: Codable {}
-extension VolumeAttachmentStatus: Codable {}
-extension VolumeAttributesClass: KubernetesObject {
+extension VolumeAttachmentSource: Codable, CustomStringConvertible {}
+extension VolumeAttachmentSpec: Codable, CustomStringConvertible {}
+extension VolumeAttachmentStatus: Codable, CustomStringConvertible {}
+extension VolumeAttributesClass: KubernetesObject, CustomStringConvertible {
   public static var resource: ResourceDescription {
     .init(apiVersion: "storage.k8s.io/v1", kind: "VolumeAttributesClass", plural: "volumeattributesclasses", isNamespaced: false)
   }
 }
-extension VolumeError: Codable {}
-extension VolumeNodeResources: Codable {}
+extension VolumeError: Codable, CustomStringConvertible {}
+extension VolumeNodeResources: Codable, CustomStringConvertible {}
