@@ -39,6 +39,17 @@ public enum Programs {
     return program
   }
 
+  /// The folder of the two shipped programs, with the links that make keelsonctl a kubectl plugin.
+  public static func folder() throws -> String {
+    let folder = URL(filePath: try ours("keelsonctl")).deletingLastPathComponent().path
+    for name in ["kubectl-keelson", "kubectl_complete-keelson"] {
+      guard symlink("keelsonctl", "\(folder)/\(name)") == 0 || errno == EEXIST else {
+        throw HarnessError("\(folder)/\(name) cannot be created")
+      }
+    }
+    return folder
+  }
+
   /// A peer by its path below the peers' folder: `bin/etcd`, `python/bin/python3`.
   public static func peer(_ path: String) throws -> String {
     guard let folder = variables["KEELSON_PEERS"] else { throw HarnessError(peersReason) }

@@ -50,7 +50,7 @@ enum Documents {
 
 /// Returns a search path with our programs and the third-party ones, in lookup order.
 func searchPath() throws -> String {
-  let ours = URL(filePath: try Programs.ours("keelsonctl")).deletingLastPathComponent().path
+  let ours = try Programs.folder()
   let peers = URL(filePath: try Programs.peer("bin/etcdctl")).deletingLastPathComponent().path
   return "\(ours):\(peers):/usr/local/bin:/usr/bin:/bin"
 }

@@ -15,7 +15,7 @@ func runPythonTests(
   let command = wrapper + [python, "\(scripts)/\(name).py"] + arguments + selection
   let folder = try TemporaryDirectory()
   let common = [
-    "PROGRAMS": URL(filePath: try Programs.ours("keelson")).deletingLastPathComponent().path,
+    "PROGRAMS": try Programs.folder(),
     "PEERS": String(python.dropLast("/python/bin/python3".count)),
     "FIRST_PORT": "\(LoopbackPorts.next(consecutive: 64))", "TMPDIR": folder.path,
     "HOME": folder.path, "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "PYTHONDONTWRITEBYTECODE": "1",
