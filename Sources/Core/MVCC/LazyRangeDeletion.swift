@@ -161,6 +161,7 @@ extension StoreState {
         of: previous, at: SubRevision(main: deletion.revision, sub: position), previous: history)
       leaf.write(record, at: slot)
       newest.replace(previous, by: record)
+      usage.replace(previous, by: record)
       if leases.contains(previous.lease) { leases.detach(previous.key, from: previous.lease) }
       logicalBytes += StoreLayout.byteCount(record.revision, stored: record.byteCount)
       changes.append(WatchEvent(record: record, previous: previous))

@@ -21,4 +21,8 @@ public enum StoreLimits {
   public static let retainedReadBytes = 128 * 1024 * 1024
   /// The maximum number of keys that a command deletes eagerly. Larger deletions write tombstones in the background.
   public static let keysDeletedAtOnce = 1_000
+  /// The number of resources, and of first segments of other keys, whose usage is counted separately.
+  public static let countedPrefixes = 4_096
+  /// The number of namespaces whose usage is counted separately.
+  public static let countedNamespaces = 100_000
 }

@@ -99,6 +99,9 @@ struct StoreLoader: ~Copyable {
       statistics.keys += part.sorted.count
       state.logicalBytes += part.logicalBytes
       state.newest += part.newest
+      for run in part.usage {
+        unsafe run.first.withKey { unsafe state.usage.add(run.usage, at: $0) }
+      }
       for version in part.dropped { state.dropped.append(version) }
     }
     merge(parts.map(\.superseded), by: \.by) { state.superseded.append($0) }
@@ -174,6 +177,7 @@ private struct LoadedVersions: Sendable {
   var logicalBytes: Int64 = 0
   /// The memory usage of the newest records.
   var newest = RecordMemoryUsage()
+  var usage: [UsageRun] = []
   private let floor: Int64
   private var hasLeases = false
   private var hasDroppedKeys = false
@@ -206,6 +210,7 @@ private struct LoadedVersions: Sendable {
     } else {
       sorted = records
     }
+    usage = UsageRun.runs(of: sorted)
     if hasLeases { leased = sorted.filter { !$0.isTombstone && $0.lease != .none } }
   }
 

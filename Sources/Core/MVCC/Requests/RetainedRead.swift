@@ -40,6 +40,15 @@ package final class RetainedRead: Sendable {
     return try slice(from: key, to: key + [0], maxRecords: 1, maxBytes: .max).records.first
   }
 
+  /// Returns the first records of a range, and its unread rest. May block on the engine.
+  package func records(in keys: KeyRange, maxRecords: Int, maxBytes: Int) throws(StoreError)
+    -> (records: [Record], rest: KeyRange?)
+  {
+    let slice = try slice(
+      from: keys.key, to: keys.upperBound, maxRecords: maxRecords, maxBytes: maxBytes)
+    return (slice.records, slice.next.map { KeyRange($0, end: keys.end) })
+  }
+
   func slice(from: Bytes, to: Bytes?, maxRecords: Int, maxBytes: Int) throws(StoreError)
     -> RangeSlice
   {

@@ -27,18 +27,14 @@ public final class ChangeCounter: Sendable {
   /// Counts a new record if its key has one of the prefixes.
   func note(_ record: Record) {
     let isFollowed = unsafe record.withKey { key in
-      guard unsafe Self.begins(key, with: start) else { return false }
+      guard unsafe key.begins(with: start) else { return false }
       let next = unsafe key.count > start.count ? key[start.count] : nil
       for index in nextBytes.indices where nextBytes[index] == nil || nextBytes[index] == next {
-        if unsafe Self.begins(key, with: prefixes[index]) { return true }
+        if unsafe key.begins(with: prefixes[index]) { return true }
       }
       return false
     }
     if isFollowed { add() }
-  }
-
-  private static func begins(_ key: UnsafeRawBufferPointer, with prefix: Bytes) -> Bool {
-    unsafe prefix.withUnsafeBytes { unsafe KeyIndex.Node.shared($0, key) == $0.count }
   }
 }
 

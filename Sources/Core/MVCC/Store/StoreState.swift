@@ -78,6 +78,7 @@ struct StoreState: ~Copyable {
   var logicalBytes: Int64 = 0
   /// The memory usage of the records in the index.
   var newest = RecordMemoryUsage()
+  var usage = UsageTable()
   var release = ValueEviction()
   var puts: Int64 = 0
   var deletes: Int64 = 0
@@ -147,7 +148,9 @@ struct StoreState: ~Copyable {
   }
 
   private mutating func note(_ record: Record, previous: Record?) {
-    newest.replace(index.insert(record), by: record)
+    let replaced = index.insert(record)
+    newest.replace(replaced, by: record)
+    usage.replace(replaced, by: record)
     logicalBytes += StoreLayout.byteCount(record.revision, stored: record.byteCount)
     events.append(WatchEvent(record: record, previous: previous))
     changeCount += 1
@@ -205,5 +208,6 @@ struct StoreState: ~Copyable {
     invariant(held == newest, "\(held) of the newest versions, counted \(newest)")
     invariant(bytes == logicalBytes, "\(bytes) bytes of versions, counted \(logicalBytes)")
     dropped.checkInvariants()
+    checkUsage()
   }
 }
