@@ -135,8 +135,7 @@ package final class StoredIndex<Index: ObjectIndex>: Sendable {
             guard let record = try? store.decrypted(event.record, mayBlock: false) else {
               return drop(&feed)
             }
-            let value = record.isTombstone ? nil : record.value
-            index.withLock { $0.load(record.key, value) }
+            index.withLock { $0.load(record) }
           }
           hasPendingEvents.store(true, ordering: .sequentiallyConsistent)
           return .partial
@@ -284,10 +283,11 @@ package final class StoredIndex<Index: ObjectIndex>: Sendable {
         range.revision = revision
         let found = try store.range(range)
         if revision == .zero { revision = found.revision }
-        for record in found.records { index.load(record.key, record.value) }
+        for record in found.records { index.load(record) }
         keys = found.more ? found.records.last.map { KeyRange($0.key + [0], end: next.end) } : nil
       }
     }
+    index.didLoad(at: revision)
     return (index, revision)
   }
 
@@ -308,12 +308,14 @@ package final class StoredIndex<Index: ObjectIndex>: Sendable {
   }
 
   /// Reads the index in its present state, without catching up.
-  func query<Output>(_ body: (Index) -> Output) -> Output { index.withLock { body($0) } }
+  package func query<Output>(_ body: (Index) -> Output) -> Output { index.withLock { body($0) } }
 }
 
 extension ObjectIndex {
   /// These indexes only grant permissions, so it is safe to omit an object that is skipped.
-  fileprivate mutating func load(_ key: Bytes, _ value: Bytes?) {
+  fileprivate mutating func load(_ record: Record) {
+    let (key, value) = (record.key, record.isTombstone ? nil : record.value)
+    willUpdate(at: record.revision.main)
     _ = CrashGuard.load.run(for: key) { update(key, value) }
   }
 }

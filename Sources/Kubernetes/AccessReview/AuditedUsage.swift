@@ -80,9 +80,7 @@ package struct AuditedUsage {
       let query = QueryParameters(
         ByteString(decoding: uri.dropFirst(path.utf8.count + 1)))
       let request = view.attributes(namespace: query["namespace"] ?? "")
-      let target = Right.Target(
-        namespace: request.namespace, group: request.apiGroup, resource: request.resource)
-      return request.path == nil ? [Right(verb: request.verb, target: target)] : []
+      return request.path == nil ? [Right(request)] : []
     }
     guard let object = event["objectRef"] else {
       return [Right(verb: verb, target: .init(resource: path))]
@@ -93,6 +91,12 @@ package struct AuditedUsage {
       namespace: object.string("namespace"), group: object.string("apiGroup"),
       resource: object.string("resource") + (subresource.isEmpty ? "" : "/" + subresource),
       name: object.string("name"))
+    let request = Right(verb: verb, target: target).request
+    // A filtered list needs no cluster-wide right to list.
+    if let names = event["annotations"]?[Visibility.annotation]?.string {
+      let namespaces = names.split(separator: ",").map { $0 == "*" ? "" : ByteString($0) }
+      return ([request.listVisible] + namespaces.map(request.narrowed)).map(Right.init)
+    }
     // A WebSocket is logged as get, but needs create too.
     if ["exec", "attach", "portforward"].contains(subresource) {
       return [verb, "create"].map { Right(verb: $0, target: target) }

@@ -22,6 +22,7 @@ extension ClusterAccess {
     var notes: Set<ByteString> = []
     for grant in index.allGrants where grant.subject != .administrators {
       guard let rule = grant.rule(allowing: request) else { continue }
+      if request.verb == Visibility.verb, !Self.optsIn(grant, request) { continue }
       let subject = grant.subject
       items.append(
         Self.item(
@@ -37,8 +38,17 @@ extension ClusterAccess {
       notes.insert(
         "these subjects may do it in all namespaces; name a namespace to include its RoleBindings")
     }
+    if request.isClusterWideRead, type?.isNamespaced == true || request.isForNamespaces {
+      let filtered = Set(index.allGrants.filter { Self.optsIn($0, request) }.map(\.subject))
+      for subject in filtered {
+        notes.insert(
+          "\(subject.kind) \(subject.shortName) has list-visible, and so gets a result that is "
+            + "filtered to its namespaces")
+      }
+    }
     if type != nil,
-      !(Right.standardVerbs + ["*", "bind", "escalate", "impersonate"]).contains(request.verb)
+      !(Right.standardVerbs + ["*", "bind", "escalate", "impersonate", Visibility.verb]).contains(
+        request.verb)
     {
       notes.insert("the usual verbs are \(Right.standardVerbs.joined(separator: ", "))")
     }
@@ -49,6 +59,11 @@ extension ClusterAccess {
     var report = ReviewReport(items, fields: ["kind", "name", "via", "role", "rule"])
     (report.unseen, report.notes) = (unseen, notes.sorted())
     return report
+  }
+
+  private static func optsIn(_ grant: RoleGrant, _ request: AuthorizationAttributes) -> Bool {
+    grant.namespace.isEmpty
+      && (grant.rules ?? []).contains { $0.namesListVisible && $0.allows(request.listVisible) }
   }
 
   private static func item(

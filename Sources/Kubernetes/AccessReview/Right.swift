@@ -130,6 +130,16 @@ struct Right: Hashable {
   }
 }
 
+extension Right {
+  /// The right that a resource request needs.
+  init(_ request: AuthorizationAttributes) {
+    verb = request.verb
+    target = Target(
+      namespace: request.namespace, group: request.apiGroup, resource: request.resource,
+      name: request.name)
+  }
+}
+
 extension PolicyRule {
   /// The rule in one line, such as `get,list deployments (apps) named web`.
   var summary: ByteString {

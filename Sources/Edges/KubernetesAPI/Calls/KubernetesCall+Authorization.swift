@@ -1,8 +1,10 @@
 internal import APIMachinery
 internal import Authorization
+internal import Documents
 internal import HTTPTransport
 internal import KubernetesAuthentication
 internal import KubernetesCaches
+internal import KubernetesMetrics
 internal import KubernetesRuntime
 internal import MVCC
 internal import Member
@@ -19,6 +21,8 @@ struct AuthorizationState {
   fileprivate var usesNodeGraph = false
   /// Whether the next reauthorization must verify the client's bearer token again.
   fileprivate var isTokenStale = false
+  /// Nil unless the request is a cluster-wide list or watch by a user with the verb `list-visible`.
+  fileprivate(set) var visibility: Visibility?
 }
 
 /// Authorization of requests to the Kubernetes API.
@@ -66,7 +70,13 @@ extension KubernetesCall {
       audit?.recordDecision(false, attributes, for: requester, by: authorizer)
       throw error
     }
-    audit?.recordDecision(true, attributes, for: requester, by: authorizer)
+    let filter = authorization.visibility.flatMap { $0.isFiltered ? $0 : nil }
+    audit?.recordDecision(
+      true, filter == nil ? attributes : attributes.listVisible, for: requester, by: authorizer)
+    if authorization.visibility != nil {
+      let names = filter.map { $0.namespaces?.sorted().joined(separator: ",") ?? "*" }
+      audit?.annotations?.set(Visibility.annotation, names)
+    }
     authorization.granted = attributes
   }
 
@@ -110,8 +120,41 @@ extension KubernetesCall {
     if requester.isAnonymous, attributes.path == nil, !context.authenticator.authorizesAnonymous {
       throw attributes.forbidden(for: requester.name)
     }
+    authorization.visibility = attributes.isClusterWideRead ? visibility(of: attributes) : nil
+    if authorization.visibility != nil { return }
     // `check` throws 403 unless RBAC or the Node authorizer allows the request.
     try authorizer.check(attributes, for: requester)
+  }
+
+  /// Returns what a cluster-wide list or watch may show, or nil if it is decided as any other request.
+  private func visibility(of request: AuthorizationAttributes) -> Visibility? {
+    let user = requester
+    guard let roles = context.roles, roles.query({ $0.mayFilter(request, for: user) }),
+      let type = target?.subject.resource.type, type.isNamespaced || request.isForNamespaces
+    else { return nil }
+    if authorizer.allows(request, to: user) {
+      return Visibility(wholeSince: roles.query { $0.lastChange(allowing: request, for: user) })
+    }
+
+    // Read the last change first, so that a concurrent one is noticed by the next decision.
+    let since = roles.query { $0.lastChange(for: user) }
+    if let known = authorization.visibility, known.isFiltered, known.since == since { return known }
+    guard authorizer.status(of: request, by: user)["denied"] != true,
+      authorizer.allows(request.listVisible, to: user)
+    else { return nil }
+    let visibility = Visibility(
+      of: request, by: user, among: roles.query { $0.candidateNamespaces(for: request, of: user) },
+      since: since, authorizer, mayShowAll: webhookAuthorizer == nil)
+    // After the denial, the request runs again with the webhook's responses.
+    return webhookAuthorizer?.hasAllResponses ?? true ? visibility : nil
+  }
+
+  /// Runs `body` on the event loop with a revision as of which `authorization.visibility` holds, or
+  /// with zero if the request has none. A later revision could hold objects that are already hidden.
+  func withVisibleRevision(_ body: @escaping @Sendable (Revision) -> Void) {
+    guard authorization.visibility != nil else { return body(.zero) }
+    let revision = context.member.store.currentRevision
+    reauthorize(through: revision) { body(revision) }
   }
 
   // MARK: Reauthorization

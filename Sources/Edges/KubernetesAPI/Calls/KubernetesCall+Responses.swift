@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Authorization
 internal import Encoding
 internal import HTTPTransport
 internal import KubernetesMetrics
@@ -61,6 +62,9 @@ extension KubernetesCall {
     respond(404, Bytes("404 page not found\n".utf8), contentType: "text/plain; charset=utf-8")
   }
 
+  private static let filterWarning: ByteString =
+    "the result is filtered: it shows only the namespaces in which you have access"
+
   static let compressionHeaders: Headers = [
     ("content-encoding", "gzip"), ("vary", "Accept-Encoding"),
   ]
@@ -70,8 +74,9 @@ extension KubernetesCall {
     let type = contentType ?? form.contentType
     var headers = type == ObjectEncoding.json.mediaType ? Self.jsonHeaders : Self.headers(type)
     let deprecation = target?.deprecation
-    if deprecation == nil, warnings.isEmpty { return headers }
-    let all = (deprecation.map { [$0] } ?? []) + warnings
+    let isFiltered = authorization.visibility?.isFiltered == true
+    if deprecation == nil, warnings.isEmpty, !isFiltered { return headers }
+    let all = (deprecation.map { [$0] } ?? []) + warnings + (isFiltered ? [Self.filterWarning] : [])
     for warning in WarningHeaders.texts(of: all) {
       headers.append("warning", "299 - \(Self.quoted(warning))")
     }

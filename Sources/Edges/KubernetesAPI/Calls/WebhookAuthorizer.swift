@@ -43,6 +43,9 @@ final class WebhookAuthorizer: Authorizer {
   /// Why the webhook gave no decision, if it failed.
   var failure: APIError? { state.withLock { $0.failure } }
 
+  /// Whether the webhook has responded to every review so far.
+  var hasAllResponses: Bool { state.withLock { $0.missing.isEmpty && $0.failure == nil } }
+
   /// Makes decisions wait for the webhook, for a request that has a thread of its own.
   func allowBlocking() { state.withLock { ($0.mayBlock, $0.missing) = (true, []) } }
 

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Authorization
 internal import Encoding
 internal import KubernetesCaches
 internal import KubernetesRuntime
@@ -33,7 +34,7 @@ final class ListHandler: Sendable {
   }
 
   func start() {
-    let read: @Sendable () -> Void = { self.begin() }
+    let read: @Sendable () -> Void = { self.call.withVisibleRevision(self.begin) }
     switch options.consistency {
     case .newest: call.afterReadBarrier(read)
     case .notOlderThan(let requested), .exactly(let requested): call.afterReaching(requested, read)
@@ -41,13 +42,15 @@ final class ListHandler: Sendable {
   }
 
   /// Serves a small list on the event loop, as a get does.
-  private func begin() {
-    if case .exactly = options.consistency { return scheduleRead(mayWait: true) }
-    guard converter == nil,
+  /// - Parameter latest: the revision to read unless the client has named one. Zero for the current one.
+  private func begin(at latest: Revision) {
+    if case .exactly = options.consistency { return scheduleRead(at: latest, mayWait: true) }
+    guard converter == nil, call.authorization.visibility?.namespaces == nil,
       let (records, count) = query.smallResult(
-        in: call.context, isCheapToEncode: writer.copiesStoredBytes)
+        in: call.context, isCheapToEncode: writer.copiesStoredBytes),
+      latest == .zero || latest == records.revision
     else {
-      return scheduleRead(mayWait: true)
+      return scheduleRead(at: latest, mayWait: true)
     }
     call.rejectingErrors { () throws(APIError) in
       if case .notOlderThan(let requested) = options.consistency, requested > records.revision {
@@ -70,15 +73,16 @@ final class ListHandler: Sendable {
   }
 
   /// - Parameter mayWait: whether the list may wait for an index to be built.
-  private func scheduleRead(mayWait: Bool) {
+  private func scheduleRead(at latest: Revision, mayWait: Bool) {
     call.inListQueue(isLong: hasLongPage || countsMany) {
-      self.read(mayWait: mayWait)
+      self.read(at: latest, mayWait: mayWait)
     }
   }
 
-  private func read(mayWait: Bool) {
+  private func read(at latest: Revision, mayWait: Bool) {
     do throws(APIError) {
-      var revision = Revision.zero
+      let visibility = call.authorization.visibility
+      var revision = latest
       switch options.consistency {
       case .newest: break
       case .notOlderThan(let requested): try check(requested)
@@ -87,12 +91,14 @@ final class ListHandler: Sendable {
         if requested < call.context.oldestReadableRevision {
           throw APIError(reading: .compacted, isContinuation: options.start != nil)
         }
+        // The earlier pages may have shown other namespaces.
+        if let visibility, requested < visibility.since.revision { throw .visibilityChanged }
         revision = requested
       }
-      let retry: SelectorIndexes.Waiter = { self.scheduleRead(mayWait: false) }
+      let retry: SelectorIndexes.Waiter = { self.scheduleRead(at: latest, mayWait: false) }
       guard
         let (records, count) = try query.open(
-          at: revision, in: call.context, retry: mayWait ? retry : nil)
+          at: revision, showing: visibility, in: call.context, retry: mayWait ? retry : nil)
       else { return }
       try send(records, count: count)
     } catch {

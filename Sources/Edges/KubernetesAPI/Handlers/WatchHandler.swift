@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Authorization
 internal import Encoding
 internal import HTTPTransport
 internal import KubernetesCaches
@@ -52,6 +53,10 @@ final class WatchHandler: @unchecked Sendable {
   /// The ID of the stream's second watch, on the CRD of a custom resource.
   private var crdWatchID: Int64?
   private var needsCRDCheck = false
+  /// The keys that the watch shows, if it hides others. It ends when they change.
+  private var visible: VisibleKeys?
+  /// The IDs of the stream's watches on roles and bindings, which can change `visible`.
+  private var rbacWatchIDs: [Int64] = []
   /// If the CRD is gone, the revision up to which the deletions of its objects are still sent.
   private var lastRevision: Revision?
   private var secondsLeft: Double
@@ -105,39 +110,84 @@ final class WatchHandler: @unchecked Sendable {
       }
     if options.sendsInitialEvents {
       isIncomplete = true
-      let list: @Sendable () -> Void = { self.scheduleList(mayWait: true) }
+      let list: @Sendable () -> Void = {
+        self.fixVisibility { self.scheduleList(at: $0, mayWait: true) }
+      }
       if let requested { call.afterReaching(requested, list) } else { call.afterReadBarrier(list) }
     } else if let requested, requested != .zero {
       revision = requested
       let oldest = call.context.oldestReadableRevision
       if requested < oldest { changes.expired = (requested, oldest) }
-      followAfterBacklog()
+      if call.authorization.visibility == nil { return followAfterBacklog() }
+      call.afterReaching(requested) { self.fixVisibility { _ in self.resumeIfStillVisible() } }
     } else {
       call.afterReadBarrier {
-        self.revision = self.call.context.member.store.currentRevision
-        self.follow()
+        self.fixVisibility { latest in
+          self.revision = latest == .zero ? self.call.context.member.store.currentRevision : latest
+          self.follow()
+        }
       }
     }
+  }
+
+  // MARK: Filtered watches
+
+  /// Decides which namespaces the watch shows. `body` is called as by `withVisibleRevision`.
+  private func fixVisibility(then body: @escaping @Sendable (Revision) -> Void) {
+    call.withVisibleRevision { latest in
+      self.visible = VisibleKeys(self.call.authorization.visibility, of: self.type)
+      body(latest)
+    }
+  }
+
+  private func resumeIfStillVisible() {
+    guard let since = call.authorization.visibility?.since, revision < since.revision else {
+      return followAfterBacklog()
+    }
+    call.begin(call.responseHeaders())
+    fail(.visibilityChanged)
+  }
+
+  /// Whether the last authorization has shown other namespaces than the client has.
+  private var hasVisibilityChanged: Bool {
+    call.authorization.visibility?.namespaces != visible?.namespaces
+  }
+
+  /// Makes each change of RBAC reauthorize the watch, because a grant causes no other event.
+  private func watchRBAC(on stream: WatchStream) {
+    for type in RBACIndex.types {
+      if case .created(let id, _) = stream.create(WatchRequest(.prefix(type.prefix()))) {
+        rbacWatchIDs.append(id)
+      }
+    }
+    needsRecheck = true
+  }
+
+  private func shown(_ events: [WatchEvent]) -> [WatchEvent] {
+    guard let visible else { return events }
+    return events.filter { visible.contains($0.record) }
   }
 
   // MARK: Initial events
 
   /// - Parameter mayWait: whether the watch may wait for an index to be built.
-  private func scheduleList(mayWait: Bool) {
-    call.inListQueue { self.list(mayWait: mayWait) }
+  private func scheduleList(at latest: Revision, mayWait: Bool) {
+    call.inListQueue { self.list(at: latest, mayWait: mayWait) }
   }
 
   /// Sends the existing objects, and then watches from their revision.
-  private func list(mayWait: Bool) {
+  private func list(at latest: Revision, mayWait: Bool) {
     let store = call.context.member.store
     do throws(APIError) {
       if case .notOlderThan(let requested) = options.consistency, requested > store.currentRevision
       {
         throw .tooLargeRevision(requested, current: store.currentRevision)
       }
-      let retry: SelectorIndexes.Waiter = { self.scheduleList(mayWait: false) }
+      let retry: SelectorIndexes.Waiter = { self.scheduleList(at: latest, mayWait: false) }
       guard
-        let (records, _) = try query.open(at: .zero, in: call.context, retry: mayWait ? retry : nil)
+        let (records, _) = try query.open(
+          at: latest, showing: call.authorization.visibility, in: call.context,
+          retry: mayWait ? retry : nil)
       else { return }
       try call.checkCRD()
       let chunks = InitialEventChunks(
@@ -202,6 +252,7 @@ final class WatchHandler: @unchecked Sendable {
       }
       needsCRDCheck = true
     }
+    if visible != nil { watchRBAC(on: stream) }
     scheduleNext()
     pump()
   }
@@ -252,7 +303,7 @@ final class WatchHandler: @unchecked Sendable {
         continue
       }
       if !backlog.isEmpty {
-        deliver(exchange(&backlog, with: []), revision)
+        deliver(shown(exchange(&backlog, with: [])), revision)
         continue
       }
       let isDrained = lastRevision.map { call.context.member.watches.published >= $0 }
@@ -265,7 +316,11 @@ final class WatchHandler: @unchecked Sendable {
           self?.pump()
         }
       case .events(let id, _, _, _) where id == crdWatchID: needsCRDCheck = true
-      case .events(_, let revision, let events, let isFragment):
+      case .events(let id, let revision, _, _) where rbacWatchIDs.contains(id):
+        deliver([], revision)
+      case .events(_, let revision, let all, let isFragment):
+        let events = shown(all)
+        if visible != nil, events.isEmpty, !isIncomplete { continue }
         self.isFragment = isFragment
         if !isFragment { self.revision = revision }
         deliver(events, revision)
@@ -285,6 +340,12 @@ final class WatchHandler: @unchecked Sendable {
 
   private func sendBookmark() {
     owesBookmark = false
+    // A client that resumed from a bookmark after a change of visibility would miss that change.
+    if call.authorization.visibility != nil {
+      guard (try? call.reauthorizeWatch(through: revision)) == true, !hasVisibilityChanged else {
+        return recheck()
+      }
+    }
     var output: Bytes = []
     changes.writer.appendBookmark(revision: revision, to: &output)
     call.write(output)
@@ -318,7 +379,9 @@ final class WatchHandler: @unchecked Sendable {
   /// - Parameter revision: the last event's revision. All revocations up to it are enforced.
   private func deliver(_ events: [WatchEvent], _ revision: Revision) {
     do throws(APIError) {
-      if try call.reauthorizeWatch(through: revision) { return decrypt(events) }
+      if try call.reauthorizeWatch(through: revision) {
+        return hasVisibilityChanged ? fail(.visibilityChanged) : decrypt(events)
+      }
     } catch { return fail(error) }
     isEncoding = true
     call.reauthorizeWatch(through: revision) { error in
@@ -329,6 +392,7 @@ final class WatchHandler: @unchecked Sendable {
       // End without an error, so that the client resumes from its last event.
       if case .stopping? = error { return self.end() }
       if let error { return self.fail(error) }
+      if self.hasVisibilityChanged { return self.fail(.visibilityChanged) }
       self.decrypt(events)
       if self.endsAfterBatch { self.end() } else { self.pump() }
     }
@@ -456,6 +520,8 @@ final class WatchHandler: @unchecked Sendable {
 
   private func fail(_ error: APIError) {
     call.context.noteIfUndecodable(error)
+    // A denial may only mean that a webhook has not been asked about a new namespace yet.
+    let error = error.code == 403 && visible != nil ? .visibilityChanged : error
     // 410 makes the client relist instead of resuming.
     let reason = isIncomplete ? .expiredWatch(revision, oldest: revision.next) : error
     isIncomplete = false

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Authorization
 internal import KubernetesCaches
 internal import KubernetesRuntime
 internal import MVCC
@@ -41,10 +42,14 @@ struct ListQuery: Sendable {
   /// - Parameter retry: called, on any thread, after an index was built for the request. If nil, the request does not wait.
   /// - Returns: the records and their number, or nil if `retry` will be called.
   func open(
-    at revision: Revision, in context: KubernetesContext, retry: SelectorIndexes.Waiter?
+    at revision: Revision, showing visibility: Visibility?, in context: KubernetesContext,
+    retry: SelectorIndexes.Waiter?
   ) throws(APIError) -> (records: ListSource, count: Int)? {
     let store = context.store
     let indexed = revision == .zero ? store.raw.currentRevision : revision
+    if let visible = VisibleKeys(visibility, of: type) {
+      return try open(visible.ranges(in: keys), at: indexed, in: store)
+    }
     switch lookUp(at: indexed, in: context, retry: retry) {
     case .waiting: return nil
     case .candidates(let found):
@@ -60,6 +65,22 @@ struct ListQuery: Sendable {
         return (.store(cursor, store.covering(prefix)), cursor.count)
       } catch { throw APIError(reading: error, isContinuation: isContinuation) }
     }
+  }
+
+  /// Opens the visible parts of the keys. No hidden key is read or counted.
+  private func open(
+    _ ranges: [KeyRange], at revision: Revision, in store: DecryptingStore
+  ) throws(APIError) -> (records: ListSource, count: Int) {
+    let read = RetainedRead(of: ranges, at: revision, in: store.raw)
+    var count = 0
+    for keys in ranges {
+      var operation = RangeOperation(keys)
+      operation.revision = revision
+      do throws(StoreError) { count += try store.raw.cursor(operation).count } catch {
+        throw APIError(reading: error, isContinuation: isContinuation)
+      }
+    }
+    return (.ranges(ranges[...], read, store), count)
   }
 
   /// Returns the current records if they are few, small and in memory. Returns nil if the list needs

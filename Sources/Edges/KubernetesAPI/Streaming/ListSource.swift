@@ -9,13 +9,15 @@ enum ListSource: Sendable {
   case store(RangeCursor, DecryptingStore?)
   /// The candidates from an index, in key order. Some may not exist at the revision.
   case keys(ArraySlice<Bytes>, RetainedRead, DecryptingStore)
+  /// The ranges of a filtered list, in key order.
+  case ranges(ArraySlice<KeyRange>, RetainedRead, DecryptingStore)
   /// Records that were already read, and the revision that the list reports.
   case records(ArraySlice<Record>, at: Revision)
 
   var revision: Revision {
     switch self {
     case .store(let cursor, _): cursor.revision
-    case .keys(_, let read, _): read.revision
+    case .keys(_, let read, _), .ranges(_, let read, _): read.revision
     case .records(_, let revision): revision
     }
   }
@@ -41,6 +43,23 @@ enum ListSource: Sendable {
       }
       self = .keys(keys, read, store)
       return (try store.decrypted(records), keys.isEmpty)
+    case .ranges(var ranges, let read, let store):
+      var records: [Record] = []
+      var byteCount = 0
+      while records.count < ChunkLimits.records, byteCount < ChunkLimits.bytes,
+        let keys = ranges.popFirst()
+      {
+        do throws(StoreError) {
+          let part = try read.records(
+            in: keys, maxRecords: ChunkLimits.records - records.count,
+            maxBytes: ChunkLimits.bytes - byteCount)
+          if let rest = part.rest { ranges.insert(rest, at: ranges.startIndex) }
+          records += part.records
+          byteCount = part.records.reduce(byteCount) { $0 + $1.byteCount }
+        } catch { throw APIError(reading: error, isContinuation: isContinuation) }
+      }
+      self = .ranges(ranges, read, store)
+      return (try store.decrypted(records), ranges.isEmpty)
     case .records(let records, let revision):
       let rest = records.dropFirst(ChunkLimits.records)
       self = .records(rest, at: revision)

@@ -23,6 +23,9 @@ public final class AuditAnnotations: @unchecked Sendable {
     }
   }
 
+  /// Replaces an annotation, or removes it.
+  package func set(_ name: ByteString, _ text: ByteString?) { strings[name] = text }
+
   public func add(failure: Value) { failures.append(failure) }
 
   public func removeAll() { (strings, failures) = ([:], []) }

@@ -19,7 +19,15 @@ public enum BootstrapPolicy {
 
   public static let automatic = "rbac.authorization.kubernetes.io/autoupdate"
 
-  public static let items = roles + bindings
+  public static let items = roles + [listVisible] + bindings
+
+  /// Keelson's own role, which is bound to no one.
+  private static var listVisible: Item {
+    let rule = PolicyRule(verbs: [Visibility.verb], apiGroups: ["*"], resources: ["*"])
+    return item(
+      "roles", ("keelson:list-visible" as ByteString)[...],
+      ClusterRole { $0.rules.values = [rule.value] })
+  }
 
   private static func item(
     _ kind: ByteString, _ title: ByteSubstring, labels: [ByteString] = [],

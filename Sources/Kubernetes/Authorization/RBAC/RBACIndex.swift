@@ -15,6 +15,18 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     var exists = false
     /// The number of bindings that refer to the role.
     var uses = 0
+    var change = Change()
+  }
+
+  /// Identifies an update of the index.
+  package struct Change: Comparable, Sendable {
+    package fileprivate(set) var revision = Revision.zero
+    /// Tells apart the updates of one revision.
+    fileprivate var number = 0
+
+    package static func < (left: Change, right: Change) -> Bool {
+      (left.revision, left.number) < (right.revision, right.number)
+    }
   }
 
   /// Identifies a role. The namespace is empty for a ClusterRole.
@@ -28,6 +40,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     /// Bit sets of the standard verbs in the role's resource and non-resource rules, to skip most roles quickly.
     let objectVerbs: VerbSet
     let pathVerbs: VerbSet
+    let namesListVisible: Bool
 
     static let none = Permissions([])
 
@@ -38,6 +51,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
       }
       objectVerbs = verbs(\.resources)
       pathVerbs = verbs(\.nonResourceURLs)
+      namesListVisible = rules.contains(where: \.namesListVisible)
     }
   }
 
@@ -63,6 +77,13 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   private var bindingSlots: [Bytes: Int] = [:]
   private var users: [ByteString: Grants] = [:]
   private var groups: [ByteString: Grants] = [:]
+  private var change = Change()
+  /// When a binding of each user or group was last removed or replaced, if after `horizon`.
+  private var removals: [ByteString: Change] = [:]
+  private var horizon = Change()
+
+  /// The number of subjects in `removals` at which `horizon` replaces them.
+  private static let removalsMax = 100_000
 
   public init() {}
 
@@ -71,6 +92,14 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   public static let types: [ResourceType] = [
     .clusterRoles, .roles, .clusterRoleBindings, .roleBindings,
   ]
+
+  public mutating func willUpdate(at revision: Revision) {
+    change = Change(revision: revision, number: change.number + 1)
+  }
+
+  public mutating func didLoad(at revision: Revision) {
+    horizon = Change(revision: revision, number: change.number + 1)
+  }
 
   public mutating func update(_ key: Bytes, _ value: Bytes?) {
     // An object that cannot be decoded grants nothing.
@@ -96,6 +125,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   private mutating func set(_ name: RoleName, _ rules: [PolicyRule]?) {
     let slot = slot(of: name)
     roles[slot].exists = rules != nil
+    roles[slot].change = change
     permissions[slot] = rules.map(Permissions.init) ?? .none
     removeIfUnused(slot)
   }
@@ -118,6 +148,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   private mutating func add(_ new: RoleBinding, _ key: Bytes) {
     var binding = new
     binding.role = slot(of: binding.roleName)
+    binding.change = change
     roles[binding.role].uses += 1
     let slot = bindings.insert(binding)
     bindingSlots[key] = slot
@@ -142,7 +173,9 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     guard let slot = bindingSlots.removeValue(forKey: key) else { return }
     let binding = bindings[slot]
     bindings.remove(slot)
+    if removals.count >= Self.removalsMax { (removals, horizon) = ([:], change) }
     for subject in binding.distinctSubjects {
+      removals[subject.name] = change
       func remove(_ all: inout [ByteString: Grants]) {
         if binding.namespace.isEmpty {
           all[subject.name]?.everywhere.removeAll { $0.binding == slot }
@@ -175,6 +208,58 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     return grants.sorted {
       ($0.subject, $0.namespace, $0.binding) < ($1.subject, $1.namespace, $1.binding)
     }
+  }
+
+  // MARK: Filtered lists
+
+  /// Whether a ClusterRoleBinding gives the user the verb `list-visible`, by name, for a request.
+  package func mayFilter(_ request: AuthorizationAttributes, for user: UserInfo) -> Bool {
+    func optsIn(_ grants: Grants?) -> Bool {
+      grants?.everywhere.contains { grant in
+        let role = permissions[grant.role]
+        return role.namesListVisible
+          && role.rules.contains { $0.namesListVisible && $0.allows(request.listVisible) }
+      } ?? false
+    }
+    return optsIn(users[user.name]) || user.groups.contains { optsIn(groups[$0]) }
+  }
+
+  /// Returns the last change of the user's bindings and their roles. Cost: linear in those bindings.
+  package func lastChange(for user: UserInfo) -> Change {
+    var last = ([user.name] + user.groups).reduce(horizon) { max($0, removals[$1] ?? $0) }
+    for subject in subjects(of: user) {
+      for grant in subject.everywhere + subject.inNamespaces.values.joined() {
+        last = max(last, lastChange(of: grant))
+      }
+    }
+    return last
+  }
+
+  /// Returns since when the user's ClusterRoleBindings have allowed a request without a break.
+  package func lastChange(allowing request: AuthorizationAttributes, for user: UserInfo) -> Change {
+    subjects(of: user).flatMap(\.everywhere).filter { allows(request, role: $0.role) }
+      .map(lastChange(of:)).min() ?? Change()
+  }
+
+  private func lastChange(of grant: Grant) -> Change {
+    max(bindings[grant.binding].change, roles[grant.role].change)
+  }
+
+  /// Returns the namespaces in which RBAC may allow a request that it denies cluster-wide.
+  package func candidateNamespaces(
+    for request: AuthorizationAttributes, of user: UserInfo
+  ) -> Set<ByteString> {
+    let subjects = subjects(of: user)
+    let bound = Set(subjects.flatMap(\.inNamespaces.keys))
+    guard request.isForNamespaces else { return bound }
+    // A ClusterRole can name the Namespaces that the user may get.
+    let rules = subjects.flatMap(\.everywhere).flatMap { permissions[$0.role].rules }
+    return bound.union(
+      rules.flatMap { rule in rule.resourceNames.filter { rule.allows(request.narrowed(to: $0)) } })
+  }
+
+  private func subjects(of user: UserInfo) -> [Grants] {
+    ([users[user.name]] + user.groups.map { groups[$0] }).compactMap(\.self)
   }
 
   // MARK: Decisions
@@ -234,7 +319,7 @@ public struct RBACIndex: Authorizer, ObjectIndex {
 
   /// Returns the user's bindings without duplicates, cluster-wide ones first.
   private func grants(of user: UserInfo, in namespace: ByteString) -> [Grant] {
-    let subjects = ([users[user.name]] + user.groups.map { groups[$0] }).compactMap(\.self)
+    let subjects = subjects(of: user)
     let lists = subjects.map(\.everywhere) + subjects.compactMap { $0.inNamespaces[namespace] }
     var seen: Set<Int> = []
     return lists.joined().filter { seen.insert($0.binding).inserted }

@@ -38,6 +38,7 @@ struct RoleBinding: Sendable {
   let subjects: [Subject]
   /// The index of the bound role in `RBACIndex`.
   var role = 0
+  var change = RBACIndex.Change()
 
   init(_ binding: Value, _ identity: (namespace: ByteString?, name: ByteString)) {
     let binding = APITypes.RoleBinding(binding)

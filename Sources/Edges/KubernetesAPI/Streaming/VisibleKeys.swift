@@ -1,0 +1,39 @@
+internal import APIMachinery
+internal import Access
+internal import Authorization
+internal import MVCC
+internal import Primitives
+
+/// The keys of a resource that a filtered list or watch may show.
+struct VisibleKeys: Sendable {
+  let namespaces: Set<ByteString>
+  private let type: ResourceType
+
+  /// Returns nil if nothing is hidden.
+  init?(_ visibility: Visibility?, of type: ResourceType) {
+    guard let namespaces = visibility?.namespaces else { return nil }
+    (self.namespaces, self.type) = (namespaces, type)
+  }
+
+  func contains(_ record: Record) -> Bool {
+    type.identity(ofKey: record.key).map { namespaces.contains($0.namespace ?? $0.name) } ?? false
+  }
+
+  /// Returns the visible parts of a range, in key order.
+  func ranges(in keys: KeyRange) -> [KeyRange] {
+    let all = namespaces.map { name in
+      type.isNamespaced
+        ? KeyRange.prefix(type.prefix(namespace: name))
+        : KeyRange(type.key(namespace: nil, name: name))
+    }
+    return all.compactMap { $0.divided(by: keys).inside }.sorted {
+      isOrdered($0.key, before: $1.key)
+    }
+  }
+}
+
+extension APIError {
+  /// It has no revision, because the last one that a watch has read may be that of a hidden object.
+  static let visibilityChanged = APIError(
+    410, "Expired", "the namespaces that you may see have changed; list again")
+}

@@ -1,0 +1,65 @@
+package import APIMachinery
+package import Primitives
+
+/// What a cluster-wide list or watch shows to a user who has the verb `list-visible` (ADR 31).
+package struct Visibility: Sendable {
+  package static let verb: ByteString = "list-visible"
+  /// The audit annotation that names the namespaces of a filtered response.
+  package static let annotation: ByteString = "keelson.dev/visible-namespaces"
+
+  /// The visible namespaces, or nil if nothing is hidden.
+  package let namespaces: Set<ByteString>?
+  /// Whether the request would have been denied without the verb.
+  package let isFiltered: Bool
+  /// The last change of RBAC that can have changed `namespaces`.
+  package let since: RBACIndex.Change
+
+  /// The visibility for a user who may list across all namespaces.
+  package init(wholeSince since: RBACIndex.Change) {
+    (namespaces, isFiltered, self.since) = (nil, false, since)
+  }
+
+  /// Asks the authorizer about each namespace that the user's bindings name.
+  /// - Parameter mayShowAll: whether a right to get any Namespace shows all without asking.
+  package init(
+    of request: AuthorizationAttributes, by user: UserInfo, among candidates: Set<ByteString>,
+    since: RBACIndex.Change, _ authorizer: any Authorizer, mayShowAll: Bool
+  ) {
+    (isFiltered, self.since) = (true, since)
+    let showsAll =
+      request.isForNamespaces && mayShowAll && authorizer.allows(request.narrowed(to: ""), to: user)
+    namespaces =
+      showsAll ? nil : candidates.filter { authorizer.allows(request.narrowed(to: $0), to: user) }
+  }
+}
+
+extension AuthorizationAttributes {
+  /// Whether the request lists or watches a resource in all namespaces.
+  package var isClusterWideRead: Bool {
+    namespace.isEmpty && path == nil && subresource.isEmpty && (verb == "list" || verb == "watch")
+  }
+
+  /// The right that lets a cluster-wide read be filtered.
+  package var listVisible: AuthorizationAttributes {
+    AuthorizationAttributes(Visibility.verb, resource, apiGroup: apiGroup)
+  }
+
+  package var isForNamespaces: Bool {
+    apiGroup.isEmpty && resource == ResourceType.namespaces.plural
+  }
+
+  /// Returns the request that decides whether a cluster-wide read shows a namespace.
+  package func narrowed(to namespace: ByteString) -> AuthorizationAttributes {
+    if isForNamespaces {
+      return AuthorizationAttributes("get", resource, name: namespace, namespace: namespace)
+    }
+    var narrowed = self
+    narrowed.namespace = namespace
+    return narrowed
+  }
+}
+
+extension PolicyRule {
+  /// Whether the rule opts in to filtered lists. A wildcard does not, so existing roles are unaffected.
+  package var namesListVisible: Bool { verbs.contains(Visibility.verb) }
+}
