@@ -3,6 +3,18 @@ public enum ReplicaLimits {
   public static let transactionDepth = 16
   /// The default of `--quota-backend-bytes`. Exceeding it raises the NOSPACE alarm.
   public static let quotaBytes: Int64 = 2 * 1024 * 1024 * 1024
+  /// The maximum number of budgets of resources and prefixes. Further keys are ignored.
+  public static let budgets = 1_024
+  /// The maximum number of groups in a report of the usage.
+  public static let reportedGroups = 10_000
+  /// The maximum number of ResourceQuotas in one namespace that are searched for a budget.
+  public static let quotasInNamespace = 64
+  /// The most that an update may add to an object of a group that has reached its limit.
+  public static let smallUpdateBytes = 512
+  /// What such updates may add to the group in all, and for each of its objects. The steps of
+  /// deletions in the Kubernetes API may add twice as much.
+  public static let overdraftBytes: Int64 = 16 * 1024
+  public static let overdraftBytesPerKey: Int64 = 256
   /// The maximum number of proposals that wait for the replica thread. More fail with ResourceExhausted.
   public static let queuedProposals = 5_000
   /// The size of flushed log that is kept for followers that were down: 30 s of 8,000 puts/s of 1 KiB. A follower that

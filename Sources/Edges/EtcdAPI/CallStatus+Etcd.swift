@@ -122,6 +122,8 @@ extension CallStatus {
       self = CallStatus(
         .failedPrecondition, "etcdserver: atomic batches need feature level 4: upgrade all members")
     case .noSpace: self = .noSpace
+    case .overBudget(let cause), .overShare(let cause):
+      self = CallStatus(.resourceExhausted, "\(CallStatus.noSpace.message): \(cause)")
     case .corrupt: self = .corrupt
     case .timeout: self = .timedOut
     case .leaderChanged: self = CallStatus(.unavailable, "etcdserver: leader changed")

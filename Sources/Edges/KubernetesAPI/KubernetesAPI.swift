@@ -8,6 +8,8 @@ public import KubernetesAuthentication
 public import KubernetesKeyAccess
 public import KubernetesMetrics
 public import KubernetesRuntime
+internal import KubernetesCaches
+internal import MVCC
 public import Member
 public import Primitives
 internal import Proxy
@@ -50,6 +52,14 @@ public struct KubernetesAPI: HTTPHandler {
   }
 
   public var store: DecryptingStore { context.store }
+
+  /// The number of stored objects of each resource that is served, for `apiserver_storage_objects`.
+  public var objectCounts: [(resource: ByteString, count: Int64)] {
+    let usage = context.member.store.usage
+    return context.kinds.cache.last.table.types.map {
+      ($0.qualifiedName, usage[StorageGroup(prefix: $0.prefix())].keys)
+    }
+  }
 
   public func handle(_ request: HTTPRequest, responder: HTTPResponder) {
     if !request.body.isEmpty, request.method == "GET" {

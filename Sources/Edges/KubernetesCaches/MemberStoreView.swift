@@ -45,6 +45,10 @@ package struct MemberStoreView: StoreView {
     return Int(try read(range).count)
   }
 
+  package func storedBytes(in namespace: ByteString) -> Int64? {
+    store.raw.usage[StorageGroup(namespace: Bytes(namespace.utf8))].bytes
+  }
+
   private func readable(_ record: Record) -> StoredRecord {
     StoredRecord((try? store.decrypted(record)) ?? record)
   }

@@ -60,6 +60,11 @@ extension APIError {
     APIError(500, "InternalError", "etcdserver: mvcc: database space exceeded: \(cause)")
   }
 
+  /// Users of the Kubernetes API may have no access to the etcd API.
+  private static func forKubectl(_ cause: String) -> ByteString {
+    ByteString(cause).replacing("`keelsonctl ", with: "`kubectl keelson ")
+  }
+
   /// Maps a failed proposal to a status.
   package init(_ error: ProposalError) {
     switch error {
@@ -74,6 +79,9 @@ extension APIError {
         "the store did not respond in time (\(error)): the request may have been applied",
         Details())
     case .noSpace: self = .storeFull("delete data, or raise --quota-backend-bytes")
+    case .overShare(let cause): self = .storeFull(Self.forKubectl(cause))
+    case .overBudget(let cause):
+      self = APIError(403, "Forbidden", "exceeded quota: \(Self.forKubectl(cause))")
     case .store(let error): self = .unavailable("the store rejected the write: \(error)")
     default: self = .unavailable("the store cannot take it now: \(error)")
     }

@@ -24,6 +24,7 @@ public final class Member: Sendable {
   public let configuration: MemberConfiguration
 
   private let leases: SharedLessor
+  let budgets: StorageBudgets
   let logSyncs: SyncDurations
   let shared: SharedMemberState
   let clock: any Clock
@@ -63,6 +64,7 @@ public final class Member: Sendable {
     configuration = shared.configuration
     cluster = opening.identity.cluster
     id = opening.identity.member
+    budgets = opening.budgets
     logSyncs = opening.logSyncs
     leases = opening.replica.leases
     closing = Mutex(Closing(lock: opening.lock))

@@ -33,6 +33,7 @@ final class SharedMemberState: Sendable {
   let watches: WatchHub
   let queue = SubmissionQueue(bound: ReplicaLimits.queuedProposals)
   let engineWork: EngineWork
+  let usageSamples = UsageSamples()
   let delayedWrites = DelayedWrites()
   /// Lets threads that queue work run the replica's loop themselves.
   let inlineRunner = InlineIterationRunner()

@@ -102,7 +102,8 @@ struct SharedTargetTests {
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func idleAndFull() async throws {
     let store = try await ArchivingCluster.started(
-      kubernetes: true, target: flags[1], flags: ["--quota-backend-bytes=1000000"])
+      kubernetes: true, target: flags[1],
+      flags: ["--quota-backend-bytes=1000000", "--quota-reserve=off"])
     try await store.waitFor("DrillPassed", in: "get events")
     // The job objects get their status a little later, which is a change.
     let isUnchanged = try await eventually("three seconds without a write", seconds: 90) {

@@ -60,7 +60,9 @@ struct CompactionTests {
 
   @Test("a full store reports that, and deletes objects and namespaces that have finalizers")
   func full() async throws {
-    let cluster = try await KubernetesCluster(flags: ["--quota-backend-bytes", "3000000"])
+    let cluster = try await KubernetesCluster(flags: [
+      "--quota-backend-bytes", "3000000", "--quota-reserve=off",
+    ])
     try await cluster.mustKubectl("create", "namespace", "shop")
     try await cluster.mustKubectl("create", "-n", "shop", "service", "nodeport", "web", "--tcp=80")
     let held = "{apiVersion: v1, kind: Secret, metadata: {name: held, finalizers: [a.example/b]}}"
@@ -88,7 +90,9 @@ struct CompactionTests {
 
   @Test("a store that history has filled recovers when it starts with the default policy", .release)
   func filledByHistory() async throws {
-    let cluster = try await KubernetesCluster(flags: ["--quota-backend-bytes", "1000000"])
+    let cluster = try await KubernetesCluster(flags: [
+      "--quota-backend-bytes", "1000000", "--quota-reserve=off",
+    ])
     try await cluster.restart(by: SIGTERM, flags: ["--auto-compaction-retention=0"])
     try await cluster.mustKubectl("create", "-f", "-", input: Self.configMap("status"))
     func update(_ fill: Character) async throws -> Finished {

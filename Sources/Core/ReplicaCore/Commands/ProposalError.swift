@@ -15,6 +15,10 @@ public enum ProposalError: Error, Hashable, Sendable {
   case batchesUnsupported
   /// The quota is exhausted, or the NOSPACE alarm is active; nothing was done.
   case noSpace
+  /// The write would exceed the budget of the group that the text describes; nothing was done.
+  case overBudget(String)
+  /// The store has reached its quota, and the text describes a group that filled it; nothing was done.
+  case overShare(String)
   /// The CORRUPT alarm is active; nothing was done.
   case corrupt
   /// The proposal timed out. If it was still queued, nothing was done. If it had been forwarded, the outcome is
@@ -44,4 +48,14 @@ public enum ProposalError: Error, Hashable, Sendable {
   /// Too few of the voting members can be reached for the change to be safe.
   case unhealthy
   case store(StoreError)
+}
+
+extension ProposalError {
+  /// Whether one group of keys is full, and not the store.
+  package var isRefusalOfGroup: Bool {
+    switch self {
+    case .overBudget, .overShare: true
+    default: false
+    }
+  }
 }

@@ -11,6 +11,8 @@ extension Replica {
     var origins: [(origin: Origin, proposal: Proposal)] = []
     /// The bytes that the batch's puts may add, so that the batch as a whole stays within the quota.
     var growth: Int64 = 0
+    /// Whether the store may have budgets.
+    var hasBudgets = false
 
     /// Whether the batch has a membership change. Only one is allowed at a time.
     var changesMembership = false
@@ -55,6 +57,8 @@ extension Replica {
     let takesCommands = node.acceptsProposals
     // Computed once per batch, because listing a million leases is slow.
     var listed: [LeaseID]?
+    groups.forget(through: node.lastApplied)
+    admission.hasBudgets = isServing && configuration.budgets?.refresh() == true
     for request in requests {
       if case .read(let id) = request {
         confirm(.read(id), into: &effects)
@@ -104,6 +108,7 @@ extension Replica {
     }
     send(forwards, into: &effects)
     propose(admission, into: &effects)
+    groups.closeBatch(at: node.lastIndex)
     // The space that this batch freed may already clear the alarm.
     proposeQuotaClearing(into: &effects)
   }
@@ -139,9 +144,16 @@ extension Replica {
     }
     if alarms.noSpace { return .noSpace }
     let records = Int64(max(1, proposal.command.batch?.success.count ?? 1))
-    let size = Int64(proposal.payload.count) + records * Self.recordOverheadBytes
+    var size = Int64(proposal.payload.count) + records * Self.recordOverheadBytes
     let bytes = usedBytes + admission.growth
-    if bytes + size > configuration.quotaBytes {
+    let reserve = reserveInUse(with: bytes, adding: size)
+    var growth: GroupGrowth?
+    if let refusal = refusal(ofGroupsOf: proposal.command, admission, reserve, &growth) {
+      return refusal
+    }
+    // A write that replaces a value needs none of the reserve, unless the old value still counts.
+    if reserve != nil, let growth, !configuration.quotaCountsHistory { size = growth.total }
+    if bytes + size > configuration.quotaBytes + (reserve?.bytes ?? 0) {
       // A large batch must not raise the alarm while there is room for ordinary writes.
       if isFull(for: size / records, with: bytes) {
         refusedBytes = max(refusedBytes, size / records)
@@ -150,7 +162,8 @@ extension Replica {
       return .noSpace
     }
     admission.growth += size
-    cleanupBaseBytes = .max
+    groups.charge(size, growth)
+    if reserve == nil { cleanupBaseBytes = .max }
     return nil
   }
 
@@ -259,15 +272,49 @@ extension Replica {
     configuration.quotaCountsHistory ? store.logicalBytes : store.liveBytes
   }
 
+  private var reserveBytes: Int64 {
+    configuration.quotaReserve.bytes(beyond: configuration.quotaBytes, in: store.usage)
+  }
+
+  /// Returns the reserve if a write takes a store of `bytes` beyond its quota, and there is one.
+  private func reserveInUse(with bytes: Int64, adding size: Int64) -> GroupAdmission.Reserve? {
+    // Count the writes in flight, or enough concurrent ones would use up the reserve unchecked.
+    let beyond = bytes + groups.proposedBytes - configuration.quotaBytes
+    guard beyond + size > 0, case let reserve = reserveBytes, reserve > 0 else { return nil }
+    return GroupAdmission.Reserve(bytes: reserve, free: reserve - beyond)
+  }
+
+  /// Rejects a command that grows a group beyond its budget, or beyond its part of the reserve.
+  /// - Parameter growth: set if such a limit may apply.
+  private func refusal(
+    ofGroupsOf command: Command, _ admission: borrowing Admission,
+    _ reserve: GroupAdmission.Reserve?, _ growth: inout GroupGrowth?
+  ) -> ProposalError? {
+    guard admission.hasBudgets || reserve != nil else { return nil }
+    let table = store.usage
+    let added = GroupGrowth(command, in: store, table)
+    growth = added
+    let isCleanup = if case .cleanup = command { true } else { false }
+    // Once the reserve is used up, the alarm takes over.
+    let left = reserve.flatMap { usedBytes < configuration.quotaBytes + $0.bytes ? $0 : nil }
+    return groups.refusal(of: added, isCleanup: isCleanup, table, configuration.budgets, left)
+  }
+
   /// Rejects a transaction that is a step of a deletion, if such transactions have already added too much to a store
   /// that is over quota. Otherwise a client could use them to fill the disk.
   private func refusal(ofCleanup proposal: Proposal, _ admission: inout Admission) -> ProposalError?
   {
     let (used, size) = (usedBytes, Int64(proposal.payload.count))
+    let reserve = alarms.noSpace ? nil : reserveInUse(with: used + admission.growth, adding: size)
+    var growth: GroupGrowth?
+    if let refusal = refusal(ofGroupsOf: proposal.command, admission, reserve, &growth) {
+      return refusal
+    }
     cleanupBaseBytes = min(cleanupBaseBytes, used)
-    let reserve = max(configuration.quotaBytes / 4, Self.cleanupBytesMin)
-    guard used - cleanupBaseBytes + admission.growth + size <= reserve else { return .noSpace }
+    let allowed = max(configuration.quotaBytes / 4, Self.cleanupBytesMin)
+    guard used - cleanupBaseBytes + admission.growth + size <= allowed else { return .noSpace }
     admission.growth += size
+    groups.charge(size, growth)
     return nil
   }
 
@@ -283,7 +330,7 @@ extension Replica {
   /// than half the quota is rejected without an alarm if the store is less than half full.
   private func isFull(for request: Int64, with bytes: Int64) -> Bool {
     let quota = configuration.quotaBytes
-    return bytes >= quota - max(quota / 50, min(request, quota / 2))
+    return bytes >= quota + reserveBytes - max(quota / 50, min(request, quota / 2))
   }
 
   private func proposeQuotaClearing(into effects: inout [ReplicaEffect]) {

@@ -111,6 +111,7 @@ public final class Replica {
   var refusedBytes: Int64 = 0
   /// The lowest quota usage seen since the store became full, from which the growth by `Command.cleanup` is measured.
   var cleanupBaseBytes = Int64.max
+  var groups = GroupAdmission()
   var timeline: Timeline
   /// Whether this leader has proposed a new ID for the store's history that is not applied yet.
   var hasTimelineProposal = false

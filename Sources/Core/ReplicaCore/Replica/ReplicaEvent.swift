@@ -175,6 +175,9 @@ public struct ReplicaConfiguration: Sendable {
   public var quotaBytes: Int64
   /// Whether old versions count towards the quota. If not, the owner must bound them by compaction.
   public var quotaCountsHistory = true
+  public var quotaReserve = QuotaReserve.off
+  /// The budgets that this member enforces while it is the leader.
+  public var budgets: StorageBudgets?
   /// Whether the changes of leases, users and roles are recorded for a backup archive.
   public var keepsJournal = false
   /// The number of applied entries that triggers an engine flush.

@@ -17,6 +17,7 @@ struct ServerMetrics {
     registerServer(in: registry)
     registerProposals(in: registry)
     registerStore(in: registry)
+    registerUsage(in: registry)
     registerWatches(in: registry)
     registerTransport(in: registry)
     registerRequests(in: registry)

@@ -3,13 +3,15 @@ internal import Primitives
 
 /// Maps the transport's statuses and errors to `KeelsonError`.
 extension KeelsonError {
+  private static let spaceExceeded = "etcdserver: mvcc: database space exceeded"
+
   /// Server messages that are more specific than their status code.
   private static let codesByMessage: [String: Code] = [
     "etcdserver: mvcc: required revision has been compacted": .compacted,
     "etcdserver: mvcc: required revision is a future revision": .futureRevision,
     "etcdserver: requested lease not found": .leaseNotFound,
     "etcdserver: lease already exists": .leaseExists,
-    "etcdserver: mvcc: database space exceeded": .outOfSpace,
+    spaceExceeded: .outOfSpace,
     "rpc error: code = PermissionDenied desc = etcdserver: permission denied": .permissionDenied,
     "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token": .unauthenticated,
   ]
@@ -25,8 +27,9 @@ extension KeelsonError {
 
   /// The error for a call that ended with `status` on the connection to `endpoint`.
   init(_ status: CallStatus, endpoint: String) {
-    let code =
-      Self.codesByMessage[status.message] ?? Self.codesByStatus[status.code] ?? .unknown
+    // A member appends the group that is full to etcd's message.
+    let known = status.message.hasPrefix(Self.spaceExceeded) ? Self.spaceExceeded : status.message
+    let code = Self.codesByMessage[known] ?? Self.codesByStatus[status.code] ?? .unknown
     let message =
       switch (code, status.message.isEmpty) {
       case (.deadlineExceeded, _) where !status.message.hasPrefix("etcdserver:"):

@@ -44,6 +44,7 @@ enum Method {
   static let batch = "/keelson.v1.Batch/Txn"
   static let timeline = "/keelson.v1.History/Timeline"
   static let revisionAt = "/keelson.v1.History/RevisionAt"
+  static let usage = "/keelson.v1.Usage/Report"
   static let timeOf = "/keelson.v1.History/TimeOf"
   static let health = "/grpc.health.v1.Health/Check"
 }

@@ -2,11 +2,13 @@ internal import APIMachinery
 internal import Authorization
 internal import Documents
 internal import HTTPTransport
+internal import Member
 internal import Primitives
+internal import ReplicaCore
 internal import Requests
 
 extension KubernetesCall {
-  /// Serves history, search and health on a reader thread.
+  /// Serves history, search, health and usage on a reader thread.
   func serve(_ endpoint: InspectionEndpoint) throws(APIError) {
     try authorize(endpoint.attributes(namespace: query["namespace"] ?? ""))
     if endpoint == .recover { return try serveRecovery() }
@@ -22,11 +24,19 @@ extension KubernetesCall {
     afterReadBarrier { [self] in
       inListQueue { [self] in
         rejectingErrors { () throws(APIError) in
+          if endpoint == .usage { return try serveUsage() }
           let inspection = try Inspection(query, in: context, check: check)
           let response = endpoint == .search ? try inspection.search() : try inspection.history()
           if !restartsAfterWebhook() { respond(200, response.json) }
         }
       }
     }
+  }
+
+  private func serveUsage() throws(APIError) {
+    guard let usage = UsageQuery(parameter: { query[ByteString($0)].map { String($0) } }) else {
+      throw .badRequest(ByteString(UsageQuery.rules))
+    }
+    respond(200, context.member.usage(usage).json)
   }
 }

@@ -299,6 +299,8 @@ final class ObjectTransaction: @unchecked Sendable {
       // Members of a lower feature level have no command for a cleanup.
       if context.member.level < .timelines { return end(.failure(error)) }
       perform(machine.step(.noSpace(error)))
+    case .failure(let error) where error.isRefusalOfGroup && context.member.level >= .timelines:
+      perform(machine.step(.noSpace(APIError(error))))
     case .failure(let error): end(.failure(APIError(error)))
     }
   }

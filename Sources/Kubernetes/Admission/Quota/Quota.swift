@@ -2,7 +2,7 @@ internal import Authorization
 internal import APITypes
 public import APIMachinery
 public import Documents
-internal import Primitives
+package import Primitives
 internal import Requests
 public import Serialization
 
@@ -36,6 +36,14 @@ public struct Quota: Sendable {
 
   var name: ByteString { object.metadata.text(\.name) }
 
+  /// The quota resource for the stored size of all objects. The store enforces it, not admission.
+  package static let storageName: ByteString = "keelson.dev/storage"
+
+  /// The limit on the namespace's stored bytes, if any.
+  package var storageBudget: Int64? {
+    specHard[Self.storageName].map { Int64(clamping: $0.billionths / 1_000_000_000) }
+  }
+
   /// Whether the status is up to date with the spec.
   public var isCounted: Bool {
     hard == specHard && specHard.names.allSatisfy { used[$0] != nil || !Self.isCountable($0) }
@@ -53,6 +61,7 @@ public struct Quota: Sendable {
 
   /// Whether any kind contributes to a quota resource name.
   static func isCountable(_ name: ByteString) -> Bool {
+    if name == storageName { return true }
     if name.hasPrefix("count/") {
       return !["count/events", "count/events.events.k8s.io"].contains(name)
     }

@@ -96,6 +96,9 @@ public struct QuotaCount: Sendable {
         used.add(CountedObject(some: count, of: type).amounts(at: seconds))
       }
     }
+    if quota.storageBudget != nil, let bytes = view.storedBytes(in: namespace) {
+      used[Quota.storageName] = Quantity("\((bytes + 1_023) / 1_024)Ki")
+    }
     return used.filter(names.contains)
   }
 

@@ -6,6 +6,7 @@ package enum InspectionEndpoint: ByteString, Sendable {
   case search = "/apis/keelson.dev/v1/search"
   case health = "/apis/keelson.dev/v1/health"
   case recover = "/apis/keelson.dev/v1/recover"
+  case usage = "/apis/keelson.dev/v1/usage"
 
   /// Returns the right that the route needs, besides those to read the objects in its response.
   package func attributes(namespace: ByteString) -> AuthorizationAttributes {
@@ -17,6 +18,10 @@ package enum InspectionEndpoint: ByteString, Sendable {
     case .recover: AuthorizationAttributes("recover", "history", apiGroup: "keelson.dev")
     case .search: AuthorizationAttributes("get", path: "/apis")
     case .health: AuthorizationAttributes("get", "health", apiGroup: "keelson.dev")
+    case .usage where namespace.isEmpty:
+      AuthorizationAttributes("get", "usage", apiGroup: "keelson.dev")
+    // The status of a namespace's quotas shows the same kind of numbers.
+    case .usage: AuthorizationAttributes("list", "resourcequotas", namespace: namespace)
     }
   }
 }

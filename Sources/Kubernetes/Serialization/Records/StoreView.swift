@@ -22,9 +22,14 @@ public protocol StoreView {
   ) throws(StoreFailure) -> [(key: Bytes, revision: Revision)]
 
   func count(below prefix: Bytes) throws(StoreFailure) -> Int
+
+  /// Returns the stored size of a namespace's objects, or nil if the store does not count it.
+  func storedBytes(in namespace: ByteString) -> Int64?
 }
 
 extension StoreView {
+  public func storedBytes(in namespace: ByteString) -> Int64? { nil }
+
   public func count(below prefix: Bytes) throws(StoreFailure) -> Int {
     try lastChanges(below: prefix).count
   }

@@ -197,6 +197,11 @@ extension FlagDefinition {
       "quota-backend-bytes", .number, "0", .storage,
       "Storage quota for all keys and values, including old revisions, in bytes. 0 means 2 GiB."),
     works(
+      "quota-reserve", .text, "auto", .storage,
+      "\"on\", \"off\" or \"auto\": whether a store at its quota refuses only its largest groups of keys,"
+        + " and lets the others use a quarter more. Auto is on if the store has Kubernetes objects."
+    ),
+    works(
       "memory-budget", .number, "0", .storage,
       "Memory for keys and values, in bytes. Beyond this budget, large values stay on disk. 0"
         + " means half of the available memory, or an eighth if that is less than 1 GiB."),

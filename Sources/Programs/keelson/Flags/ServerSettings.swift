@@ -5,6 +5,7 @@ internal import EtcdAPI
 internal import HTTPTransport
 internal import Identity
 internal import JobObjects
+internal import KubernetesCaches
 internal import KubernetesRuntime
 internal import LinuxEnvironment
 internal import Member
@@ -85,6 +86,7 @@ struct ServerSettings: Sendable {
     member.logDirectory = logDirectory.isEmpty ? nil : logDirectory
     try readCluster(values)
     try readStorage(values)
+    member.decodeQuota = { try DecryptingStore($0, keys.encryption).storageBudget(inQuota: $1) }
     member.keepsJournal = backups.archive != nil
     if backups.hasJobObjects {
       member.compactionPolicy = { AutoCompaction.policy(in: DecryptingStore($0, keys.encryption)) }
@@ -187,6 +189,10 @@ struct ServerSettings: Sendable {
     let quota = values.number("quota-backend-bytes")
     // A negative quota disables the storage quota, as in etcd.
     member.quotaBytes = quota == 0 ? ReplicaLimits.quotaBytes : quota < 0 ? Int64.max : quota
+    guard let reserve = QuotaReserve(rawValue: values.text("quota-reserve")) else {
+      throw FlagError(description: "--quota-reserve: on, off or auto is expected")
+    }
+    member.quotaReserve = reserve
     let memory = Int(values.number("memory-budget"))
     member.memoryBytes = memory == 0 ? ResourceLimits.present.storeBytes : memory
     let snapshotCount = values.number("snapshot-count")

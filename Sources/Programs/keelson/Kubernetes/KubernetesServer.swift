@@ -101,6 +101,11 @@ final class KubernetesServer: Sendable {
     gauges = CredentialGauges(
       servesKubernetes: !urls.isEmpty, tokenKeys: access.tokenKeys, in: registry)
     metrics.register(in: registry)
+    registry.collected("apiserver_storage_objects", help: "Stored objects of each resource.") {
+      [weak self] in
+      let counts = self?.state.withLock { $0.api }?.objectCounts ?? []
+      return counts.map { ([("resource", $0.resource)], Double($0.count)) }
+    }
     if !urls.isEmpty {
       let starting = Problem(.kubernetesUnavailable, .information, "the Kubernetes API is starting")
       health.report([starting], from: .kubernetes)

@@ -24,6 +24,8 @@ final class PeriodicTasks: Sendable {
     publishAttributes(now)
     corruptionCheck.tick(now)
     quarantine.tick(now)
+    // A joining member's empty store is no base for measuring growth.
+    if shared.hasData.load(ordering: .acquiring) { shared.usageSamples.tick(now, shared.store) }
   }
 
   /// Publishes this member's name and client URLs to the cluster, if they have changed.

@@ -56,6 +56,10 @@ public struct MemberConfiguration: Sendable {
   public var clusterToken = "etcd-cluster"
   /// The maximum total size of keys and values (`--quota-backend-bytes`).
   public var quotaBytes = ReplicaLimits.quotaBytes
+  /// Whether small groups of keys may grow beyond the quota (`--quota-reserve`).
+  public var quotaReserve = QuotaReserve.off
+  /// Finds the budget of a namespace in one of its ResourceQuotas.
+  public var decodeQuota: StorageBudgets.QuotaDecoder = { _, _ in nil }
   /// The approximate memory for keys and their latest values (`--memory-budget`). Further values stay in the engine.
   public var memoryBytes = Int.max
   /// The number of applied entries that triggers an engine flush and a log truncation (`--snapshot-count`).

@@ -15,6 +15,7 @@ struct MemberOpener {
   let identity: DataDirectory.Identity
   let lock: any DirectoryLock
   let replica: Replica
+  let budgets: StorageBudgets
   let shared: SharedMemberState
   let directory: DataDirectory
   let logSyncs: SyncDurations
@@ -71,6 +72,9 @@ struct MemberOpener {
     settings.keepsJournal = configuration.keepsJournal
     settings.learnersMax = configuration.maxLearners
     settings.quotaCountsHistory = configuration.autoCompaction.quotaCountsHistory
+    settings.quotaReserve = configuration.quotaReserve
+    budgets = StorageBudgets(store, decode: configuration.decodeQuota)
+    settings.budgets = budgets
     // This limit for followers exceeds the one for client writes, so that the leader applies backpressure first.
     settings.unwrittenBytes = 3 * configuration.engineBacklogBytes
     let found: Replica

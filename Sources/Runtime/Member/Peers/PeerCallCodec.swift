@@ -44,7 +44,23 @@ enum PeerCallCodec {
       writer.appendVarint(UInt64(index))
       writer.append(code(error))
     }
+    // The causes of `noSpace` follow the list, where earlier releases ignore them.
+    for (position, refusal) in refusals.enumerated() {
+      guard let (kind, text) = cause(of: refusal.error) else { continue }
+      writer.appendVarint(UInt64(position))
+      writer.append(kind)
+      writer.appendVarint(UInt64(text.utf8.count))
+      writer.append(Bytes(text.utf8))
+    }
     return writer.bytes
+  }
+
+  private static func cause(of error: ProposalError) -> (kind: UInt8, text: String)? {
+    switch error {
+    case .overBudget(let text): (1, text)
+    case .overShare(let text): (2, text)
+    default: nil
+    }
   }
 
   static func decodeRefusals(
@@ -56,6 +72,13 @@ enum PeerCallCodec {
     var refusals: [(index: Int, error: ProposalError)] = []
     for _ in 0..<count {
       refusals.append((Int(clamping: try reader.readVarint()), error(try reader.readByte())))
+    }
+    while !reader.isAtEnd {
+      let (position, kind) = (Int(clamping: try reader.readVarint()), try reader.readByte())
+      let bytes = try reader.readBytes(Int(clamping: try reader.readVarint()))
+      guard position < count else { throw .malformed }
+      let text = String(decoding: bytes, as: UTF8.self)
+      refusals[position].error = kind == 1 ? .overBudget(text) : .overShare(text)
     }
     return refusals
   }
@@ -110,7 +133,8 @@ enum PeerCallCodec {
   private static let unknown: UInt8 = 255
 
   private static func code(_ error: ProposalError) -> UInt8 {
-    codes.first { $0.error == error }?.code ?? unknown
+    let known = cause(of: error) == nil ? error : .noSpace
+    return codes.first { $0.error == known }?.code ?? unknown
   }
 
   /// Decodes an error code. `stopped` becomes `noLeader`: the request had no effect, and can be retried with the next
@@ -125,7 +149,7 @@ enum PeerCallCodec {
   static func isRefusal(_ error: ProposalError) -> Bool {
     switch error {
     case .stopped, .noLeader, .tooManyRequests, .requestTooLarge, .noSpace, .corrupt, .timeout,
-      .leaderChanged, .peerURLExists, .tooManyLearners:
+      .leaderChanged, .peerURLExists, .tooManyLearners, .overBudget, .overShare:
       true
     default: false
     }

@@ -318,6 +318,9 @@ enum AuthorizationRows {
     AuthorizationRow("/keelson.v1.History/TimeOf", "", isKnownToEtcd: false) { _, _ in
       Google_Protobuf_Int64Value(1)
     },
+    AuthorizationRow("/keelson.v1.Usage/Report", "", isKnownToEtcd: false) { _, _ in
+      Google_Protobuf_Struct()
+    },
     AuthorizationRow("/grpc.health.v1.Health/Check", "") { _, _ in
       Grpc_Health_V1_HealthCheckRequest()
     },

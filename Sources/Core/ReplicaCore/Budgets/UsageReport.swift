@@ -1,0 +1,148 @@
+package import MVCC
+package import Primitives
+
+/// Selects the groups of a `UsageReport`.
+package struct UsageQuery: Sendable {
+  package enum Selection: String, CaseIterable, Sendable {
+    /// Groups of all kinds.
+    case group
+    /// Resources, and the prefixes of other keys.
+    case resource
+    case namespace
+    /// The groups with a budget, the fullest first.
+    case budget
+  }
+
+  package var selection = Selection.group
+  /// If set, the report has only this namespace and its resources, and no totals of the store.
+  package var namespace: Bytes?
+  package var limit = 20
+
+  package init(_ selection: Selection = .group) { self.selection = selection }
+
+  /// Reads the parameters `by`, `namespace` and `limit`. Returns nil if one is invalid.
+  package init?(parameter: (String) -> String?) {
+    guard let selection = Selection(rawValue: parameter("by") ?? "group"),
+      let limit = Int(parameter("limit") ?? "\(limit)"),
+      (1...ReplicaLimits.reportedGroups).contains(limit)
+    else { return nil }
+    (self.selection, self.limit) = (selection, limit)
+    namespace = parameter("namespace").flatMap { $0.isEmpty ? nil : Bytes($0.utf8) }
+  }
+
+  /// What `init(parameter:)` requires.
+  package static let rules =
+    "by must be group, resource, namespace or budget, and limit between 1 and "
+    + "\(ReplicaLimits.reportedGroups)"
+}
+
+/// The largest groups of a store.
+package struct UsageReport: Sendable {
+  package struct Entry: Sendable {
+    package let group: StorageGroup
+    package let usage: StorageUsage
+    package let budget: Int64?
+    package var growth: Int64?
+    /// Whether the group is so large that a store at its quota refuses it, if it has a reserve.
+    package var isDominant = false
+    fileprivate let rank: Double
+  }
+
+  package private(set) var entries: [Entry] = []
+  /// The number of selected groups, including those beyond the limit.
+  private var groupCount = 0
+  private var lowestRank = -1.0
+  private var totals: [(name: String, value: Int64)] = []
+  private let query: UsageQuery
+
+  /// Cost: linear in the number of groups.
+  package init(_ table: UsageTable, _ query: UsageQuery, budgets: StorageBudgets? = nil) {
+    self.query = query
+    let by = query.selection
+    let namespaces = query.namespace.map { name in [table.namespaces[name]].compactMap(\.self) }
+    for row in namespaces ?? table.namespaces {
+      let namespace = StorageGroup(namespace: row.name)
+      if by != .resource {
+        let hasQuota = row.parts[StorageBudgets.quotaPrefix] != nil
+        add(namespace, row.usage, budget: hasQuota ? budgets?.bytes(of: namespace) : nil)
+      }
+      guard by == .group || by == .resource && namespaces != nil else { continue }
+      for part in row.parts {
+        add(StorageGroup(prefix: part.name, namespace: row.name), part.usage, budget: nil)
+      }
+    }
+
+    if namespaces == nil, by != .namespace {
+      let groups = (table.resources + table.prefixes).filter { table.tracked[$0.name] == nil }
+      for row in groups + table.tracked {
+        let group = StorageGroup(prefix: row.name)
+        add(group, row.usage, budget: budgets?.bytes(of: group))
+      }
+    }
+    truncate()
+    if namespaces == nil {
+      totals = [("liveBytes", table.total.bytes), ("keys", table.total.keys)]
+    }
+  }
+
+  private mutating func add(_ group: StorageGroup, _ usage: StorageUsage, budget: Int64?) {
+    var rank = Double(usage.bytes)
+    if query.selection == .budget {
+      guard let budget else { return }
+      rank /= Double(max(1, budget))
+    }
+    groupCount += 1
+    if rank <= lowestRank { return }
+    entries.append(Entry(group: group, usage: usage, budget: budget, rank: rank))
+    if entries.count == 2 * query.limit { truncate() }
+  }
+
+  private mutating func truncate() {
+    entries.sort { $0.rank != $1.rank ? $0.rank > $1.rank : $0.group < $1.group }
+    guard entries.count > query.limit else { return }
+    entries.removeLast(entries.count - query.limit)
+    lowestRank = entries[query.limit - 1].rank
+  }
+
+  /// Adds how much each group has grown since `earlier`.
+  package mutating func addGrowth(since earlier: UsageTable, seconds: Int64) {
+    totals.append(("growthSeconds", seconds))
+    for (position, entry) in entries.enumerated() where earlier.counts(entry.group) {
+      entries[position].growth = entry.usage.bytes - earlier[entry.group].bytes
+    }
+  }
+
+  /// Adds the store's quota, and marks the groups that fill it.
+  package mutating func addQuota(_ quota: Int64, used: Int64, reserve: Int64, _ table: UsageTable) {
+    if query.namespace == nil {
+      totals += [("quotaBytes", quota), ("usedBytes", used), ("reserveBytes", reserve)]
+    }
+    let free = QuotaReserve.on.bytes(beyond: quota, in: table) - max(0, used - quota)
+    guard quota < .max else { return }
+    for (position, entry) in entries.enumerated() where entry.group.isCountedByDefault {
+      entries[position].isDominant = QuotaReserve.refuses(
+        entry.group, of: entry.usage.bytes, free: max(free, quota / 64), in: table)
+    }
+  }
+
+  package var json: Bytes {
+    func object(_ fields: [(String, String?)]) -> String {
+      let members = fields.compactMap { name, value in value.map { "\"\(name)\":\($0)" } }
+      return "{" + members.joined(separator: ",") + "}"
+    }
+    func quoted(_ name: Bytes) -> String { JSONText.quoted(StorageGroup.printable(name)) }
+
+    let groups = entries.map { entry in
+      object([
+        ("resource", entry.group.resource.map { JSONText.quoted($0) }),
+        ("prefix", entry.group.prefix.map(quoted)),
+        ("namespace", entry.group.namespace.map(quoted)),
+        ("bytes", "\(entry.usage.bytes)"), ("keys", "\(entry.usage.keys)"),
+        ("budgetBytes", entry.budget?.description), ("growthBytes", entry.growth?.description),
+        ("dominant", entry.isDominant ? "true" : nil),
+      ])
+    }
+    let list = [("groupCount", "\(groupCount)"), ("groups", "[\(groups.joined(separator: ","))]")]
+    return Bytes(object(totals.map { ($0.name, "\($0.value)") } + list).utf8)
+  }
+}

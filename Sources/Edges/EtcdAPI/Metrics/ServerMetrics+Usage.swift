@@ -1,0 +1,34 @@
+internal import MVCC
+internal import Member
+internal import Primitives
+internal import ReplicaCore
+internal import Telemetry
+
+extension ServerMetrics {
+  /// Each metric has the groups of one report, which bounds its series.
+  func registerUsage(in registry: MetricRegistry) {
+    func register(
+      _ name: String, _ selection: UsageQuery.Selection, help: String,
+      _ value: @escaping @Sendable (UsageReport.Entry) -> Double?
+    ) {
+      registry.collected(name, help: help) { [member] in
+        member.usage(UsageQuery(selection)).entries.compactMap { entry in
+          value(entry).map { ([("group", ByteString(entry.group.description))], $0) }
+        }
+      }
+    }
+
+    register("keelson_storage_bytes", .group, help: "Live bytes of the 20 largest groups of keys.")
+    {
+      Double($0.usage.bytes)
+    }
+    register(
+      "keelson_storage_dominant_bytes", .group,
+      help: "Live bytes of the groups that are too large to grow once the quota is reached."
+    ) { $0.isDominant ? Double($0.usage.bytes) : nil }
+    register(
+      "keelson_storage_budget_used_ratio", .budget,
+      help: "The used part of the 20 fullest storage budgets."
+    ) { entry in entry.budget.map { Double(entry.usage.bytes) / Double(max(1, $0)) } }
+  }
+}
