@@ -72,14 +72,21 @@ struct Export: AsyncParsableCommand {
     let types = try types(in: await source.kinds(), &report)
     let folder = try ExportFolder(output)
     defer { folder.cleanUp() }
+    var (hasReadObject, firstRefusal): (Bool, SourceFailure?) = (false, nil)
     for type in types {
       do {
         try await source.forEach(scope.selection(of: type, in: source)) {
+          hasReadObject = true
           try export($0, matching: labels, to: folder, &report)
         }
+      } catch let refusal as SourceFailure where refusal.status == 403 && words.isEmpty {
+        // Even a namespace's admin may not list every kind.
+        report.forbiddenKinds.append(String(type.qualifiedName))
+        firstRefusal = firstRefusal ?? refusal
       } catch let refusal as SourceFailure { report.fail("\(type.qualifiedName): \(refusal)") }
     }
 
+    if let firstRefusal, !hasReadObject { report.fail("no object can be read: \(firstRefusal)") }
     try report.checkComplete()
     try folder.publish()
     report.print(for: output)
@@ -173,6 +180,7 @@ struct Export: AsyncParsableCommand {
 private struct ExportReport {
   var count = 0
   var unreadKinds: [String] = []
+  var forbiddenKinds: [String] = []
   private var omissions: [String: (count: Int, titles: [String])] = [:]
   private var failures = 0
 
@@ -200,6 +208,10 @@ private struct ExportReport {
   func print(for path: String) {
     if !unreadKinds.isEmpty {
       Output.writeError("left out: all \(unreadKinds.joined(separator: ", "))\n")
+    }
+    if !forbiddenKinds.isEmpty {
+      let kinds = TerminalText.printable(forbiddenKinds.joined(separator: ", "))
+      Output.writeError("left out (this user may not list them): all \(kinds)\n")
     }
     for (reason, found) in omissions.sorted(by: { $0.key < $1.key }) {
       let titles = TerminalText.printable(found.titles.joined(separator: ", "))
