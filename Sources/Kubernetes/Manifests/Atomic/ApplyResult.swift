@@ -11,6 +11,14 @@ package struct ApplyResult: Sendable {
     package var namespace: ByteString?
     package var action: ImportAction
     package var difference: ByteString
+
+    package init(
+      title: ByteString, namespace: ByteString?, action: ImportAction, difference: ByteString
+    ) {
+      (self.title, self.namespace, self.action, self.difference) = (
+        title, namespace, action, difference
+      )
+    }
   }
 
   /// Empty if an atomic apply has errors.

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Environment
 internal import LinuxEnvironment
 internal import Manifests
+internal import ObjectSources
 internal import Primitives
 
 struct Apply: AsyncParsableCommand {
@@ -23,10 +24,13 @@ struct Apply: AsyncParsableCommand {
       the --applyset, or those with the labels of --selector in the namespaces of the files. \
       After an error, or without any object, it deletes nothing.
 
+      The annotations keelson.dev/keep, replace, create-once and ignore-fields set rules for \
+      single objects.
+
       Example:
         keelsonctl apply -f shop.yaml
         keelsonctl apply -R -f manifests/ --atomic --kubeconfig ~/.kube/config
-        keelsonctl apply -k overlays/production --applyset shop --prune
+        keelsonctl apply -k overlays/production --applyset shop --prune --wait
         kubectl create ns shop --dry-run=client -o yaml | keelsonctl apply -f -
       """)
 
@@ -42,6 +46,7 @@ struct Apply: AsyncParsableCommand {
   var diff = false
 
   @OptionGroup var pruning: PruneOptions
+  @OptionGroup var waiting: WaitOptions
 
   @Option(
     parsing: .unconditional,
@@ -65,15 +70,43 @@ struct Apply: AsyncParsableCommand {
     var query = try input.query().merging(pruning.query()) { $1 }
     (query["atomic"], query["diff"]) = ("\(isAtomic)", "\(diff)")
     query["dryRun"] = dryRun ? "All" : nil
+    let duration = try waiting.duration(hasApplySet: pruning.applyset != nil, isDryRun: dryRun)
 
     let files = try input.files(for: "apply")
     let suffix = dryRun ? " (dry run)" : ""
     let target = try await server.open(global.connection, for: dryRun ? nil : .unconfirmed)
+    let report = ApplyReport(suffix: suffix, files: files)
+    if duration != nil { report.applied = [] }
+    let before = waiting.rollbackOnFailure ? try await target.versions(query).last?.number : nil
     let (summary, version) = try await target.apply(
-      files, query, concurrency: concurrency, report: ApplyReport(suffix: suffix, files: files))
+      files, query, concurrency: concurrency, report: report)
     if isAtomic { try summary.checkAtomic() }
     Output.write("\(summary.text)\(version.map { "; version \($0)" } ?? "")\(suffix)\n")
     if summary.failed > 0 { throw Failure(.error, "") }
+
+    guard let duration, let objects = report.applied else { return }
+    // A source that has listed CRDs stays at that revision.
+    let kinds = try await server.open(global.connection).kinds().table
+    var wait = try ReadinessWait(for: objects, kinds: kinds, in: target)
+    guard let failure = try await waiting.follow(&wait, for: duration) else { return }
+    guard waiting.rollbackOnFailure, let version else { throw Failure(.error, failure) }
+    let outcome = await rollBack(version, after: before, query, in: target)
+    throw Failure(.error, "\(failure); \(outcome)")
+  }
+
+  /// Undoes the version that this command has written, and returns what has happened.
+  private func rollBack(
+    _ version: Int64, after before: Int64?, _ query: ObjectSource.Query, in target: any ObjectSource
+  ) async -> String {
+    if version == before { return "not rolled back, because this apply wrote no new version" }
+    if version == 1 { return "not rolled back, because the apply set has no earlier version" }
+    var query = query.filter { ["applySet", "namespace", "pruneContents"].contains($0.key) }
+    (query["rollbackTo"], query["expectedVersion"]) = ("\(version - 1)", "\(version)")
+    do {
+      let (summary, _) = try await target.apply([], query, report: ApplyReport())
+      try summary.checkAtomic()
+      return "rolled back to version \(version - 1)"
+    } catch { return "not rolled back: \(Failure(error).message)" }
   }
 }
 

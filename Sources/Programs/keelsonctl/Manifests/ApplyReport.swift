@@ -12,6 +12,8 @@ final class ApplyReport {
   private let listsObjects: Bool
   private(set) var hasDifferences = false
   private(set) var accessChanges: [Value] = []
+  /// If it is set to an empty list, it collects the objects.
+  var applied: [ApplyResult.Object]?
   /// The total bytes to read, if known.
   private let totalBytes: Int?
   private let isOutputTerminal = isatty(STDOUT_FILENO) == 1
@@ -42,6 +44,7 @@ final class ApplyReport {
     for object in result.objects {
       take(String(object.title), object.action, String(object.difference))
     }
+    applied? += result.objects
     accessChanges += result.accessChanges
     for warning in result.warnings { take(.warned(warning)) }
     for error in result.errors { take(.failed(error)) }
@@ -51,6 +54,8 @@ final class ApplyReport {
     switch event {
     case .imported(let manifest, let action, let difference):
       take(String(manifest.title), action, String(difference))
+      applied?.append(
+        .init(title: manifest.title, namespace: manifest.namespace, action: action, difference: ""))
     case .pruned(let object, let difference):
       take(String(object.title), .pruned, String(difference))
     case .changedAccess(let change): accessChanges.append(change)

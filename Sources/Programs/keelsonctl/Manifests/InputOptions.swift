@@ -1,7 +1,7 @@
 internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
-internal import Glibc
+internal import ManifestFolders
 internal import Manifests
 internal import Primitives
 internal import Processes
@@ -46,8 +46,6 @@ struct InputOptions: ParsableArguments {
       valueName: "mode"))
   var mode = "strict"
 
-  private static let renderedBytesMax = 1 << 30
-
   /// Returns these flags as parameters of an `AtomicRequest`.
   func query() throws(Failure) -> [String: String] {
     if let namespace, let complaint = NamespaceName.errorMessage(ByteString(namespace)) {
@@ -59,24 +57,25 @@ struct InputOptions: ParsableArguments {
     return ["namespace": namespace, "fieldValidation": mode].compactMapValues(\.self)
   }
 
-  func files(for command: String, and paths: [String] = []) throws(Failure) -> [any ManifestFile] {
+  func files(
+    for command: String, and paths: [String] = [], takingFolder take: (([PathFile]) -> Void)? = nil
+  ) throws(Failure) -> [any ManifestFile] {
     let lists = filename.flatMap { $0.split(separator: ",").map(String.init) }
     guard !(lists + paths + kustomize).isEmpty else {
       throw .badArguments("\(command) command needs a file: -f")
     }
-    return try ManifestFiles.find(lists + paths, isRecursive: recursive, excluding: exclude)
+    return try ManifestFiles.find(
+      lists + paths, isRecursive: recursive, excluding: exclude, takingFolder: take)
       + kustomize.map(Self.rendered)
   }
 
   private static func rendered(_ folder: String) throws(Failure) -> any ManifestFile {
-    let folders = (Session.environment["PATH"] ?? "").split(separator: ":")
-    let command = [["kustomize", "build"], ["kubectl", "kustomize"]].first { command in
-      folders.contains { unsafe access("\($0)/\(command[0])", X_OK) == 0 }
-    }
-    guard let command else { throw Failure(.error, "-k needs kustomize or kubectl in PATH") }
+    let command: [String]
+    do { command = try Kustomization.command() } catch { throw Failure(searching: error) }
     do {
       let output = try Subprocess.output(
-        of: command + ["--", folder], bytesMax: renderedBytesMax, encoding: ArgumentText.bytes)
+        of: command + ["--", folder], bytesMax: Kustomization.renderedBytesMax,
+        encoding: ArgumentText.bytes)
       return LoadedFile(name: "\(folder) (rendered)", bytes: output)
     } catch { throw Failure(error) }
   }

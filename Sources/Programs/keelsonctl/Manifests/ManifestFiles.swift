@@ -8,11 +8,14 @@ internal import Primitives
 /// Finds the files that `-f` names.
 enum ManifestFiles {
   /// Resolves file names, directory names and `-` (standard input). `isRecursive` includes subdirectories.
+  /// - Parameter takingFolder: receives each folder's files, kustomizations too, in place of the result.
   static func find(
-    _ names: [String], isRecursive: Bool, excluding patterns: [String] = []
+    _ names: [String], isRecursive: Bool, excluding patterns: [String] = [],
+    takingFolder take: (([PathFile]) -> Void)? = nil
   ) throws(Failure) -> [any ManifestFile] {
     var search = ManifestSearch()
     (search.isRecursive, search.excluded) = (isRecursive, patterns)
+    search.takesKustomizations = take != nil
     var files: [any ManifestFile] = []
     for name in names {
       if name == "-" {
@@ -26,9 +29,9 @@ enum ManifestFiles {
       guard unsafe stat(name, &status) == 0 else { throw .ofSystem(name) }
       switch status.st_mode & S_IFMT {
       case S_IFDIR:
-        do { files += try search.files(in: name) } catch {
-          throw Failure(error.isInputOutput ? .inputOutput : .error, error.message)
-        }
+        let found: [PathFile]
+        do { found = try search.files(in: name) } catch { throw Failure(searching: error) }
+        if let take { take(found) } else { files += found }
       case S_IFREG: if !search.excludes(name) { files.append(PathFile(path: name)) }
       default:
         // Spool the input to a file, because a pipe can be read only once.
@@ -39,6 +42,12 @@ enum ManifestFiles {
       }
     }
     return files
+  }
+}
+
+extension Failure {
+  init(searching failure: ManifestSearch.Failure) {
+    self.init(failure.isInputOutput ? .inputOutput : .error, failure.message)
   }
 }
 

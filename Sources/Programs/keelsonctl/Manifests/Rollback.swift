@@ -9,8 +9,8 @@ struct Rollback: AsyncParsableCommand {
     abstract: "Returns an apply set to an earlier version, all or nothing.",
     usage: "keelsonctl rollback [options] --applyset <name>",
     discussion: """
-      It shows a diff, asks, applies that version's manifests, and prunes the objects that were \
-      added since. The result is a new version, so a second rollback undoes the first. The last \
+      It shows a diff, asks, applies that version's manifests, and prunes the objects that the set has \
+      created since. The result is a new version, so a second rollback undoes the first. The last \
       ten versions are kept.
 
       Example:
@@ -32,6 +32,11 @@ struct Rollback: AsyncParsableCommand {
     help: ArgumentHelp("The version to return to (default: the previous one).", valueName: "number")
   )
   var to: String?
+
+  @Option(
+    parsing: .unconditionalSingleValue,
+    help: ArgumentHelp("An object to leave as it is; may be repeated.", valueName: "kind/name"))
+  var skip: [String] = []
 
   @Flag(help: "Only list the versions.")
   var list = false
@@ -69,6 +74,7 @@ struct Rollback: AsyncParsableCommand {
     }
     // An apply while the user reads the diff must not be undone unseen.
     (query["rollbackTo"], query["expectedVersion"]) = ("\(number)", "\(current)")
+    query["skip"] = skip.isEmpty ? nil : skip.joined(separator: ",")
     let preview = query.merging(["diff": "true", "dryRun": "All"]) { $1 }
     try await target.apply([], preview, report: ApplyReport(listsObjects: false)).summary
       .checkAtomic()

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import ManifestFolders
 internal import Manifests
 internal import Primitives
 
@@ -11,6 +12,9 @@ struct Validate: AsyncParsableCommand {
       It runs the server's own code: schemas, defaults, the rules of each kind, CRDs with their \
       CEL rules, LimitRanges, Pod Security and admission policies. Namespaces, service accounts \
       and classes that the input lacks are assumed to exist.
+
+      In a folder, each kustomization that no other one includes is rendered and checked on its \
+      own. Helm charts and the files of other tools are skipped.
 
       The exit code is 0 if all objects are valid, 1 if some are not, and 2 if it could not run.
 
@@ -27,6 +31,11 @@ struct Validate: AsyncParsableCommand {
       "Manifests of what the cluster has already, such as CRDs and policies; may be repeated.",
       valueName: "file"), completion: .file())
   var with: [String] = []
+
+  @Option(
+    parsing: .unconditionalSingleValue,
+    help: ArgumentHelp("Skip the objects of this kind; may be repeated.", valueName: "kind"))
+  var skip: [String] = []
 
   @Flag(help: "Skip custom resources whose CRD is not given.")
   var ignoreMissingSchemas = false
@@ -50,7 +59,12 @@ struct Validate: AsyncParsableCommand {
     }
     var options = try AtomicRequest(flags: input.query()).options
     options.ignoresMissingSchemas = ignoreMissingSchemas
-    let files = try input.files(for: "validate", and: paths)
+    options.skippedKinds = skip.flatMap { $0.split(separator: ",") }.map { ByteString(String($0)) }
+    var inFolders: [PathFile] = []
+    let named = try input.files(for: "validate", and: paths) { inFolders += $0 }
+    let repository: Repository
+    do { repository = try Repository(inFolders) } catch { throw Failure(searching: error) }
+    options.isAboutVariable = repository.isAboutVariable
     let validation = ManifestValidation(
       options, now: { WallClock.seconds }, random: { SystemRandomNumberGenerator.number })
 
@@ -60,9 +74,12 @@ struct Validate: AsyncParsableCommand {
       throw Failure(
         .error, problems.reduce("the manifests of --with are invalid:") { "\($0)\n\($1)" })
     }
-    let findings = try await validation.validate(files)
+    let units = [named + repository.files].filter { !$0.isEmpty } + repository.units
+    var findings = try await validation.validate(units: units)
+    let objects = findings.summary.objects
+    repository.complete(&findings)
     // A renderer that has failed leaves empty input, which must not pass.
-    guard findings.summary.objects > 0 || files.isEmpty else {
+    guard objects > 0 || findings.summary.failed > 0 || named.isEmpty && inFolders.isEmpty else {
       throw Failure(.error, "the files hold no objects")
     }
     Output.write(format.render(findings))

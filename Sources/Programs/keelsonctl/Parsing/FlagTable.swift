@@ -15,7 +15,7 @@ enum FlagTable {
 
   /// Command-specific boolean flags.
   static let switches: Set<String> = [
-    "atomic", "prune-contents", "ignore-missing-schemas", "list",
+    "atomic", "prune-contents", "ignore-missing-schemas", "list", "wait", "rollback-on-failure",
     "help", "version", "prefix", "from-key", "range", "prev-kv", "ignore-value", "ignore-lease",
     "ignore-pods", "resource-names",
     "keys-only", "count-only", "print-value-only", "stream", "interactive", "progress-notify",
@@ -46,7 +46,7 @@ enum FlagTable {
 
   /// Command-specific flags that take a value.
   static let options: Set<String> = [
-    "applyset", "kustomize", "with", "to",
+    "applyset", "kustomize", "with", "to", "skip", "timeout",
     "lease", "rev", "limit", "order", "sort-by", "consistency", "min-mod-rev", "max-mod-rev",
     "min-create-rev", "max-create-rev", "filename", "namespace", "output", "snapshot", "selector",
     "field-selector", "revision", "label-columns", "api-group", "api-version", "verbs",
