@@ -20,6 +20,14 @@ struct ManifestWorkflowTests {
   @Test("members follow a folder")
   func folder() async throws { try await runPythonTests("manifests/folder") }
 
+  @Test("an apply is planned for its result, and waits for it")
+  func results() async throws { try await runPythonTests("manifests/results") }
+
+  @Test(
+    "the rules for single objects hold beside webhooks, quotas and other writers",
+    arguments: TestSettings.seeds(1, long: 3))
+  func rules(seed: UInt64) async throws { try await runSeeded("rules_model", seed: seed) }
+
   @Test("every object passes RBAC, admission and audit", arguments: TestSettings.seeds(1, long: 3))
   func access(seed: UInt64) async throws { try await runSeeded("access", seed: seed) }
 

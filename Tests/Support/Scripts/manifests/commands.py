@@ -6,7 +6,7 @@ import unittest
 from xml.etree import ElementTree
 
 from harness import MAPS, PEERS, Case, Member, encryption, must_run, run, until
-from support import config_map, control, manifest, text
+from support import ORDERS, binding, config_map, control, manifest, must_apply, text
 
 
 class Files(Case):
@@ -49,10 +49,45 @@ class Files(Case):
     def test_kustomization(self):
         self.write("in/base/a.yaml", [config_map("a")])
         self.write("in/base/kustomization.yaml", "resources: [a.yaml]\nnamePrefix: new-\n")
-        assert "-k" in self.validate("-R", "in", code=2)
+        assert "needs kustomize" in self.validate("-R", "in", env=os.environ | {"PATH": str(self.folder)}, code=2)
         environment = os.environ | {"PATH": str(PEERS / "bin"), "KUBECONFIG": os.devnull}
         assert "configmap/new-a" in self.validate("-k", "in/base", "-o", "junit", env=environment)
         self.validate("-k", "in", env=environment, code=2)
+
+    def test_repository(self):
+        # Nothing here can fetch the remote base, because git is not in PATH.
+        environment = os.environ | {"PATH": str(PEERS / "bin"), "KUBECONFIG": os.devnull}
+        remote = "file:///missing/repository.git//base?ref=v1"
+        files = {
+            "base/kustomization.yaml": "resources: [order.yaml, map.yaml]\n",
+            "base/order.yaml": [manifest("Order", "a")],
+            "base/map.yaml": "# A comment.\nkind: ConfigMap\napiVersion: v1\nmetadata: {name: a}\ndata:\n  k: v\n",
+            "staging/kustomization.yaml": "resources: [../base]\nnamePrefix: new-\n",
+            "production/kustomization.yaml": "resources: [../base]\npatches: [{path: patch.yaml}]\n",
+            "production/patch.yaml": [config_map("a", None) | {"$patch": "merge"}],
+            "remote/kustomization.yaml": f"resources: [own.yaml, '{remote}']\n",
+            "remote/own.yaml": [config_map("own")],
+            "component/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nresources: [a.yaml]\n",
+            "component/a.yaml": [config_map("${APP}")],
+            "flux.yaml": "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nspec:\n  postBuild: {}\n",
+            "crds/orders.yaml": [ORDERS],
+            "chart/Chart.yaml": "apiVersion: v2\nname: chart\n",
+            "chart/templates/a.yaml": "apiVersion: v1\n{{- if .Values.a }}\n",
+            "mkdocs.yml": "site_name: !ENV name\n",
+            "playbook.yaml": "- hosts: all\n"}
+        for name, content in files.items():
+            self.write(name, content)
+        words = ["-R", "-f", ".", "--skip", "Kustomization"]
+        output = self.validate(*words, env=environment)
+        assert output.endswith("\n6 valid, 0 invalid, 8 skipped\n"), output
+        assert remote in output
+
+        self.write("base/map.yaml", files["base/map.yaml"] + "  'a b': c\n")
+        self.write("forgotten.yaml", "metadata: {name: a}\n")
+        self.write("broken/kustomization.yaml", "resources: [missing.yaml]\n")
+        errors = json.loads(self.validate(*words, "-o", "json", env=environment, code=1))["errors"]
+        assert {(error["file"], error["line"]) for error in errors} == {
+            ("./base/map.yaml", 7), ("./forgotten.yaml", 1), ("./broken/kustomization.yaml", 1)}
 
 
 class Workflow(Case):
@@ -89,6 +124,17 @@ class Workflow(Case):
         member.must("DELETE", "/api/v1/namespaces/default/secrets/shop")
         versions = ["get", "/keelson/kubernetes/applysets/", "--prefix", "--keys-only", direct[0]]
         until(lambda: not control(*versions), "the versions to be deleted", interval=1)
+
+    def test_export_by_the_admin_of_a_namespace(self):
+        member = Member(self).start()
+        must_apply(member, [config_map("a"), binding("ann", "default", "admin", "ann", "ClusterRole")])
+        config = self.folder / "kubeconfig"
+        config.write_text(member.kubeconfig.read_text().replace("token:", "as: ann\n    token:"))
+        until(lambda: member.call("GET", MAPS, headers={"Impersonate-User": "ann"})[0] == 200, "the role's rules")
+        output = control("export", "-o", self.folder / "out", f"--kubeconfig={config}")
+        assert "(this user may not list them): all podtemplates" in output, output
+        assert (self.folder / "out/default/configmaps/a.yaml").exists()
+        control("export", "-o", self.folder / "other", "-n", "kube-system", f"--kubeconfig={config}", code=1)
 
     def test_sets_follow_the_convention_of_kubectl(self):
         member = Member(self).start()

@@ -47,8 +47,9 @@ class Folder(Case):
         publish(folder, a=[config_map("a", k="2")])
         wait(lambda: value(member, "a") == "2", "the second version")
         assert value(member, "b") == "1"
-        member.restart("--manifests-prune")
+        member.restart("--manifests-prune", "--manifests-prune-grace-period=1s")
         wait(lambda: not value(member, "b"), "pruning")
+        wait(lambda: re.search(r"pruned an object.*configmap/b in default", member.process.log.read_text()), "the name in the log")
 
         broken = {"a": [config_map("a", k="3")], "z": [config_map("INVALID")]}
         for files, sign in (broken, "z.yaml:2"), ({"a": [], "b": [config_map("b")]}, "a.yaml"), ({}, "no file in the folder"):
@@ -57,6 +58,23 @@ class Folder(Case):
             assert sign in str(member.get("/api/v1/namespaces/kube-system/events"))
             assert problems(member) == ["manifests_not_applied"]
             assert value(member, "a") == "2"
+            member.must("DELETE", f"{MAPS}/a")
+            assert wait(lambda: value(member, "a"), "drift to be undone") == "2"
+
+    def test_first_start_and_a_short_absence(self):
+        folder, both = self.folder / "manifests", [config_map("a", k="1"), config_map("b", k="1")]
+        publish(folder, a=both)
+        member = Member(self, f"--manifests-dir={folder}", "--manifests-prune", "--manifests-prune-grace-period=1h")
+        member.launch()
+        member.wait()
+        until(lambda: member.status("/readyz") == 200, "readiness")
+        uid = member.get(f"{MAPS}/b")["metadata"]["uid"]
+
+        publish(folder, a=both[:1])
+        wait(lambda: re.search(r"will be pruned.*configmap/b in default", member.process.log.read_text()), "the announcement")
+        publish(folder, a=[both[0], config_map("b", k="2")])
+        wait(lambda: value(member, "b") == "2", "the whole file")
+        assert member.get(f"{MAPS}/b")["metadata"]["uid"] == uid
 
     def test_members_whose_folders_differ(self):
         folders = [self.folder / f"manifests{index}" for index in range(3)]

@@ -11,6 +11,7 @@ APPLY = "/apis/keelson.dev/v1/apply"
 RBAC_GROUP = "rbac.authorization.k8s.io"
 GROUPS = {
     "Order": "example.test", "CustomResourceDefinition": "apiextensions.k8s.io",
+    "ValidatingWebhookConfiguration": "admissionregistration.k8s.io",
     **dict.fromkeys(["Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"], RBAC_GROUP)}
 
 
@@ -26,6 +27,17 @@ def config_map(name, namespace="default", **data):
 def binding(name, namespace, role, user, role_kind="Role"):
     return manifest("RoleBinding", name, namespace, roleRef={"apiGroup": RBAC_GROUP, "kind": role_kind, "name": role},
                     subjects=[{"apiGroup": RBAC_GROUP, "kind": "User", "name": user}])
+
+
+def quota(**hard):
+    return manifest("ResourceQuota", "q", "default", spec={"hard": hard})
+
+
+def guard(name, webhook, prefix):
+    """Returns a configuration that calls a webhook for the ConfigMaps that are written with this start of their name."""
+    condition = f"request.operation != 'DELETE' && request.kind.kind == 'ConfigMap' && request.name.startsWith('{prefix}')"
+    entry = webhook.entry("/") | {"matchConditions": [{"name": "own", "expression": condition}]}
+    return manifest("ValidatingWebhookConfiguration", name, webhooks=[entry])
 
 
 ORDERS = manifest("CustomResourceDefinition", "orders.example.test", spec={

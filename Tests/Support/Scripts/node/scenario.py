@@ -16,6 +16,7 @@ sys.path.append(str(Path(__file__).resolve().parent.parent))
 
 import autoscaling
 import recovery
+import rollout
 import sandbox
 import streams
 from balancer import Balancer, is_ready
@@ -105,6 +106,12 @@ def proxying(site: Site) -> None:
     server = site.cluster.follower().url
     streams.check(server)
     autoscaling.check(server)
+
+
+@step()
+def failed_rollout(site: Site) -> None:
+    """docs/import.md, "Wait for the result"."""
+    rollout.check(site.api.admin_kubeconfig)
 
 
 @step()
