@@ -1,6 +1,7 @@
 import MVCC
 import Primitives
 import ReplicaCore
+import TestSupport
 import Testing
 
 @testable import Member
@@ -150,6 +151,21 @@ struct BudgetTests {
     #expect(await Self.fill(member) { _ in "/app/a" } == "noSpace")
     #expect(await Self.put("/quiet/b", bytes: 1, at: member) == .noSpace)
     #expect((1_200_000...1_250_000).contains(member.store.logicalBytes))
+  }
+
+  @Test("a kube-apiserver's store is compacted once it exceeds its quota")
+  func compaction() async throws {
+    let cluster = try TestCluster(["a"]) {
+      ($0.quotaBytes, $0.quotaReserve, $0.compactsBeyondQuota) = (Self.quota, .auto, true)
+    }
+    defer { cluster.stopAll() }
+    try await cluster.putEventually("/registry/namespaces/default", "")
+    let member = try await cluster.leader()
+    while member.store.logicalBytes <= Self.quota, member.store.compactedRevision == .zero {
+      try #require(await Self.put("/registry/maps/a/a", bytes: 30_000, at: member) == nil)
+    }
+    try await waitUntil("the history to shrink") { member.store.logicalBytes < Self.quota }
+    #expect(member.alarms == [])
   }
 
   @Test("a member of an earlier release reads a group's refusal as a full store")

@@ -15,7 +15,7 @@ public enum QuotaReserve: String, Sendable {
     return isOn ? min(quota / 4, .max - quota) : 0
   }
 
-  static func hasObjects(_ table: UsageTable) -> Bool { table.resources[namespaces] != nil }
+  package static func hasObjects(_ table: UsageTable) -> Bool { table.resources[namespaces] != nil }
 
   /// Returns whether a group is too large to grow while `free` bytes of the reserve are left.
   ///

@@ -193,6 +193,7 @@ struct ServerSettings: Sendable {
       throw FlagError(description: "--quota-reserve: on, off or auto is expected")
     }
     member.quotaReserve = reserve
+    member.compactsBeyondQuota = reserve != .off && !values.isGiven("auto-compaction-retention")
     let memory = Int(values.number("memory-budget"))
     member.memoryBytes = memory == 0 ? ResourceLimits.present.storeBytes : memory
     let snapshotCount = values.number("snapshot-count")

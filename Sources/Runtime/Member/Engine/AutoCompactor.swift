@@ -51,9 +51,10 @@ struct AutoCompactor {
   /// Returns the revision to compact now, or nil.
   ///
   /// - Parameter policy: replaces the mode's age or revision count, but not its limit on the size of history.
+  /// - Parameter protectsReserve: whether history is limited by size even if it counts towards the quota.
   /// - Parameter revisionOlderThan: returns the newest revision that is at least the given age.
   mutating func due(
-    now: MonotonicTime, store: Store, policy: AutoCompaction? = nil,
+    now: MonotonicTime, store: Store, policy: AutoCompaction? = nil, protectsReserve: Bool = false,
     revisionOlderThan: (Duration) -> Revision?
   ) -> Revision? {
     if policy != lastPolicy { (lastPolicy, nextScheduled) = (policy, now) }
@@ -71,7 +72,7 @@ struct AutoCompactor {
       nextScheduled = now + .seconds(interval)
       return revision
     }
-    return mode.quotaCountsHistory ? nil : dueBySize(now: now, store: store)
+    return mode.quotaCountsHistory && !protectsReserve ? nil : dueBySize(now: now, store: store)
   }
 
   /// Returns the revision to compact if history exceeds its share of the quota or of the memory.

@@ -109,10 +109,20 @@ final class EngineThread: @unchecked Sendable {
       shared.serves.load(ordering: .acquiring)
     else { return }
     let policy = shared.configuration.compactionPolicy(shared.store)
-    let revision = compactor.due(now: now, store: shared.store, policy: policy) { [shared, clock] in
+    let revision = compactor.due(
+      now: now, store: shared.store, policy: policy, protectsReserve: protectsReserve
+    ) { [shared, clock] in
       shared.revision(olderThan: $0, by: clock)
     }
     if let revision { propose(revision) }
+  }
+
+  /// Whether a kube-apiserver's store is using its reserve. The history of five or ten minutes could
+  /// fill that before the kube-apiserver compacts, and a refused writer can still add to the history.
+  private var protectsReserve: Bool {
+    shared.configuration.compactsBeyondQuota
+      && shared.store.logicalBytes > shared.configuration.quotaBytes
+      && QuotaReserve.hasObjects(shared.store.usage)
   }
 
   /// Evicts values when memory is short. Writes cannot outpace the eviction, because the engine's backlog then delays

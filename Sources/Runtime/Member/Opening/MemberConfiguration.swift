@@ -58,6 +58,8 @@ public struct MemberConfiguration: Sendable {
   public var quotaBytes = ReplicaLimits.quotaBytes
   /// Whether small groups of keys may grow beyond the quota (`--quota-reserve`).
   public var quotaReserve = QuotaReserve.off
+  /// Whether a store with Kubernetes objects that exceeds its quota is compacted by size.
+  public var compactsBeyondQuota = false
   /// Finds the budget of a namespace in one of its ResourceQuotas.
   public var decodeQuota: StorageBudgets.QuotaDecoder = { _, _ in nil }
   /// The approximate memory for keys and their latest values (`--memory-budget`). Further values stay in the engine.
