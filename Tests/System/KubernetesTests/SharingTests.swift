@@ -1,0 +1,28 @@
+import Foundation
+import ProcessHarness
+import TestSupport
+import Testing
+
+/// Runs the scripts in `Tests/Support/Scripts/sharing`, which start their own servers.
+@Suite(
+  "Teams that share a store",
+  .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+struct SharingTests {
+  @Test("on a member of its own", arguments: ["budgets", "visible"])
+  func script(_ name: String) async throws { try await runPythonTests("sharing/" + name) }
+
+  @Test(
+    "an informer follows grants and revocations, and gets no hidden byte",
+    arguments: TestSettings.seeds(1, long: 10))
+  func informer(seed: UInt64) async throws {
+    try await runPythonTests(
+      "sharing/informer",
+      environment: ["SEED": "\(seed)", "ROUNDS": TestSettings.size("12", long: "100")],
+      replay: TestSettings.replay(seed: seed, filter: "SharingTests/informer"))
+  }
+
+  @Test(
+    "no writer stops 1,000 nodes or another team, also behind a kube-apiserver", .release,
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+  func flood() async throws { try await runPythonTests("sharing/flood") }
+}
