@@ -176,3 +176,21 @@ tests:
           - {labels: '{alertname="KeelsonAdmissionWebhookFails", instance="open"}', value: 1}
           - {labels: '{alertname="KeelsonConversionWebhookFails", instance="conversion"}', value: 1}
           - {labels: '{alertname="KeelsonControllerWritesFail", instance="writes"}', value: 1}
+  - name: groups that fill the store or their budgets
+    interval: 1m
+    input_series:
+      - {series: 'etcd_server_quota_backend_bytes{job="keelson", instance="full"}', values: '1000x5'}
+      - {series: 'keelson_quota_used_bytes{job="keelson", instance="full"}', values: '700x5'}
+      - {series: 'keelson_storage_dominant{job="keelson", instance="full", group="prefix /a/"}', values: '1x5'}
+      - {series: 'keelson_storage_dominant{job="keelson", instance="full", group="prefix /b/"}', values: '0x5'}
+      - {series: 'etcd_server_quota_backend_bytes{job="keelson", instance="well"}', values: '1000x5'}
+      - {series: 'keelson_quota_used_bytes{job="keelson", instance="well"}', values: '550x5'}
+      - {series: 'keelson_storage_dominant{job="keelson", instance="well", group="prefix /c/"}', values: '1x5'}
+      - {series: 'keelson_storage_budget_used_ratio{job="keelson", instance="well", group="namespace a"}', values: '0.9x5'}
+      - {series: 'keelson_storage_budget_used_ratio{job="keelson", instance="well", group="namespace b"}', values: '0.5x5'}
+    promql_expr_test:
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="KeelsonGroupFillsStore", group="prefix /a/"}', value: 1}
+          - {labels: '{alertname="KeelsonBudgetNearlyUsed", group="namespace a"}', value: 1}

@@ -34,6 +34,9 @@ static const uint8_t access_js[] = {
 static const uint8_t health_js[] = {
 #embed "web/health.js"
 };
+static const uint8_t storage_js[] = {
+#embed "web/storage.js"
+};
 
 static const struct {
   const char *name;
@@ -50,6 +53,7 @@ static const struct {
     {"objects.js", objects_js, sizeof objects_js},
     {"access.js", access_js, sizeof access_js},
     {"health.js", health_js, sizeof health_js},
+    {"storage.js", storage_js, sizeof storage_js},
 };
 
 const uint8_t *keelson_console_file(const char *name, size_t *length) {

@@ -47,7 +47,8 @@ struct Keelsonctl: AsyncParsableCommand {
       CommandGroup(
         name: "Maintenance",
         subcommands: [
-          Compaction.self, Defrag.self, AlarmCommand.self, HashKV.self, CheckCommand.self,
+          Usage.self, BudgetCommand.self, Compaction.self, Defrag.self, AlarmCommand.self,
+          HashKV.self, CheckCommand.self,
         ]),
       CommandGroup(
         name: "Other", subcommands: [VersionCommand.self, Options.self, Completion.self]),

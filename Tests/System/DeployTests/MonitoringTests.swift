@@ -64,6 +64,8 @@ struct MonitoringTests {
     let exposition = try await withServer(.keelson, flags: secure) { server in
       let control = try Programs.ours("keelsonctl")
       #expect(try await server.control(["put", "a", "b"], program: control).code == 0)
+      let budget = ["budget", "set", "--prefix", "a", "1Mi"]
+      #expect(try await server.control(budget, program: control).code == 0)
       return try await HTTPConnection.get("/metrics", port: server.metricsPort).text
     }
     let exposed = Set(

@@ -94,6 +94,24 @@ groups:
           severity: warning
         annotations:
           summary: Keelson at {{ $labels.instance }} reaches its quota within four hours at the current rate.
+      - alert: KeelsonGroupFillsStore
+        expr: >-
+          keelson_storage_dominant{job=~".*keelson.*"} == 1
+          and ignoring (group)
+          keelson_quota_used_bytes{job=~".*keelson.*"}
+          / etcd_server_quota_backend_bytes{job=~".*keelson.*"} > 0.6
+        labels:
+          severity: warning
+        annotations:
+          summary: In Keelson at {{ $labels.instance }}, {{ $labels.group }} takes a large part of the quota.
+          description: At the quota this group can no longer grow. See keelsonctl usage, and delete data or set a budget.
+      - alert: KeelsonBudgetNearlyUsed
+        expr: keelson_storage_budget_used_ratio{job=~".*keelson.*"} > 0.8
+        labels:
+          severity: warning
+        annotations:
+          summary: In Keelson at {{ $labels.instance }}, {{ $labels.group }} uses {{ $value | humanizePercentage }} of its storage budget.
+          description: At its budget this group can no longer grow. See keelsonctl budget list.
       - alert: KeelsonHistoryIsNotCompacted
         expr: >-
           etcd_debugging_mvcc_current_revision{job=~".*keelson.*"}

@@ -6,8 +6,9 @@ import { changesView } from "./changes.js";
 import { deferred, state } from "./dom.js";
 import { healthView } from "./health.js";
 import { objectsView } from "./objects.js";
+import { storageView } from "./storage.js";
 
-const views = new Map(Object.entries({ changes: changesView, objects: objectsView, access: accessView, health: healthView }));
+const views = new Map(Object.entries({ changes: changesView, objects: objectsView, access: accessView, health: healthView, storage: storageView }));
 const main = document.querySelector("main");
 const tabs = [...document.querySelectorAll("nav a")];
 let session;

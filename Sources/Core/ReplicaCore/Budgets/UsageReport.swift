@@ -134,6 +134,7 @@ package struct UsageReport: Sendable {
 
     let groups = entries.map { entry in
       object([
+        ("name", JSONText.quoted(entry.group.description)),
         ("resource", entry.group.resource.map { JSONText.quoted($0) }),
         ("prefix", entry.group.prefix.map(quoted)),
         ("namespace", entry.group.namespace.map(quoted)),

@@ -23,9 +23,9 @@ extension ServerMetrics {
       Double($0.usage.bytes)
     }
     register(
-      "keelson_storage_dominant_bytes", .group,
-      help: "Live bytes of the groups that are too large to grow once the quota is reached."
-    ) { $0.isDominant ? Double($0.usage.bytes) : nil }
+      "keelson_storage_dominant", .group,
+      help: "Whether one of the largest groups is too large to grow once the quota is reached."
+    ) { $0.isDominant ? 1 : 0 }
     register(
       "keelson_storage_budget_used_ratio", .budget,
       help: "The used part of the 20 fullest storage budgets."

@@ -61,6 +61,7 @@ struct ConsoleAPI: Sendable {
     case "/api/history": return try await forward(to: .history)
     case "/api/search": return try await forward(to: .search)
     case "/api/health": return try await forward(to: .health)
+    case "/api/usage": return try await forward(to: .usage)
     case "/api/object":
       return try await object(text("apiVersion"), text("plural"), namespace, text("name"))
     case "/api/findings": return (200, try await target.findings().value)

@@ -25,7 +25,7 @@ struct Plugin: ParsableCommand {
       CommandGroup(
         name: "Access review",
         subcommands: [KubeWhoCan.self, KubeRights.self, KubeCheckAccess.self, KubeSuggestRole.self]),
-      CommandGroup(name: "Other", subcommands: [UI.self]),
+      CommandGroup(name: "Other", subcommands: [Usage.self, UI.self]),
     ])
 
   /// kubectl's global flags. Nil unless the program runs as the plugin.

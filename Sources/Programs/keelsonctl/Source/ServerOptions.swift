@@ -24,6 +24,19 @@ struct KubeconfigOptions: ParsableArguments {
     help: ArgumentHelp("The kubeconfig's context (default: its current one).", valueName: "name"))
   var context: String?
 
+  /// Returns nil if the command uses the etcd API. keelsonctl ignores `KUBECONFIG`, because scripts
+  /// rely on its default endpoint.
+  func client(_ global: ConnectionOptions) throws -> APIClient? {
+    guard kubeconfig != nil || Plugin.flags != nil else {
+      if context != nil { throw Failure.badArguments("--context needs --kubeconfig") }
+      return nil
+    }
+    if global.endpoints != nil {
+      Output.writeError("Warning: --endpoints has no effect beside --kubeconfig\n")
+    }
+    return try connect()
+  }
+
   /// Connects as kubectl would: without `--kubeconfig`, by `KUBECONFIG` or `~/.kube/config`.
   func connect(timeoutSeconds: Double = 300) throws(ConnectionError) -> APIClient {
     var selection = Plugin.flags?.selection ?? KubeconfigSelection()
@@ -39,18 +52,7 @@ struct ServerOptions: ParsableArguments {
   @OptionGroup var kube: KubeconfigOptions
   @OptionGroup var encryption: EncryptionOptions
 
-  /// Returns nil if the command uses the etcd API. keelsonctl ignores `KUBECONFIG`, because scripts
-  /// rely on its default endpoint.
-  func client(_ global: ConnectionOptions) throws -> APIClient? {
-    guard kube.kubeconfig != nil || Plugin.flags != nil else {
-      if kube.context != nil { throw Failure.badArguments("--context needs --kubeconfig") }
-      return nil
-    }
-    if global.endpoints != nil {
-      Output.writeError("Warning: --endpoints has no effect beside --kubeconfig\n")
-    }
-    return try kube.connect()
-  }
+  func client(_ global: ConnectionOptions) throws -> APIClient? { try kube.client(global) }
 
   /// - Parameter change: nil if the command only reads.
   func open(_ global: ConnectionOptions, at moment: PastMoment? = nil, for change: Change? = nil)

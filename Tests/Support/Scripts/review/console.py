@@ -149,6 +149,10 @@ class Console(Case):
         self.assertGreater(self.page.run("return document.querySelector('.bar .range').offsetWidth"), 0)
         self.page.click("button", "Theme")
         self.assertEqual(self.page.run("return getComputedStyle(document.body).backgroundColor"), "rgb(16, 21, 26)")
+        self.page.type("5")
+        self.check("storage", "clusterroles", "of its quota of 2.0")
+        self.page.go("#/storage?namespace=shop")
+        self.assertNotIn("clusterroles", self.check("storage-namespace", "deployments\tshop", "secrets\tshop"))
         self.restricted()
         self.assertEqual(self.page.errors(), [])
 

@@ -4,7 +4,7 @@ import json
 import unittest
 from typing import Any
 
-from harness import PEERS, PROGRAMS, Case, must_run, named, run, until
+from harness import PEERS, PROGRAMS, Case, encryption, must_run, named, run, until
 from review.support import core
 from teams import NAMESPACES, Teams, config_map, define_things, thing, things
 
@@ -18,7 +18,7 @@ def groups(output: str) -> dict[str, Any]:
 
 class Budgets(Case):
     def test_namespace(self) -> None:
-        cluster = Teams(self, ["shop", "other"])
+        cluster = Teams(self, ["shop", "other"], encryption(self.folder / "keys", ["resourcequotas"], "a"))
         cluster.bind("edit", "shop")
         ann = cluster.client("ann")
         ann.create(MAPS, config_map("held", 60_000, finalizers=["example.test/hold"]))

@@ -67,6 +67,9 @@ class Flood(Case):
         for name in TEAMS:
             api.create(NAMESPACES, named(name))
         define_things(api)
+        api.create(core("resourcequotas", "team-1"), named("storage", spec={"hard": {"keelson.dev/storage": "1Ki"}}))
+        self.assertIn("storage budget of 1.0 KiB", api.call("POST", things("team-1"), thing("a", 2_000))[1]["message"])
+        api.must("DELETE", core("resourcequotas/storage", "team-1"))
         others = Others(api)
         others.start()
         control = [PROGRAMS / "keelsonctl", "--endpoints", store, "--command-timeout=60s", "--dial-timeout=60s"]

@@ -5,7 +5,7 @@ import json
 import unittest
 from typing import Any
 
-from harness import Case, until
+from harness import Case, encryption, until
 from review.mock_server import MockServer
 from review.support import audit_flags, core, rule, write_kubeconfig
 from teams import ALL_MAPS, NAMESPACES, Teams, define_things, events, thing, things, titles
@@ -97,7 +97,7 @@ class Visible(Case):
         self.assertIn("User ann has list-visible", " ".join(report["notes"]))
 
     def test_watches(self) -> None:
-        cluster = self.start_teams()
+        cluster = self.start_teams(encryption(self.folder / "keys", ["configmaps"], "a"))
         cluster.bind("keelson:list-visible")
 
         def watch(query: str) -> Any:

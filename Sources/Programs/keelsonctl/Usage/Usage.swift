@@ -1,0 +1,121 @@
+internal import APIMachinery
+internal import ArgumentParser
+internal import Authorization
+internal import Documents
+internal import KeelsonClient
+internal import KubernetesConnection
+internal import MVCC
+internal import Primitives
+internal import ReplicaCore
+internal import SnapshotFile
+internal import SourceClients
+
+struct Usage: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "usage",
+    abstract: "Shows which resources, namespaces and key prefixes take the most space.",
+    usage: "keelsonctl usage [options]",
+    discussion: """
+      Sizes are those of the current values, as the quota counts them. Groups overlap: a resource, \
+      a namespace, and the resource in that namespace each have a row.
+
+      Example:
+        keelsonctl usage --by namespace
+        keelsonctl usage -n shop
+      """)
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "Show only one kind of group: resource, namespace or budget.", valueName: "kind"),
+    completion: .list(["resource", "namespace", "budget"]))
+  var by: String?
+
+  @Option(
+    name: [.customShort("n"), .long], parsing: .unconditional,
+    help: ArgumentHelp("Show one namespace (default: the context's, or all).", valueName: "name"))
+  var namespace: String?
+
+  @Flag(name: [.customShort("A"), .long], help: "Show the whole store.")
+  var allNamespaces = false
+
+  @Option(parsing: .unconditional, help: ArgumentHelp("The number of rows.", valueName: "count"))
+  var limit = "20"
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("Read a snapshot file of Keelson or etcd.", valueName: "file"),
+    completion: .file())
+  var snapshot: String?
+
+  @OptionGroup var format: UsageFormat
+  @OptionGroup var kube: KubeconfigOptions
+  @OptionGroup(title: "Global options") var global: ConnectionOptions
+
+  func run() async throws {
+    try format.check()
+    if let complaint = namespace.map(ByteString.init).flatMap(NamespaceName.errorMessage) {
+      throw Failure.badArguments("--namespace \(complaint)")
+    }
+    var parameters = ["limit": limit]
+    (parameters["by"], parameters["namespace"]) = (by, allNamespaces ? nil : namespace)
+    guard let query = UsageQuery(parameter: { parameters[$0] }) else {
+      throw Failure.badArguments(UsageQuery.rules)
+    }
+
+    if let snapshot {
+      guard kube.kubeconfig == nil, query.selection != .budget else {
+        throw Failure.badArguments("--snapshot cannot be used with --kubeconfig or --by budget")
+      }
+      return format.print(try Value(json: UsageReport(Self.count(snapshot), query).json))
+    }
+    guard let client = try kube.client(global) else {
+      return format.print(try await Session(global).client.usage(parameters))
+    }
+    if !allNamespaces { parameters["namespace"] = namespace ?? client.namespace }
+    let (status, report) = try await client.send(
+      "GET", String(InspectionEndpoint.usage.rawValue),
+      query: parameters.sorted(by: <).map { ($0, $1) })
+    guard status == 200 else {
+      try await APISource(client).requireKeelson(for: "usage", after: status)
+      let message = report.string("message", or: "unexpected response \(status)")
+      let lacksNamespace = status == 403 && parameters["namespace"] == nil
+      throw Failure(.error, "\(message)\(lacksNamespace ? "; name a namespace with -n" : "")")
+    }
+    format.print(report)
+  }
+
+  /// Counts the newest version of each key. It keeps the keys in memory, but no values.
+  private static func count(_ path: String) throws(Failure) -> UsageTable {
+    var sizes: [Bytes: StorageUsage] = [:]
+    do {
+      try SnapshotReader(FileAccess(path: path), integrity: .present).forEachRecord { stored in
+        let record = try Record.decode(revision: stored.revision, stored: stored.stored)
+        sizes[record.key] = stored.isTombstone ? nil : StorageUsage(record)
+        return true
+      }
+    } catch SnapshotError.failed(let detail) {
+      // This error already contains the file name.
+      throw Failure(.error, detail)
+    } catch {
+      throw Failure(.error, "\(path): \(error)")
+    }
+
+    var table = UsageTable()
+    for (key, usage) in sizes { unsafe key.withUnsafeBytes { unsafe table.add(usage, at: $0) } }
+    return table
+  }
+}
+
+extension StoreClient {
+  func usage(_ parameters: [String: String]) async throws -> Value {
+    do { return try Value(json: Bytes(await usageReport(parameters).utf8)) } catch let error
+      as KeelsonError where error.code == .unimplemented
+    {
+      throw Failure(
+        .error,
+        "the server has no usage reports or budgets: it is etcd, or an earlier release of Keelson; "
+          + "'keelsonctl usage --snapshot' can read its snapshots")
+    }
+  }
+}
