@@ -34,8 +34,8 @@ struct BudgetTests {
   func budget() async throws {
     let cluster = try Self.start(["a", "b", "c"])
     defer { cluster.stopAll() }
-    try await cluster.putEventually("/app/logs/old", String(repeating: "x", count: 5_000))
-    try await cluster.putEventually("/keelson/budgets//app/logs/", "8192")
+    try await cluster.leader().putEventually("/app/logs/old", String(repeating: "x", count: 5_000))
+    try await cluster.leader().putEventually("/keelson/budgets//app/logs/", "8192")
     let member = try await cluster.followers()[0]
 
     #expect(
@@ -44,10 +44,10 @@ struct BudgetTests {
           "prefix /app/logs/ uses 4.9 KiB of its storage budget of 8.0 KiB, and the request adds "
             + "4.0 KiB; see `keelsonctl usage`"))
     #expect(await Self.put("/app/other", bytes: 9_000, at: member) == nil)
-    try await cluster.putEventually("/keelson/budgets//app/logs/", "0")
+    try await cluster.leader().putEventually("/keelson/budgets//app/logs/", "0")
     #expect(await Self.put("/app/logs/old", bytes: 5_000, at: member) == nil)
     #expect(await Self.put("/app/logs/old", bytes: 5_001, at: member) != nil)
-    try await cluster.putEventually("/keelson/budgets//app/logs/", "no number")
+    try await cluster.leader().putEventually("/keelson/budgets//app/logs/", "no number")
     #expect(await Self.put("/app/logs/new", bytes: 4_000, at: member) == nil)
   }
 
@@ -55,7 +55,7 @@ struct BudgetTests {
   func concurrent() async throws {
     let cluster = try Self.start(["a", "b", "c"])
     defer { cluster.stopAll() }
-    try await cluster.putEventually("/registry/resourcequotas/team/q", "100000")
+    try await cluster.leader().putEventually("/registry/resourcequotas/team/q", "100000")
     let members = Array(cluster.members.values)
     await withDiscardingTaskGroup { group in
       for number in 0..<300 {
@@ -74,8 +74,9 @@ struct BudgetTests {
   func overdraft() async throws {
     let cluster = try Self.start()
     defer { cluster.stopAll() }
-    try await cluster.putEventually("/registry/pods/team/a", String(repeating: "x", count: 50_000))
-    try await cluster.putEventually("/registry/resourcequotas/team/q", "1")
+    try await cluster.leader().putEventually(
+      "/registry/pods/team/a", String(repeating: "x", count: 50_000))
+    try await cluster.leader().putEventually("/registry/resourcequotas/team/q", "1")
     let member = try await cluster.leader()
     #expect(await Self.put("/registry/pods/team/b", bytes: 1, at: member) != nil)
     #expect(await Self.put("/registry/pods/team/a", bytes: 50_513, at: member) != nil)
@@ -114,7 +115,7 @@ struct BudgetTests {
   func reserve(pattern: String, cause: String) async throws {
     let cluster = try Self.start()
     defer { cluster.stopAll() }
-    try await cluster.putEventually("/registry/namespaces/default", "")
+    try await cluster.leader().putEventually("/registry/namespaces/default", "")
     let member = try await cluster.leader()
     let error = await Self.fill(member) { pattern.replacing("#", with: "\($0)") }
     #expect(error.contains(cause), "\(error)")
@@ -136,7 +137,7 @@ struct BudgetTests {
   func plainStore(reserve: QuotaReserve) async throws {
     let cluster = try Self.start(reserve: reserve)
     defer { cluster.stopAll() }
-    try await cluster.putEventually("/quiet/a", "")
+    try await cluster.leader().putEventually("/quiet/a", "")
     let member = try await cluster.leader()
     _ = await Self.fill(member) { "/app/\($0)" }
     #expect(await Self.put("/quiet/b", bytes: 1, at: member) == (reserve == .on ? nil : .noSpace))
@@ -146,7 +147,7 @@ struct BudgetTests {
   func lastResort() async throws {
     let cluster = try TestCluster(["a"]) { ($0.quotaBytes, $0.quotaReserve) = (Self.quota, .on) }
     defer { cluster.stopAll() }
-    try await cluster.putEventually("/quiet/a", "")
+    try await cluster.leader().putEventually("/quiet/a", "")
     let member = try await cluster.leader()
     #expect(await Self.fill(member) { _ in "/app/a" } == "noSpace")
     #expect(await Self.put("/quiet/b", bytes: 1, at: member) == .noSpace)
@@ -159,7 +160,7 @@ struct BudgetTests {
       ($0.quotaBytes, $0.quotaReserve, $0.compactsBeyondQuota) = (Self.quota, .auto, true)
     }
     defer { cluster.stopAll() }
-    try await cluster.putEventually("/registry/namespaces/default", "")
+    try await cluster.leader().putEventually("/registry/namespaces/default", "")
     let member = try await cluster.leader()
     while member.store.logicalBytes <= Self.quota, member.store.compactedRevision == .zero {
       try #require(await Self.put("/registry/maps/a/a", bytes: 30_000, at: member) == nil)
