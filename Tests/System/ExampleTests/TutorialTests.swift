@@ -3,11 +3,11 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-@Suite("the tutorial", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
+@Suite("the guides", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct TutorialTests {
   /// A block after "`NAME`:" is a file, an `sh` block keeps running in another terminal, and a `console` block is a session.
-  @Test("works as it is written")
-  func steps() async throws {
+  @Test("work as they are written", arguments: [("tutorial", 2), ("import", 1)])
+  func steps(of guide: String, servers: Int) async throws {
     let folder = try TemporaryDirectory()
     let python = URL(filePath: try Programs.peer("python/bin/python3")).deletingLastPathComponent()
       .path
@@ -18,7 +18,7 @@ struct TutorialTests {
       "KEELSON_LISTEN_CLIENT_URLS": "http://127.0.0.1:\(LoopbackPorts.next())",
       "KEELSON_LISTEN_PEER_URLS": "http://127.0.0.1:\(LoopbackPorts.next())",
     ]
-    let text = try Documents.text("docs/tutorial.md").replacing(
+    let text = try Documents.text("docs/\(guide).md").replacing(
       ":6443", with: ":\(LoopbackPorts.next())")
     var running: [ChildProcess] = []
     defer { for child in running { child.kill() } }
@@ -47,6 +47,6 @@ struct TutorialTests {
         }
       }
     }
-    #expect(running.count == 2 && commandCount > 8)
+    #expect(running.count == servers && commandCount > 8)
   }
 }

@@ -110,7 +110,7 @@ def proxying(site: Site) -> None:
 
 @step()
 def failed_rollout(site: Site) -> None:
-    """docs/import.md, "Wait for the result"."""
+    """docs/import.md, "Waiting for the result"."""
     rollout.check(site.api.admin_kubeconfig)
 
 
