@@ -23,9 +23,13 @@ extension HTTPRequest {
     let names =
       ["host", "authorization", "cookie", "expect", "sec-websocket-protocol"]
       + (proxy.usernameHeaders + proxy.uidHeaders + proxy.groupHeaders).map { $0.lowercased() }
+    // The links of a compressed page could not be rewritten.
+    let wantsPage = headers.all(named: "accept").contains { $0.contains("text/html") }
+    let needsPlainBody = if case .proxy = purpose { wantsPage } else { false }
     var result = headers.endToEnd(keepingUpgrade: isUpgrade) { name in
+      if needsPlainBody, name == "accept-encoding" { return true }
       // CGI and WSGI servers take an underscore for a hyphen.
-      [name, name.parts("_").joined(separator: "-")].contains {
+      return [name, name.parts("_").joined(separator: "-")].contains {
         names.contains($0) || prefixes.contains(where: $0.hasPrefix)
       }
     }
@@ -59,6 +63,12 @@ extension Headers {
     "te",
     "trailer", "transfer-encoding", "upgrade", "http2-settings", "content-length", "audit-id",
   ]
+
+  var isUnencodedHTML: Bool {
+    let type = first(named: "content-type")?.prefix { $0 != ";" && $0 != " " }
+    return type.map { ByteString($0).lowercased() } == "text/html"
+      && first(named: "content-encoding") == nil
+  }
 
   /// Returns the elements of a header that is a list of tokens.
   func items(of name: ByteString) -> [ByteString] {

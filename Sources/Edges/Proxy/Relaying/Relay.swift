@@ -31,6 +31,8 @@ package final class Relay: @unchecked Sendable {
   private var stream: HTTP1Stream?
   /// A kubelet's refusal to send a log, as far as it has arrived.
   private var refusal: (status: Int, pod: ByteString, text: Bytes)?
+  /// Set while the response is an HTML page of the `proxy` subresource.
+  private var links: LinkRewriter?
   private var silentSeconds = 0.0
   private var isRechecking = false
   private var hasEnded = false
@@ -129,7 +131,8 @@ package final class Relay: @unchecked Sendable {
       refusal?.text += bytes
       if refusal?.text.count ?? 0 >= Self.refusalBytes { handle(.end(nil)) }
     case .data(let bytes):
-      client.write(bytes)
+      let output = links?.rewrite(bytes) ?? bytes
+      if !output.isEmpty { client.write(output) }
       if !responder.isWritable {
         stream?.setReading(false)
       } else if case .log = route.purpose, bytes.count < Self.logBatchBytes {
@@ -144,6 +147,7 @@ package final class Relay: @unchecked Sendable {
         let text = ByteString(decoding: text.prefix(Self.refusalBytes))
         return fail(APIError(kubeletStatus: status, text, pod: pod))
       }
+      if let rest = links?.finish(), !rest.isEmpty { client.write(rest) }
       responder.end()
       close()
     }
@@ -175,7 +179,13 @@ package final class Relay: @unchecked Sendable {
       }
       refusal = (status, pod, [])
       return
-    case .proxy(let prefix): location = location.map { rewritten($0, below: prefix) }
+    case .proxy(let prefix):
+      location = location.map { route.url(for: $0, below: prefix) }
+      // A part of a page cannot grow, because its range is in the headers.
+      if headers.isUnencodedHTML, status != 101, status != 206, let prefix = prefix.asAttributeValue
+      {
+        links = LinkRewriter { [route] in route.url(for: $0, below: prefix) }
+      }
     case .session, .extensionAPI: break
     }
 
@@ -185,15 +195,6 @@ package final class Relay: @unchecked Sendable {
     var fields = headers.endToEnd(keepingUpgrade: status == 101) { $0 == "location" }
     if let location { fields.append("location", location) }
     client.begin(status: status, headers: fields)
-  }
-
-  /// Makes a backend's reference to itself lead through the proxy.
-  private func rewritten(_ location: ByteString, below prefix: ByteString) -> ByteString {
-    let origin = "\(route.backend.tls == nil ? "http" : "https")://\(route.backend.authority)"
-    let path =
-      location.hasPrefix(origin + "/") ? ByteString(location.dropFirst(origin.count)) : location
-    let isOwn = path.hasPrefix("/") && !path.hasPrefix("//") && !path.hasPrefix(prefix + "/")
-    return isOwn ? prefix + path : path
   }
 
   private func forward(_ bytes: Bytes) {

@@ -17,6 +17,15 @@ package struct ProxyRoute: Sendable {
   /// The path and query, percent-encoded.
   var target: ByteString
 
+  /// Makes a backend's reference to itself lead through the proxy.
+  func url(for reference: ByteString, below prefix: ByteString) -> ByteString {
+    let origin = "\(backend.tls == nil ? "http" : "https")://\(backend.authority)"
+    let path =
+      reference.hasPrefix(origin + "/") ? ByteString(reference.dropFirst(origin.count)) : reference
+    let isOwn = path.hasPrefix("/") && !path.hasPrefix("//") && !path.hasPrefix(prefix + "/")
+    return isOwn ? prefix + path : path
+  }
+
   /// Returns kube-apiserver's error for a backend that gave no response.
   func unreachable(_ reason: ByteString) -> APIError {
     switch purpose {
