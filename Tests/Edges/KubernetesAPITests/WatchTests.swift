@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import Documents
+@testable import HTTPTransport
 @testable import KubernetesAPI
 @testable import KubernetesAuthentication
 @testable import KubernetesRuntime
@@ -31,6 +32,32 @@ struct WatchTests {
         String(event.string("type")), String(event.string("object", "metadata", "name")), revision
       )
     }
+  }
+
+  @Test("with many initial events are compressed, and later events continue the stream")
+  func compression() async throws {
+    let server = try await Self.start()
+    for number in 0..<12 {
+      _ = try await server.create("c\(number)", data: String(repeating: "a", count: 60_000))
+    }
+    let query =
+      "watch=1&sendInitialEvents=true&allowWatchBookmarks=true&resourceVersionMatch=NotOlderThan"
+    let request =
+      "GET \(Self.path)?\(query) HTTP/1.1\r\nAuthorization: Bearer \(TestServer.token)\r\nAccept-Encoding: gzip\r\n"
+      + "Connection: close\r\n\r\n"
+    let watch = try OpenWatch(Data(request.utf8), port: server.port, pausingAfter: nil)
+    #expect(try await watch.head().head.contains("content-encoding: gzip"))
+    _ = try await server.create("later", data: String(repeating: "b", count: 70_000))
+    // Later events are not compressed, so they can be found in the stream.
+    try await watch.text(through: #""name":"later""#)
+
+    server.api.endWatches()
+    let body = try await eventually("the end of the gzip stream") {
+      try? Gzip.decompress(Bytes(await watch.head().body), limit: 1 << 20)
+    }
+    #expect(
+      try Self.events(String(decoding: body, as: UTF8.self)).suffix(2).map(\.name) == ["", "later"])
+    await server.stop()
   }
 
   @Test("from the highest possible revision only wait")

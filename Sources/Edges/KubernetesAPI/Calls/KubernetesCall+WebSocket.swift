@@ -20,7 +20,9 @@ extension KubernetesCall {
 
   /// Sends a part of a streamed response. For a watch, it must consist of whole events.
   func write(_ chunk: Bytes) {
-    guard results.upgradeHeaders != nil else { return responder.write(chunk) }
+    guard results.upgradeHeaders != nil else {
+      return responder.write(eventCompression?.compress(chunk, isLast: false) ?? chunk)
+    }
     var messages: [ArraySlice<UInt8>] = []
     var rest = chunk[...]
     let isText = form.encoding != .protobuf

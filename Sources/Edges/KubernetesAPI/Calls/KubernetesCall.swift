@@ -27,6 +27,8 @@ final class KubernetesCall: @unchecked Sendable {
   /// What the stages have returned. Only `record` and `restart` change these, on the event loop.
   private(set) var identity = RequestIdentity()
   private(set) var results = StageResults()
+  /// The gzip stream that a watch's initial events began, which its changes continue.
+  var eventCompression: GzipStream?
   private(set) var rerunCount = 0
   let arrival: MonotonicTime
   /// Whether the response has not started yet.

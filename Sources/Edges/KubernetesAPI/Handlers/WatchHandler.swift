@@ -539,6 +539,9 @@ final class WatchHandler: @unchecked Sendable {
     }
     if isIncomplete { return fail(.stopping) }
     if call.responder.hasBegun {
+      if let gzip = call.eventCompression.take() {
+        call.responder.write(gzip.compress([], isLast: true))
+      }
       call.responder.end()
     } else {
       call.reject(.stopping)

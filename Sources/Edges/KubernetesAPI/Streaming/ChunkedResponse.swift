@@ -21,11 +21,14 @@ protocol ResponseChunks: Sendable {
   /// Reads a bounded number of records, and appends the encoded output.
   mutating func appendNext(to chunk: inout Bytes) throws(APIError) -> ResponseProgress
   var source: RecordSource { get set }
+  var mayBeCompressed: Bool { get }
   /// Returns the bytes that report an error in mid-response, or nil if the format cannot express one.
   func ending(with error: APIError) -> Bytes?
 }
 
 extension ResponseChunks {
+  var mayBeCompressed: Bool { true }
+
   func ending(with error: APIError) -> Bytes? { nil }
 }
 
@@ -93,11 +96,13 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
       }
     } catch { return fail(error) }
     isComplete = progress == .complete
-    if !hasBegun, ready.isEmpty, continuation == nil {
-      if isComplete { return call.respond(200, chunk) }
-      if call.acceptsGzip { compression = GzipStream() }
+    if !hasBegun, ready.isEmpty {
+      if isComplete, continuation == nil { return call.respond(200, chunk) }
+      if !isComplete, chunks.mayBeCompressed, call.acceptsGzip, call.results.upgradeHeaders == nil {
+        compression = GzipStream()
+      }
     }
-    let body = compression?.compress(chunk, isLast: isComplete) ?? chunk
+    let body = compression?.compress(chunk, isLast: isComplete && continuation == nil) ?? chunk
     ready.append(body)
     if shouldBuffer(body) { return scheduleRemainder() }
     hasBegun = true
@@ -116,7 +121,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
   private func fail(_ error: APIError) {
     if !hasBegun { return call.reject(error) }
     call.context.noteIfUndecodable(error)
-    let ending = chunks.ending(with: error)
+    let ending = chunks.ending(with: error).map { compression?.compress($0, isLast: true) ?? $0 }
     call.responder.execute {
       // The status is already sent, so abort: every client treats a truncated response as an error.
       guard let ending else { return self.call.responder.abort() }
@@ -166,7 +171,11 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     }
     call.write(ready.removeFirst())
     if isComplete, ready.isEmpty {
-      if let continuation { return continuation(chunks) }
+      if let continuation {
+        compression?.stopCompressing()
+        call.eventCompression = compression
+        return continuation(chunks)
+      }
       call.logIfSlow()
       return responder.end()
     }

@@ -105,6 +105,9 @@ struct InitialEventChunks: ResponseChunks {
   /// Whether a bookmark marks the end of the initial events.
   var marksEnd: Bool
 
+  /// Clients from before `sendInitialEvents` may not expect a watch to be compressed.
+  var mayBeCompressed: Bool { marksEnd }
+
   mutating func appendNext(to chunk: inout Bytes) throws(APIError) -> ResponseProgress {
     for _ in 0..<ChunkLimits.batchesPerSlice where chunk.count < ChunkLimits.bytes {
       guard let batch = try source.next() else { return .unconverted }

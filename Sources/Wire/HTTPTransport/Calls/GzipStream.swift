@@ -14,6 +14,8 @@ public import Primitives
   // The zlib stream. It is heap-allocated, because zlib keeps a pointer to it.
   private let state: UnsafeMutablePointer<z_stream>
   private var isOpen = true
+  /// The CRC-32 and the length of the body so far, once chunks are stored instead of compressed.
+  private var stored: (checksum: UInt, count: UInt)?
 
   public init() {
     unsafe state = .allocate(capacity: 1)
@@ -31,6 +33,7 @@ public import Primitives
 
   /// Compresses the next chunk. No call may follow one with `isLast`.
   public func compress(_ piece: Bytes, isLast: Bool) -> Bytes {
+    if stored != nil { return store(piece, isLast: isLast) }
     invariant(isOpen, "something follows the end of a compressed body")
     var output: Bytes = []
     var result = Z_OK
@@ -51,6 +54,40 @@ public import Primitives
     }
     invariant(isLast ? result == Z_STREAM_END : result != Z_STREAM_ERROR, "zlib said \(result)")
     if isLast { close() }
+    return output
+  }
+
+  /// Frees zlib's memory. Later chunks are framed as they are, which suits a long and sparse stream.
+  /// At least one chunk must have been compressed, because the first has the gzip header.
+  public func stopCompressing() {
+    stored = unsafe (state.pointee.adler, state.pointee.total_in)
+    close()
+  }
+
+  /// Returns stored blocks (RFC 1951, section 3.2.4). Each flush has left the stream at a byte boundary.
+  private func store(_ piece: Bytes, isLast: Bool) -> Bytes {
+    var output: Bytes = []
+    func append(_ number: some FixedWidthInteger) {
+      unsafe withUnsafeBytes(of: number.littleEndian) { unsafe output.append(contentsOf: $0) }
+    }
+    func appendBlock(_ bytes: ArraySlice<UInt8>, isFinal: Bool) {
+      output.append(isFinal ? 1 : 0)
+      append(UInt16(bytes.count))
+      append(~UInt16(bytes.count))
+      output += bytes
+    }
+
+    for start in stride(from: 0, to: piece.count, by: Int(UInt16.max)) {
+      appendBlock(piece[start...].prefix(Int(UInt16.max)), isFinal: false)
+    }
+    // Go's reader returns what it has only at an empty block.
+    appendBlock([], isFinal: isLast)
+
+    var (checksum, count) = stored ?? (0, 0)
+    if !piece.isEmpty { checksum = unsafe crc32_z(checksum, piece, piece.count) }
+    count &+= UInt(piece.count)
+    stored = (checksum, count)
+    if isLast { for number in [checksum, count] { append(UInt32(truncatingIfNeeded: number)) } }
     return output
   }
 
