@@ -58,6 +58,8 @@ public struct Impersonation: Sendable {
 
   /// The impersonation modes, in the order in which they are tried.
   private enum Mode: ByteString, CaseIterable {
+    /// A service account acts as the node that its pod runs on.
+    case ownNode = "associated-node"
     case node = "arbitrary-node"
     case account = "serviceaccount"
     case person = "user-info"
@@ -75,7 +77,7 @@ public struct Impersonation: Sendable {
     _ authorizer: some Authorizer
   ) throws(APIError) -> UserInfo {
     var firstError: APIError?
-    for mode in Mode.allCases where applies(mode) {
+    for mode in Mode.allCases where applies(mode, to: sender) {
       do throws(APIError) {
         if mode != .any {
           var same = request
@@ -102,15 +104,27 @@ public struct Impersonation: Sendable {
 
   /// The namespace and name, if the user is a service account.
   private var account: (namespace: ByteString, name: ByteString)? {
-    let parts = wanted.name.parts(separatedBy: ":")
+    Self.account(named: wanted.name)
+  }
+
+  private static func account(named user: ByteString) -> (namespace: ByteString, name: ByteString)?
+  {
+    let parts = user.parts(separatedBy: ":")
     guard parts.count == 4, parts[0] == "system", parts[1] == "serviceaccount",
       NamespaceName.errorMessage(parts[2]) == nil, NameRules.isSubdomain(parts[3])
     else { return nil }
     return (parts[2], parts[3])
   }
 
-  private func applies(_ mode: Mode) -> Bool {
+  /// Returns the node to which a service account's token is bound.
+  private static func node(of sender: UserInfo) -> ByteString? {
+    let names = sender.extra.first { $0.name == "authentication.kubernetes.io/node-name" }?.values
+    return account(named: sender.name) != nil && names?.count == 1 ? names?[0] : nil
+  }
+
+  private func applies(_ mode: Mode, to sender: UserInfo) -> Bool {
     switch mode {
+    case .ownNode: isNameAlone && node != nil && node == Self.node(of: sender)
     case .node: isNameAlone && node != nil
     case .account: isNameAlone && account != nil
     case .person: node == nil && account == nil
@@ -137,9 +151,10 @@ public struct Impersonation: Sendable {
         requester.groups = UserInfo.groups(ofAccountIn: account.namespace)
       }
       try check("serviceaccounts", account.name, group: mode.group, in: account.namespace)
-    } else if let node, mode == .node {
+    } else if let node, mode == .node || mode == .ownNode {
       requester.groups = [UserInfo.nodes]
-      try check("nodes", node, group: mode.group)
+      // One role serves the pods on all nodes, so it names none.
+      try check("nodes", mode == .node ? node : "*", group: mode.group)
     } else {
       try check("users", wanted.name, group: mode.group)
     }
