@@ -75,9 +75,13 @@ struct PodEviction: Sendable {
     let isReady = conditions.contains { $0["type"] == "Ready" && $0["status"] == "True" }
     if !isReady, allowsUnhealthyEviction(budget) { return nil }
     let decremented = try decremented(budget, budgetTarget)
+    // kube-apiserver makes this write through its own API, and so becomes a manager of the status.
+    budgetTarget.options.fieldManager = "kube-apiserver"
+    let owned = try budgetTarget.owned(
+      decremented, ProposedObject(decremented), replacing: budget, "status")
     return RelatedRecord(
       key: record.key, state: .changed(at: record.modRevision),
-      value: try budgetTarget.stored(decremented, replacing: record))
+      value: try budgetTarget.stored(owned, replacing: record))
   }
 
   /// Whether a pod that is not ready can be evicted without charging the budget.

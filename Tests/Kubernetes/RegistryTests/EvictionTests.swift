@@ -55,6 +55,22 @@ struct EvictionTests {
     #expect(budget.list("status", "conditions").first?["reason"] == "InsufficientPods")
   }
 
+  @Test("the server becomes a manager of the budget's status")
+  func managedFields() throws {
+    var server = try Self.server(#""observedGeneration": 1, "disruptionsAllowed": 1"#)
+    let budget = try #require(server.get("policy/v1", "PodDisruptionBudget", "b", in: "default"))
+    let entry = json(
+      #"{"manager": "a", "operation": "Update", "apiVersion": "policy/v1", "fieldsType": "FieldsV1", "fieldsV1": {"f:spec": {"f:selector": {}}}}"#
+    )
+    try server.put(budget.with(path: ["metadata", "managedFields"], .array([entry])))
+    #expect(Self.evict(&server).status == 201)
+    let added = server.get(budget)?.list("metadata", "managedFields").first {
+      $0["subresource"] == "status"
+    }
+    #expect(added?["manager"] == "kube-apiserver")
+    #expect(added?[path: "fieldsV1", "f:status", "f:disruptedPods"] != nil)
+  }
+
   @Test("a pod stays if its budget is exhausted, or not computed yet")
   func refused() throws {
     var server = try Self.server(
