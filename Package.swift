@@ -265,7 +265,10 @@ let package = Package(
       ]),
     module(
       "Kubernetes/TakeoverPreflight",
-      ["APIMachinery", "Certificates", "Documents", "Primitives", "Registry", "Serialization"]),
+      [
+        "APIMachinery", "Certificates", "Documents", "Kinds", "Primitives", "Registry",
+        "Serialization",
+      ]),
     module(
       "Kubernetes/Manifests",
       [
@@ -638,7 +641,7 @@ let package = Package(
         "ObjectClient", "ObjectSources", "ObjectPrinting", "APITypes", "Registry", "Primitives",
         "Documents",
         "APIMachinery", "Kinds", "Serialization", "Requests", "FieldManager", "Authorization",
-        "Admission", "Manifests",
+        "Admission", "Manifests", "KubernetesRecordings",
       ],
       exclude: ["Broken"]),
     support(
@@ -650,7 +653,7 @@ let package = Package(
         "ObjectClient", "APITypes", "Registry", "Primitives", "Certificates",
         "KubernetesRecordings", "Documents", "APIMachinery", "Kinds", "CoreKinds", "Serialization",
         "Requests", "FieldManager", "Encoding", "Authorization", "Admission", "Controllers",
-        "Manifests",
+        "Manifests", "TakeoverPreflight",
       ]),
     support("TestPeers", ["ProcessHarness", "TestSupport"]),
     tests(

@@ -1,19 +1,9 @@
 """Reads the tables in scripts/tables, and writes or checks the source files that are generated from them."""
 import csv
 import sys
-from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-# The Kubernetes release that the tables describe.
-RELEASE = "1.36.2"
-# The strings and booleans in a CRD whose zero value is invalid, and so must reach validation.
-CRD_POINTERS = {
-    "CustomResourceDefinitionVersion": ("deprecationWarning",),
-    "JSONSchemaProps": ("x-kubernetes-preserve-unknown-fields",),
-    "ValidationRule": ("optionalOldSelf", "reason"),
-    "WebhookClientConfig": ("url",),
-}
 
 
 def table(name: str, columns: str) -> list[dict[str, str]]:
@@ -26,21 +16,8 @@ def table(name: str, columns: str) -> list[dict[str, str]]:
         return list(rows)
 
 
-@cache
-def pointer_fields() -> set[tuple[str, str, str]]:
-    rows = table("kubernetes-pointer-fields.tsv", "package type field")
-    return {(row["package"].replace("/", "."), row["type"], row["field"]) for row in rows}
-
-
-def is_pointer(row: dict[str, str], package: str, name: str) -> bool:
-    """Returns whether a scalar field of the type `name` differs between absent and zero."""
-    go_package = package.replace("io.k8s.", "k8s.io.", 1)
-    if go_package.startswith("k8s.io.api.") or any(known == go_package for known, _, _ in pointer_fields()):
-        return (go_package, name, row["field"]) in pointer_fields()
-    # kubectl lacks the types of CRDs. In those, optional numbers are pointers, and a few other fields.
-    if "apiextensions" in package and row["field"] in CRD_POINTERS.get(name, ()):
-        return True
-    return row["fieldType"].startswith(("integer:", "number:")) and not row["default"]
+# The Kubernetes release that the tables describe.
+RELEASE = table("kubernetes-release.tsv", "release")[0]["release"]
 
 
 def write(target: str, text: str) -> None:

@@ -18,7 +18,9 @@ public struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
   public static let timelines = FeatureLevel(rawValue: 3)
   /// Adds transactions whose writes get consecutive revisions.
   public static let batches = FeatureLevel(rawValue: 4)
-  public static let newest = batches
+  /// Adds the kinds and fields of Kubernetes 1.37 to stored objects.
+  public static let kubernetes1dot37 = FeatureLevel(rawValue: 5)
+  public static let newest = kubernetes1dot37
 
   public static func < (left: FeatureLevel, right: FeatureLevel) -> Bool {
     left.rawValue < right.rawValue

@@ -12,5 +12,6 @@ package enum ClusterStrategies {
     IngressClassStrategy(), NetworkPolicyStrategy(), ServiceCIDRStrategy(), RoleStrategy(),
     RoleBindingStrategy(), DeviceClassStrategy(), ResourceClaimStrategy(),
     ResourceClaimTemplateStrategy(), ResourceSliceStrategy(), PriorityClassStrategy(),
+    DeviceTaintRuleStrategy(), PodCertificateRequestStrategy(), StorageVersionMigrationStrategy(),
   ]
 }

@@ -101,19 +101,19 @@ struct SigningRequestExpiry: ExpiryController {
   private static let doneSeconds: Int64 = 3_600
   private static let pendingSeconds: Int64 = 86_400
 
-  static func expiry(of object: Value) -> Int64? {
+  func expiry(of object: Value) -> Int64? {
     let request = SigningRequest(object)
     func time(_ text: ByteString, _ seconds: Int64) -> Int64? {
       Timestamp.seconds(text).map { $0 &+ seconds }
     }
     if request.conditions.isEmpty {
-      return time(object.metadata.text(\.creationTimestamp), pendingSeconds)
+      return time(object.metadata.text(\.creationTimestamp), Self.pendingSeconds)
     }
     let certificate = request.certificate
     var ends = CertificateSigningRequest(object).status.conditions.filter {
       let type = $0.type
       return ["Denied", "Failed"].contains(type) || type == "Approved" && !certificate.isEmpty
-    }.map { time($0.text(\.lastUpdateTime), doneSeconds) }
+    }.map { time($0.text(\.lastUpdateTime), Self.doneSeconds) }
     if request.has("Approved"), !certificate.isEmpty {
       ends.append(CertificateIssuer.end(of: certificate))
     }

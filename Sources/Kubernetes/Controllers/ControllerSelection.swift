@@ -7,6 +7,8 @@ public struct ControllerSelection: Hashable, Sendable {
   private var includesOthers = true
   /// Whether clients trust a CA whose key the members lack, as after replacing a kube-apiserver.
   package var hasExternalCA = false
+  /// How long an event is kept after its last change (`--event-ttl`).
+  package var eventSeconds: Int64 = 3_600
 
   public struct Failure: Error, Hashable, Sendable {
     public let message: ByteString

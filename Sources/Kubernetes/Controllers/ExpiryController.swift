@@ -12,7 +12,7 @@ protocol ExpiryController: ObjectController {
   static var policy: WriteOptions.PropagationPolicy { get }
 
   /// Returns when an object expires, in seconds since 1970; nil if it currently has no expiry.
-  static func expiry(of object: Value) -> Int64?
+  func expiry(of object: Value) -> Int64?
 }
 
 extension ExpiryController {
@@ -22,7 +22,7 @@ extension ExpiryController {
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     guard let record = object.record, let object = StoredValue(record.value).object,
-      let end = Self.expiry(of: object)
+      let end = expiry(of: object)
     else { return }
     queue.add(record.key, at: end)
   }
@@ -32,7 +32,7 @@ extension ExpiryController {
   ) throws(StoreFailure) {
     // The object may have been updated since it was queued, and expire later.
     guard let record = try view.record(key), let object = StoredValue(record.value).object,
-      object.metadata[\.deletionTimestamp] == nil, let end = Self.expiry(of: object)
+      object.metadata[\.deletionTimestamp] == nil, let end = expiry(of: object)
     else { return }
     if end > pass.stamp.seconds {
       pass.requeue(after: end - pass.stamp.seconds)
@@ -42,25 +42,25 @@ extension ExpiryController {
   }
 }
 
-/// Deletes events an hour after their last change.
+/// Deletes events when their lifetime has passed since their last change.
 struct EventExpiry: ExpiryController {
   static let names = ["events"]
   static let isPartOfAPIServer = true
   static let type = ResourceType.builtIn("events")
   static let policy = WriteOptions.PropagationPolicy.background
 
-  private static let lifetimeSeconds: Int64 = 3_600
+  let lifetimeSeconds: Int64
 
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     guard let record = object.record else { return }
-    // Events are numerous, so one that was just written is not decoded until its hour has passed.
+    // Events are numerous, so one that was just written is not decoded until it expires.
     let end =
-      object.changeSeconds.map { $0 + Self.lifetimeSeconds }
-      ?? StoredValue(record.value).object.flatMap(Self.expiry(of:))
+      object.changeSeconds.map { $0 + lifetimeSeconds }
+      ?? StoredValue(record.value).object.flatMap(expiry(of:))
     if let end { queue.add(record.key, at: end) }
   }
 
-  static func expiry(of event: Value) -> Int64? {
+  func expiry(of event: Value) -> Int64? {
     let event = Event(event)
     var times = [
       event.metadata.creationTimestamp, event.firstTimestamp, event.lastTimestamp,
@@ -79,7 +79,7 @@ struct FinishedJobExpiry: ExpiryController {
   static let type = ResourceType.builtIn("jobs")
   static let policy = WriteOptions.PropagationPolicy.foreground
 
-  static func expiry(of job: Value) -> Int64? {
+  func expiry(of job: Value) -> Int64? {
     guard let lifetime = Job(job).spec[\.ttlSecondsAfterFinished]?.integerValue else {
       return nil
     }

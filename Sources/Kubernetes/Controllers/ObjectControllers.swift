@@ -51,7 +51,8 @@ public struct ObjectControllers: Sendable {
     let all: [any ObjectController] = [
       SystemObjects(cluster), DefaultRoles(), RoleAggregation(), NamespaceController(),
       CRDController(), ServiceAccountController(), RootCertificatePublisher(cluster),
-      GarbageCollector(), EventExpiry(), FinishedJobExpiry(), PVCProtection(), PVProtection(),
+      GarbageCollector(), EventExpiry(lifetimeSeconds: selection.eventSeconds), FinishedJobExpiry(),
+      PVCProtection(), PVProtection(),
       VACProtection(),
       CertificateSigner(cluster, yields: selection.yieldsSigning, audit), SigningRequestExpiry(),
       StoredTokenController(cluster, signer),

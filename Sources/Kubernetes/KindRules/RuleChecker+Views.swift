@@ -201,13 +201,6 @@ extension RuleChecker {
   }
 }
 
-extension ObjectView {
-  /// Drops a field whose feature is disabled, unless the stored object uses it.
-  @inlinable package mutating func drop(disabled field: PartialKeyPath<Self>, unlessIn old: Self?) {
-    if self[field] != nil, old?[field] == nil { self[field] = nil }
-  }
-}
-
 extension ResourceStrategy {
 
   /// Increments `metadata.generation` for a change that the kind's `GenerationPolicy` does not count.

@@ -31,7 +31,7 @@ public import Primitives
       [type] + others, .defaults(Value.Object(keepingLast: members), isForPodsOnly: forPodsOnly))
   }
 
-  /// Defaults that depend on other fields, and the removal of fields whose feature gates are off by default.
+  /// Defaults that depend on other fields.
   @inlinable package static func computedDefaults<View: ObjectView>(
     _ type: View.Type, also others: any ObjectView.Type...,
     body: @escaping @Sendable (inout View, DefaultingRoot) -> Void

@@ -28,7 +28,7 @@ public enum StorageVersion {
   /// The kinds that have the same fields in all supported versions.
   static let unchanged: Set<ByteString> = [
     "ClusterTrustBundle", "DeviceTaintRule", "LeaseCandidate", "MutatingAdmissionPolicy",
-    "MutatingAdmissionPolicyBinding",
+    "MutatingAdmissionPolicyBinding", "PodCertificateRequest", "StorageVersionMigration",
   ]
 
   /// Returns a kind's schema in a version. A kind in `unchanged` falls back to the schema of another version.

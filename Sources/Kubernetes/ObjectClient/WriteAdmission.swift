@@ -1,6 +1,7 @@
 package import APIMachinery
 package import Admission
 package import Documents
+package import Kinds
 package import Primitives
 package import Registry
 internal import Requests
@@ -72,6 +73,7 @@ package struct DirectAdmission: WriteAdmission {
   package let serviceRanges: ServiceRanges.Flags? = nil
   /// Where to look for the parameters of policies that the store lacks.
   package var parameters: (any WritableObjectStore)?
+  package var release = KubernetesRelease.newest
 
   package init() {}
 
@@ -80,6 +82,7 @@ package struct DirectAdmission: WriteAdmission {
   package func prepare(
     _ request: inout WriteRequest, _ records: inout WriteMachine.Records
   ) async throws(APIError) {
+    request.settings.release = release
     do throws(StoreFailure) {
       for record in try await parameters?.records(at: request.requiredKeys) ?? []
       where records.others[record.key] == nil { records.others[record.key] = record }

@@ -24,6 +24,12 @@ struct ObjectCreation: Sendable {
         "create not allowed while custom resource definition is terminating")
     }
     var (object, fields) = try completed(proposed)
+    let gateWarnings = try target.applyGates(
+      of: admission.settings.release, to: &object, replacing: nil)
+    if !target.type.isCustom, case .object(var members) = exchange(&object, with: .null) {
+      strategy.prepareForCreate(&members, now: target.time)
+      object = .object(members)
+    }
     let unavailable =
       try allocator?.complete(&object, replacing: nil, requested: proposed.object, target) ?? []
     var errors = errors(in: object) + strategy.validateEmptyLists(in: proposed.object)
@@ -36,7 +42,8 @@ struct ObjectCreation: Sendable {
     if !errors.isEmpty { throw target.invalid(errors, object) }
     let shown = admission.needsSlowAdmission(.create) ? target.inResponseForm(object) : nil
     let warnings =
-      proposed.warnings + ObjectWarnings.texts(for: object, replacing: nil, target.type)
+      proposed.warnings + gateWarnings
+      + ObjectWarnings.texts(for: object, replacing: nil, target.type)
       + (try admission.validate(object))
       + (try admission.validateDynamically(.create, shown, replacing: nil))
     let quotas = try admission.chargeQuotas(object, replacing: nil)
@@ -71,7 +78,6 @@ struct ObjectCreation: Sendable {
   private func completed(
     _ proposed: ProposedObject
   ) throws(APIError) -> (object: Value, fields: Bytes?) {
-    let type = target.type
     var object = strategy.normalize(try proposed.decoded(for: target))
     if dropsStatus { object = object.with("status", nil) }
     object = object.withMetadata { metadata in
@@ -94,9 +100,7 @@ struct ObjectCreation: Sendable {
     object = try admission.mutate(object)
     object = try mutated(object, isNamed: !proposed.object.string("metadata", "name").isEmpty)
 
-    guard !type.isCustom, case .object(var members) = object else { return (object, fields) }
-    strategy.prepareForCreate(&members, now: target.time)
-    return (.object(members), fields)
+    return (object, fields)
   }
 
   /// Whether the status is ignored. Each version of a CRD decides that for itself.

@@ -40,6 +40,7 @@ struct ObjectUpdate: Sendable {
     var warnings = proposed.warnings
     new = ProposedObject.withDistinctOwners(
       new, after: " after mutating admission happens", warnings: &warnings)
+    warnings += try target.applyGates(of: admission.settings.release, to: &new, replacing: old)
     if !target.type.isCustom, case .object(var members) = new {
       strategy.prepareForUpdate(&members, from: old, now: target.time)
       new = .object(members)

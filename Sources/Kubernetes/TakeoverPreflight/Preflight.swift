@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import Certificates
 internal import Documents
+internal import Kinds
 public import Primitives
 internal import Registry
 public import Serialization
@@ -26,16 +27,19 @@ public struct Preflight: Sendable {
 
   /// What is found, in the order of the report.
   private enum Topic: CaseIterable {
-    case encrypted, kmsV1, undecodable, unknownFields, unservedResources
-    case flowControl
+    case encrypted, kmsV1, cbor, unknownVersions, undecodable, unknownFields, unservedResources
+    case newerComponents
+    case gatedFields, flowControl
     case aggregatedAPIs, kubelets, frontProxy
     case apiServerLeases, serviceWebhooks, bootstrapTokens, legacyTokens
 
     var severity: Severity {
       switch self {
-      case .encrypted, .kmsV1, .undecodable, .unknownFields, .unservedResources:
+      case .encrypted, .kmsV1, .cbor, .unknownVersions, .undecodable, .unknownFields,
+        .unservedResources,
+        .newerComponents:
         .problem
-      case .flowControl: .warning
+      case .gatedFields, .flowControl: .warning
       case .aggregatedAPIs, .kubelets, .frontProxy: .note
       case .apiServerLeases, .serviceWebhooks, .bootstrapTokens, .legacyTokens: .note
       }
@@ -47,6 +51,14 @@ public struct Preflight: Sendable {
         "values are encrypted with keys that are not known: give kube-apiserver's --encryption-provider-config, here and to the members"
       case .kmsV1:
         "values are encrypted with KMS v1, which is not supported: let kube-apiserver rewrite them with another provider"
+      case .cbor:
+        "values are in CBOR, which is not supported: let kube-apiserver rewrite them without the gate CBORServingAndStorage"
+      case .unknownVersions:
+        "objects are stored in a version that is not known: let kube-apiserver rewrite them in a stable one"
+      case .newerComponents:
+        "components are newer than Kubernetes \(KubernetesRelease.newest), and may wait for APIs that are not served"
+      case .gatedFields:
+        "objects use feature gates that are off. They keep those fields, but new objects lose them, also the pods of a template"
       case .undecodable: "values cannot be decoded, so lists of their resources fail"
       case .unknownFields: "objects have fields of a newer Kubernetes, so they cannot be updated"
       case .unservedResources: "resources are not served. Their objects stay in the store"
@@ -96,6 +108,7 @@ public struct Preflight: Sendable {
       return note(record.value.starts(with: "k8s:enc:kms:v1:".utf8) ? .kmsV1 : .encrypted, key)
     }
     let stored = StoredValue(record.value)
+    if stored == .cbor { return note(.cbor, key) }
     guard let type = ResourceTable.kubernetes.type(ofKey: record.key) else {
       let isCustom = folder.contains(".")
       otherFolders[segments.prefix(isCustom ? 2 : 1).joined(separator: "/"), default: 0] += 1
@@ -106,12 +119,28 @@ public struct Preflight: Sendable {
       otherFolders[type.storagePath, default: 0] += 1
       return
     }
+    let apiVersion =
+      record.value.starts(with: StorageEnvelope.prefix)
+      ? (try? StorageEnvelope(record.value))?.kind.apiVersion : stored.object?["apiVersion"]?.string
+    let schema = apiVersion.flatMap { StorageVersion.schema(of: type, $0, in: .kubernetes) }
+    // kube-apiserver stores CRDs and APIServices in versions that it no longer serves.
+    if let apiVersion, apiVersion != type.storageVersion,
+      schema == nil || !type.versions.contains(ResourceTable.groupAndVersion(apiVersion).version)
+    {
+      return note(.unknownVersions, "\(key) (\(apiVersion))")
+    }
+
     guard let object = stored.object else { return note(.undecodable, key) }
     if !stored.issues.isEmpty { note(.unknownFields, key) }
+    let gates = schema.map { DisabledGates.of(.newest).names(usedBy: object, $0) } ?? []
+    if !gates.isEmpty { note(.gatedFields, "\(key) (\(gates.joined(separator: ", ")))") }
     examine(object, type)
   }
 
   private static let apiServices = ResourceType.builtIn("apiservices")
+  private static let components = [
+    "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy",
+  ]
   private static let flowSchemas = ResourceType.builtIn("flowschemas")
 
   private mutating func examine(_ object: Value, _ type: ResourceType) {
@@ -124,7 +153,16 @@ public struct Preflight: Sendable {
         object[path: "metadata", "annotations", "apf.kubernetes.io/autoupdate-spec"] == "true"
       if !isDefault { note(.flowControl, name) }
     case .leases where name.hasPrefix("kube-system/apiserver-"): note(.apiServerLeases, name)
-    case .nodes: note(.kubelets, name)
+    case .nodes:
+      note(.kubelets, name)
+      checkVersion(
+        object.string("status", "nodeInfo", "kubeletVersion"), of: "the kubelet of \(name)")
+    case .pods where name.hasPrefix("kube-system/kube-"):
+      for container in object.list("spec", "containers")
+      where Self.components.contains(container.string("name")) {
+        let image = container.string("image").prefix { $0 != "@" }
+        checkVersion(ByteString(image).parts(separatedBy: ":").last ?? "", of: name)
+      }
     case .mutatingWebhookConfigurations, .validatingWebhookConfigurations:
       if object.list("webhooks").contains(where: { $0[path: "clientConfig", "service"] != nil }) {
         note(.serviceWebhooks, name)
@@ -145,6 +183,12 @@ public struct Preflight: Sendable {
         note(.frontProxy, name)
       }
     default: break
+    }
+  }
+
+  private mutating func checkVersion(_ version: ByteString, of component: ByteString) {
+    if KubernetesRelease.newest.isOlder(than: version) {
+      note(.newerComponents, "\(component) (\(version))")
     }
   }
 

@@ -182,6 +182,10 @@ final class Certificate {
   }
 
   /// Whether the certificate has SANs of any type.
+  var isCA: Bool { unsafe X509_get_extension_flags(pointer) & UInt32(EXFLAG_CA) != 0 }
+
+  var publicKey: PublicKey { unsafe PublicKey(X509_get0_pubkey(pointer)) }
+
   var hasAlternativeNames: Bool {
     unsafe X509_get_ext_by_NID(pointer, NID_subject_alt_name, -1) >= 0
   }

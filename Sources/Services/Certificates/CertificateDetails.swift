@@ -15,6 +15,9 @@ public struct CertificateDetails: Hashable, Sendable {
   public let begin: Int64
   /// notAfter, in Unix time.
   public let end: Int64
+  /// Whether the basic constraints mark it as a CA.
+  public let isCA: Bool
+  public let publicKey: PublicKey
 
   init(_ certificate: Certificate) {
     hosts = certificate.hosts.map(Self.printable)
@@ -23,6 +26,7 @@ public struct CertificateDetails: Hashable, Sendable {
     issuer = Self.printable(certificate.issuerName ?? "(unnamed)")
     begin = certificate.begin ?? 0
     end = certificate.end ?? 0
+    (isCA, publicKey) = (certificate.isCA, certificate.publicKey)
   }
 
   /// Parses a DER certificate; nil if it is invalid.

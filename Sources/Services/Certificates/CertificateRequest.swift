@@ -9,13 +9,18 @@ public final class CertificateRequest {
   /// Parses exactly one PEM block, so that no other parser can see a different request.
   /// - Throws: for any other input, or if the request is not signed with its own key.
   /// - Cost: one signature verification, about 0.1 ms.
-  public init(pem: Bytes) throws(CertificateError) {
+  public convenience init(pem: Bytes) throws(CertificateError) {
     guard let block = PEMBlock(only: pem), block.type == "CERTIFICATE REQUEST" else {
       throw CertificateError(
         "must be exactly one PEM block of type CERTIFICATE REQUEST, without headers or other text")
     }
+    try self.init(der: block.bytes)
+  }
+
+  /// Parses exactly one request in DER, and verifies its signature.
+  public init(der: Bytes) throws(CertificateError) {
     defer { ERR_clear_error() }
-    let request = unsafe block.bytes.withUnsafeBufferPointer { bytes in
+    let request = unsafe der.withUnsafeBufferPointer { bytes in
       var start = bytes.baseAddress
       return unsafe d2i_X509_REQ(nil, &start, bytes.count)
     }
@@ -24,7 +29,7 @@ public final class CertificateRequest {
     }
     unsafe pointer = request
     // Reject trailing data as Go does, because kubectl could not show such a request to its approver.
-    guard unsafe i2d_X509_REQ(request, nil) == block.bytes.count else {
+    guard unsafe i2d_X509_REQ(request, nil) == der.count else {
       throw CertificateError("the PEM block is not exactly one request in DER")
     }
     guard let key = unsafe X509_REQ_get0_pubkey(request), unsafe X509_REQ_verify(request, key) == 1
@@ -32,6 +37,8 @@ public final class CertificateRequest {
   }
 
   deinit { unsafe X509_REQ_free(pointer) }
+
+  public var publicKey: PublicKey { unsafe PublicKey(X509_REQ_get0_pubkey(pointer)) }
 
   /// The subject's common name, which is the user. If there are several, the last one wins, as in Go.
   public var commonName: String? { subject(NID_commonName).last }

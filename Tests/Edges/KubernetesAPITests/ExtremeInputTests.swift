@@ -111,7 +111,8 @@ struct ExtremeInputTests {
     let job =
       #"{"spec":{"ttlSecondsAfterFinished":\#(Int64.max)},"status":{"conditions":"#
       + #"[{"type":"Complete","status":"True","lastTransitionTime":"1970-01-01T00:00:10Z"}]}}"#
-    #expect(FinishedJobExpiry.expiry(of: try Value(json: Bytes(job.utf8))) == Int64(Int32.max) + 10)
+    #expect(
+      FinishedJobExpiry().expiry(of: try Value(json: Bytes(job.utf8))) == Int64(Int32.max) + 10)
   }
 
   /// Normalization would equate these texts, and take quadratic time for that.

@@ -117,8 +117,8 @@ struct SchemaTests {
   @Test(
     "every field of a kind that is stored as protobuf has its number, and all lists are in order")
   func consistency() {
-    #expect(Schema.release == "1.36.2")
-    #expect(Schema.types.count == 575)
+    #expect(Schema.release == "1.37.0")
+    #expect(Schema.types.count == 625)
     for type in Schema.types {
       let names = type.fields.map(\.name)
       #expect(

@@ -1,4 +1,5 @@
 import Foundation
+import KubernetesRecordings
 import ObjectSources
 import Primitives
 import Synchronization
@@ -31,6 +32,8 @@ struct RecordedObjectTests {
     "Service on a dual-stack server/require dual stack", "Service on a dual-stack server/family 6",
     // Controllers write to these.
     "APIService/minimal", "FlowSchema/minimal", "FlowSchema/rules",
+    // The recordings are of 1.36, where their feature gates were off.
+    "Pod/security selinux", "HorizontalPodAutoscaler/minimum 0",
     // Objects are read in the preferred version.
     "HorizontalPodAutoscaler/first version", "HorizontalPodAutoscaler/first version without target",
   ]
@@ -117,7 +120,7 @@ struct RecordedObjectTests {
         count += 1
       }
     }
-    #expect(count == 735)
+    #expect(count == 733)
   }
 
   @Test("validation without a server accepts what was stored, and rejects what was refused")
@@ -162,7 +165,7 @@ struct RecordedObjectTests {
     let object = try await StoreSource(store).object(
       type, namespace: type.isNamespaced ? wanted.string("metadata", "namespace") : nil,
       name: wanted.string("metadata", "name"))
-    return difference(comparable(wanted), comparable(object?.stored.object ?? .null))
+    return Recordings.difference(comparable(wanted), comparable(object?.stored.object ?? .null))
   }
 
   @Test("applying what a server stored, with the manifest that it came from, changes nothing")
@@ -198,7 +201,10 @@ struct RecordedObjectTests {
       let key = type.key(namespace: namespace, name: wanted.string("metadata", "name"))
       store.state.withLock { $0.set(key, bytes) }
       let outcome = try await Self.apply(recording.input, to: store)
-      #expect(outcome.actions == [.unchanged], "\(recording.name): \(outcome.errors)")
+      // The recorded server has dropped this field.
+      let action: ImportAction =
+        recording.name == "StatefulSet/max unavailable" ? .configured : .unchanged
+      #expect(outcome.actions == [action], "\(recording.name): \(outcome.errors)")
     }
     #expect(count > 250)
   }
@@ -226,31 +232,6 @@ struct RecordedObjectTests {
     for field in ["managedFields", "resourceVersion"] { metadata[field] = nil }
     object["metadata"] = .object(metadata)
     return .object(object)
-  }
-
-  private static let masks = ["<uid>", "<time>", "<version>", "<ip>", "<port>", "<random>"]
-
-  /// Returns the first difference, or nil. A mask matches any string or number.
-  private static func difference(_ wanted: Value, _ found: Value, _ path: ByteString = "")
-    -> ByteString?
-  {
-    if let text = wanted.string, masks.contains(where: text.contains) {
-      return found.string != nil || found.integerValue != nil ? nil : "\(path): \(found)"
-    }
-    switch (wanted, found) {
-    case (.object(let left), .object(let right)):
-      let names = Set((left.members + right.members).map(\.name)).sorted()
-      return names.lazy.compactMap { name in
-        guard let wanted = left[name], let found = right[name] else {
-          return "\(path).\(name) is \(left[name] == nil ? "too much" : "missing")"
-        }
-        return difference(wanted, found, "\(path).\(name)")
-      }.first
-    case (.array(let left), .array(let right)) where left.count == right.count:
-      return zip(left, right).enumerated().lazy
-        .compactMap { difference($1.0, $1.1, "\(path)[\($0)]") }.first
-    default: return wanted == found ? nil : "\(path): \(wanted) and \(found)"
-    }
   }
 }
 

@@ -43,7 +43,9 @@ struct StoredObjectTests {
         let value = stored.value
         #expect(value["kind"]?.string == type.kind, "\(title)")
         // CRDs are read in every version. Ours is the one that is served.
-        let expected = type.kind == "CustomResourceDefinition" ? type.apiVersion("v1") : nil
+        var expected = type.kind == "CustomResourceDefinition" ? type.apiVersion("v1") : nil
+        // These are not served, and nothing is known about how their versions differ.
+        if ["PodGroup", "Workload"].contains(type.kind) { expected = type.apiVersion(version) }
         #expect(value["apiVersion"]?.string == expected ?? type.storageVersion, "\(title)")
         #expect(value[path: "metadata", "name"] == "a", "\(title)")
         #expect(value[path: "metadata", "namespace"]?.string == (type.isNamespaced ? "n" : nil))
@@ -57,7 +59,7 @@ struct StoredObjectTests {
         binary += isBinary ? 1 : 0
       }
     }
-    #expect(binary == 67)
+    #expect(binary == 77)
   }
 
   /// Whether two types have the same fields, on the wire and in JSON.

@@ -1,4 +1,5 @@
 import Documents
+import Kinds
 import Manifests
 import Primitives
 import Testing
@@ -27,6 +28,18 @@ struct ValidationTests {
       .replacing("app: shop", with: "pod-security.kubernetes.io/enforce: baseline")
     let errors = try await validating(pod, with: namespace).errors
     #expect(errors.map { $0.message.contains("hostPID") } == [true])
+  }
+
+  @Test("for the previous release rejects the fields that it lacks")
+  func previousRelease() async throws {
+    let text = manifest(
+      "Pod", "a",
+      "spec: {containers: [{name: c, image: i}], volumes: [{name: v, emptyDir: {mode: 448}}]}")
+    var options = ImportOptions()
+    #expect(try await validating(text, options: options).errors == [])
+    options.release = .v1dot36
+    let errors = try await validating(text, options: options).errors
+    #expect(errors.map { $0.message.contains("unknown field in Kubernetes 1.36") } == [true])
   }
 
   @Test("applies policies and their parameters, wherever they are", arguments: [false, true])

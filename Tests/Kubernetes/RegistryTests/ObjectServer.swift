@@ -48,6 +48,7 @@ struct ObjectServer: MemoryDriver {
   /// Whether the requester is checked for privilege escalation.
   var isGuarded = false
   var decodesWholeObjects = false
+  var settings = AdmissionSettings()
   /// Collects the audit annotations.
   var auditAnnotations: AuditAnnotations?
   /// The active admission policies.
@@ -218,6 +219,7 @@ struct ObjectServer: MemoryDriver {
   ) throws(APIError) -> Outcome {
     var write = request
     write.policies = policies
+    write.settings = settings
     write.decodesWholeObject = decodesWholeObjects
     if isGuarded { write.authorizer = roles }
     write.policyAuthorizer = { [roles] in (roles.allows($0, to: $1), roles.reason(for: $0, of: $1))

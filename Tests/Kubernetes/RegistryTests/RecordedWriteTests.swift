@@ -58,11 +58,13 @@ struct RecordedWriteTests {
   // MARK: Creating
 
   private static let notCreated: [ByteString: ByteString] = {
+    let gated = "its feature gate was off in the recorded release"
     let page = "a server answers so for paths that lead nowhere"
     return [
       "Deployment/old group": page, "Custom resource/version unknown": page,
       "ValidatingAdmissionPolicy/expression wrong":
         "what is no expression is told in other words",
+      "Pod/security selinux": gated, "HorizontalPodAutoscaler/minimum 0": gated,
       "APIService/minimal": "a controller writes its status",
       "Reviews/self rules": "they come in the order of the bindings, which is another each time",
     ]
@@ -94,7 +96,7 @@ struct RecordedWriteTests {
       last = (recording["given"], server)
     }
     judge.checkExceptions()
-    #expect(judge.count == 766)
+    #expect(judge.count == 764)
   }
 
   private static func difference(
@@ -145,6 +147,8 @@ struct RecordedWriteTests {
       "kubectl create -f -": "a definition is established at once, and not by a controller",
       "kubectl drain n2 --ignore-daemonsets --delete-emptydir-data --force --timeout=20s":
         "a controller had worked out the disruption budget",
+      "kubectl autoscale deployment web --min=2 --max=5 --cpu=80%":
+        "the recorded release gave an autoscaler no generation",
       "delete collection": "objects are found by a selector, and deleted one by one",
       "impersonate": other, "impersonate a service account": other,
     ]
@@ -180,7 +184,7 @@ struct RecordedWriteTests {
       try Self.follow(exchange, in: &server)
     }
     judge.checkExceptions()
-    #expect(judge.count == 320)
+    #expect(judge.count == 319)
   }
 
   /// The CRD that the recordings use.

@@ -112,7 +112,7 @@ struct APIServerFlagTests {
     "what is invalid or not supported is refused by name",
     arguments: [
       ("--authorization-config=a.yaml", "--authorization-config"),
-      ("--event-ttl=5m", "--event-ttl"),
+      ("--event-ttl=0s", "--event-ttl"),
       ("--feature-gates=CBORServingAndStorage=true", "CBORServingAndStorage"),
       ("--max-requests-inflight=5", "--max-requests-inflight"),
       ("--insecure-port=8080", "--insecure-port"),

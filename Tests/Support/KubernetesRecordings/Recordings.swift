@@ -8,6 +8,12 @@ package enum Recordings {
   /// Nil if there are no recordings. Their tests are then skipped.
   package static let folder = TestSettings.dataFolder("apiserver")
 
+  /// The resources that the recorded release did not serve, as `--runtime-config` names them.
+  package static let newResources: [ByteString] = [
+    "certificates.k8s.io/v1/clustertrustbundles", "certificates.k8s.io/v1/podcertificaterequests",
+    "resource.k8s.io/v1/devicetaintrules", "storagemigration.k8s.io/v1",
+  ]
+
   /// Returns the lines of a file, each as a document that preserves field order.
   package static func lines(_ name: ByteString, replacing masks: [ByteString: ByteString] = [:])
     throws
@@ -86,7 +92,7 @@ package enum Recordings {
     if let text = wanted.string, masks.contains(where: { text.contains(ByteString($0)) }) {
       return found.string != nil || found.integerValue != nil ? nil : "\(path): \(found)"
     }
-    switch (wanted, found) {
+    switch path.isEmpty ? (wanted.withoutNewFields, found.withoutNewFields) : (wanted, found) {
     case (.object(let left), .object(let right)):
       let names = Set((left.members + right.members).map(\.name)).sorted()
       return names.lazy.compactMap { name in

@@ -1,10 +1,25 @@
 package import Documents
-import Primitives
+package import Primitives
 
 extension Value {
   /// The object without its managedFields.
   package var withoutManagers: Value {
     changed("metadata") { $0["managedFields"] = nil }
+  }
+
+  /// The fields that Kubernetes 1.37 sets by itself, by kind. The recordings are of 1.36.
+  package static let fieldsSinceRecordings: [ByteString: [ByteString]] = [
+    "StatefulSet": ["spec", "updateStrategy", "rollingUpdate", "maxUnavailable"],
+    "HorizontalPodAutoscaler": ["metadata", "generation"],
+    "CSIDriver": ["spec", "preventPodSchedulingIfMissing"], "CSINode": ["status"],
+  ]
+
+  /// The object as the recorded server would have stored it.
+  package var withoutNewFields: Value {
+    guard let path = Self.fieldsSinceRecordings[string("kind")],
+      value(at: path) != nil
+    else { return self }
+    return with(path: path[...], nil)
   }
 
   /// The object with its managedFields sorted as strings. They are normally ordered by time, which is masked.

@@ -156,6 +156,9 @@ def subresources(client: Client) -> Iterator[Any]:
             plural, _, subresource = resource["name"].partition("/")
             if not subresource or subresource == "proxy" or "update" not in resource["verbs"]:
                 continue
+            # kube-apiserver 1.34 serves these in no stable version.
+            if plural in ("podcertificaterequests", "devicetaintrules", "storageversionmigrations"):
+                continue
             collection, sample = f"{root}/{'namespaces/kinds/' * resource['namespaced']}{plural}", SAMPLES[plural]
             path = f"{collection}/{sample['metadata']['name']}"
             if client.send("GET", path).status == 404:

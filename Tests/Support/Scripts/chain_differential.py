@@ -34,12 +34,16 @@ def patching(path: str, value: JSON) -> JSON:
 
 
 class Chain:
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, is_reference: bool) -> None:
+        self.is_reference = is_reference
         self.admin, self.user, self.node = (Server(port, token) for token in ("secret", "plain", "node"))
         self.reviews: dict[str, JSON] = {}
         self.verdicts: dict[str, JSON] = {}
 
     def decide(self, path: str, request: JSON) -> JSON:
+        # Since 1.37, no webhook is called for reviews. So the reference's calls have no effect, and any call by a member differs.
+        if self.is_reference and request["kind"]["kind"].endswith("Review"):
+            return {}
         # A member records no managers in the bodies that it neither stores nor returns.
         (request["object"] or {}).get("metadata", {}).pop("managedFields", None)
         if request["kind"]["kind"] == "TokenRequest":
@@ -146,7 +150,7 @@ class Chain:
         yield from (self.outcome(self.admin, *request) for request in by_nodes + others)
         for phase in ("mutating", "validating"):
             self.admin.call("DELETE", f"{ADMISSION}/{phase}webhookconfigurations/chain")
-        until("no webhooks", lambda: not self.outcome(self.admin, AUTHENTICATION + "/selfsubjectreviews", {})["reviews"])
+        until("no webhooks", lambda: not self.outcome(self.admin, NAMESPACES + "?dryRun=All", named("late"))["reviews"])
 
     def outcomes(self) -> list[JSON]:
         self.create(NAMESPACES, named("chain"))
@@ -155,7 +159,7 @@ class Chain:
 
 
 def main() -> int:
-    reference, member = (Chain(int(port)).outcomes() for port in sys.argv[1:3])
+    reference, member = (Chain(int(port), port == sys.argv[1]).outcomes() for port in sys.argv[1:3])
     for theirs, ours in zip(reference, member, strict=True):
         for path, left, right in differing_leaves(theirs, ours):
             print(f"{ours['request']}\n  {path}: kube-apiserver {json.dumps(left)[:300]}, member {json.dumps(right)[:300]}")

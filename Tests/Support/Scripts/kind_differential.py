@@ -39,6 +39,7 @@ DEFAULTED = {
     "IngressClass": ("/apis/networking.k8s.io/v1/namespaces/default/ingresses", {"rules": [{"host": "a"}]}, "ingressClassName"),
 }
 STEPS = 7
+EXAMPLES = "*/*.yaml"
 
 
 class Resource(NamedTuple):
@@ -118,11 +119,18 @@ def may_intercept(body: JSON) -> bool:
     return re.search(r'"apiGroups": \[[^\]]*("\*"|""|null)|/apiGroups[^}]*("\*"|""|null)', json.dumps(body)) is not None
 
 
+def remove_field(document: JSON, path: list[str]) -> None:
+    for name in path[:-1]:
+        document = document.get(name, {})
+    document.pop(path[-1], None)
+
+
 class Run:
     def __init__(self, options: argparse.Namespace, versions: JSON) -> None:
         self.options = options
         self.reference, self.member = Server(options.reference, options.token), Server(options.member, options.token)
         self.schemas = Schemas(set(versions["fields"]))
+        self.added_fields = versions["addedFields"]
         self.counts: collections.Counter[str] = collections.Counter()
         self.previous: JSON = None  # The stored object before the latest request.
         for server in (self.reference, self.member):
@@ -130,7 +138,7 @@ class Run:
                 server.call("POST", "/api/v1/namespaces", {"metadata": {"name": namespace}})
                 server.call("POST", f"/api/v1/namespaces/{namespace}/serviceaccounts", {"metadata": {"name": "default"}})
         examples = collections.defaultdict(list)
-        for file in sorted(FOLDER.glob("*/*.yaml")):
+        for file in sorted(FOLDER.glob(options.examples)):
             for example in yaml.safe_load_all(file.read_text()):
                 examples[example["apiVersion"], example["kind"]].append(example)
         resources = [self.resource(*key, found) for key, found in sorted(examples.items())]
@@ -167,7 +175,13 @@ class Run:
             return response if conditions and all(each.get("reason") != "Installing" for each in conditions) else None
 
         response = until(f"the status of {case.path}", settled)
-        return response.body if response.status == 200 else None
+        if response.status != 200:
+            return None
+        if server is self.member and (path := self.added_fields.get(case.resource.kind)):
+            remove_field(response.body, path.split("."))
+            for entry in response.body["metadata"].get("managedFields", []):
+                remove_field(entry.get("fieldsV1", {}), ["f:" + name for name in path.split(".")])
+        return response.body
 
     def send(self, server: Server, case: Case, request: Request, stored: JSON) -> Response:
         if request.method != "PUT":
@@ -238,9 +252,10 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--first", type=int, default=0, help="the number of the first case")
     parser.add_argument("--cases", type=int, default=500)
     parser.add_argument("--kinds", default=".*", help="a regular expression; it changes what the case numbers mean")
+    parser.add_argument("--examples", default=EXAMPLES, help="a pattern of files in kind_cases; it too changes the case numbers")
     parser.add_argument("--strict", action="store_true", help="also compare warnings and messages")
     parser.add_argument("--verbose", action="store_true", help="print all requests and responses")
-    parser.add_argument("--print-feature-gates", action="store_true", help="print the flag that the kube-apiserver needs, and exit")
+    parser.add_argument("--print-feature-gates", action="store_true", help="print the flags that the kube-apiserver needs, and exit")
     return parser.parse_args()
 
 
@@ -248,9 +263,10 @@ def main() -> int:
     options, versions = parse_options(), yaml.safe_load((FOLDER / "versions.yaml").read_text())
     if options.print_feature_gates:
         print("--feature-gates=" + ",".join(f"{gate}=true" for gate in versions["featureGates"]))
+        print("--runtime-config=" + ",".join(f"{version}=true" for version in versions["versions"]))
         return 0
     run = Run(options, versions)
-    known = yaml.safe_load((FOLDER / "known.yaml").read_text()) if options.kinds == ".*" else {}
+    known = yaml.safe_load((FOLDER / "known.yaml").read_text()) if (options.kinds, options.examples) == (".*", EXAMPLES) else {}
     outdated = []
     groups: dict[str, list[tuple[int, str, Difference, Request]]] = collections.defaultdict(list)
     for number in range(options.first, options.first + options.cases):

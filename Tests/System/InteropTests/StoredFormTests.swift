@@ -22,7 +22,7 @@ struct StoredFormTests {
       ], environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 240)
     let replay = TestSettings.replay(seed: seed, filter: "StoredFormTests/independentProtobuf")
     #expect(reply.code == 0, "\(reply.errors)\(replay)")
-    #expect(reply.output.split(separator: "\n").count == 54)
+    #expect(reply.output.split(separator: "\n").count == 58)
   }
 
   static let pod = """

@@ -787,3 +787,53 @@ extension VolumeAttributesClass: KubernetesObject, CustomStringConvertible {
 }
 extension VolumeError: Codable, CustomStringConvertible {}
 extension VolumeNodeResources: Codable, CustomStringConvertible {}
+extension MetaV1GroupResource: Codable, CustomStringConvertible {}
+extension JobSchedulingConfiguration: Codable, CustomStringConvertible {}
+extension ClusterTrustBundle: KubernetesObject, CustomStringConvertible {
+  public static var resource: ResourceDescription {
+    .init(apiVersion: "certificates.k8s.io/v1", kind: "ClusterTrustBundle", plural: "clustertrustbundles", isNamespaced: false)
+  }
+}
+extension ClusterTrustBundleSpec: Codable, CustomStringConvertible {}
+extension PodCertificateRequest: KubernetesObject, CustomStringConvertible {
+  public static var resource: ResourceDescription {
+    .init(apiVersion: "certificates.k8s.io/v1", kind: "PodCertificateRequest", plural: "podcertificaterequests", isNamespaced: true)
+  }
+}
+extension PodCertificateRequestSpec: Codable, CustomStringConvertible {}
+extension PodCertificateRequestStatus: Codable, CustomStringConvertible {}
+extension EvictionResponder: Codable, CustomStringConvertible {}
+extension NodeAllocatableMappedResources: Codable, CustomStringConvertible {}
+extension NodeAllocatableOverheadResources: Codable, CustomStringConvertible {}
+extension NodePodPreemptionPolicy: Codable, CustomStringConvertible {}
+extension PodVolumeHealth: Codable, CustomStringConvertible {}
+extension VolumeHealthCondition: Codable, CustomStringConvertible {}
+extension VolumeHealthStatus: Codable, CustomStringConvertible {}
+extension DeviceDerivedAttribute: Codable, CustomStringConvertible {}
+extension DeviceTaintRule: KubernetesObject, CustomStringConvertible {
+  public static var resource: ResourceDescription {
+    .init(apiVersion: "resource.k8s.io/v1", kind: "DeviceTaintRule", plural: "devicetaintrules", isNamespaced: false)
+  }
+}
+extension DeviceTaintRuleSpec: Codable, CustomStringConvertible {}
+extension DeviceTaintRuleStatus: Codable, CustomStringConvertible {}
+extension DeviceTaintSelector: Codable, CustomStringConvertible {}
+extension NodeAllocatableMapping: Codable, CustomStringConvertible {}
+extension NodeAllocatableOverhead: Codable, CustomStringConvertible {}
+extension NodeAllocatableResource: Codable, CustomStringConvertible {}
+extension CSINodeStatus: Codable, CustomStringConvertible {}
+extension StorageHealth: Codable, CustomStringConvertible {}
+extension StorageHealthCondition: Codable, CustomStringConvertible {}
+extension StorageVersionMigration: KubernetesObject, CustomStringConvertible {
+  public static var resource: ResourceDescription {
+    .init(apiVersion: "storagemigration.k8s.io/v1", kind: "StorageVersionMigration", plural: "storageversionmigrations", isNamespaced: false)
+  }
+}
+extension StorageVersionMigrationSpec: Codable, CustomStringConvertible {}
+extension StorageVersionMigrationStatus: Codable, CustomStringConvertible {}
+extension WorkloadPodGroupDisruptionMode: Codable, CustomStringConvertible {}
+extension WorkloadPodGroupResourceClaim: Codable, CustomStringConvertible {}
+extension WorkloadPodGroupSchedulingConstraints: Codable, CustomStringConvertible {}
+extension WorkloadPodGroupSchedulingPolicy: Codable, CustomStringConvertible {}
+extension TopologyConstraint: Codable, CustomStringConvertible {}
+extension WorkloadPodGroupGangSchedulingPolicy: Codable, CustomStringConvertible {}

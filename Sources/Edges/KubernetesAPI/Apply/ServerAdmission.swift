@@ -54,7 +54,7 @@ struct ServerAdmission: WriteAdmission {
     _ request: inout WriteRequest, _ records: inout WriteMachine.Records
   ) async throws(APIError) {
     try apply.store.checkIsRunning()
-    request.settings = context.options.admission
+    request.settings = context.admissionSettings
     request.policyAuthorizer = context.policyAuthorizer
     request.lookUp = { [store = context.store] key, limit throws(APIError) in
       try store.readPage(at: key, limit: limit)

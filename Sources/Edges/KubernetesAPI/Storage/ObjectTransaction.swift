@@ -64,7 +64,7 @@ final class ObjectTransaction: @unchecked Sendable {
     in context: KubernetesContext, on threads: Threads, noting times: RequestTimes? = nil
   ) {
     machine = WriteMachine(write, transactionBytes: context.member.configuration.commandBytes)
-    machine.request.settings = context.options.admission
+    machine.request.settings = context.admissionSettings
     machine.request.read = { [objects = context.objects] in objects.object(of: $0) }
     let needsLookUp = write.needsLookUp
     if needsLookUp {

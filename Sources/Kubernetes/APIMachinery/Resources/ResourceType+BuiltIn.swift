@@ -51,6 +51,8 @@ extension ResourceType {
   public static let resourceClaimTemplates = builtIn("resourceclaimtemplates")
   public static let resourceSlices = builtIn("resourceslices")
   public static let certificateSigningRequests = builtIn("certificatesigningrequests")
+  public static let clusterTrustBundles = builtIn("clustertrustbundles")
+  public static let podCertificateRequests = builtIn("podcertificaterequests")
   public static let customResourceDefinitions = builtIn("customresourcedefinitions")
   public static let roles = builtIn("roles")
   public static let clusterRoles = builtIn("clusterroles")

@@ -2,20 +2,21 @@ public import Primitives
 
 /// The built-in API versions and resources that are served (`--runtime-config`).
 public struct RuntimeConfig: Hashable, Sendable {
-  /// Whether an API without a setting is served.
+  /// Whether a stable API without a setting is served. Alpha and beta versions need one.
   public var servesOthers = true
   /// The settings by `GROUP/VERSION` and `GROUP/VERSION/RESOURCE`. The core group's name is empty.
   public var settings: [ByteString: Bool] = [:]
 
-  /// Serves everything.
+  /// Serves all stable APIs.
   public init() {}
 
-  public var servesEverything: Bool { servesOthers && settings.isEmpty }
+  public var isDefault: Bool { servesOthers && settings.isEmpty }
 
   /// Returns whether a built-in resource is served. The most specific setting decides.
   public func serves(group: ByteString, version: ByteString, resource: ByteString) -> Bool {
-    servesEverything
-      || settings["\(group)/\(version)/\(resource)"] ?? settings["\(group)/\(version)"]
-        ?? servesOthers
+    let isServedByDefault = servesOthers && version.utf8.count == "v1".utf8.count
+    if settings.isEmpty { return isServedByDefault }
+    return settings["\(group)/\(version)/\(resource)"] ?? settings["\(group)/\(version)"]
+      ?? isServedByDefault
   }
 }

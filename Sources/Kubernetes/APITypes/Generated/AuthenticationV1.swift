@@ -59,6 +59,10 @@ public struct TokenRequestSpec: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  @_alwaysEmitIntoClient public var attestations: MapView<ListView<ByteString>> {
+    get { MapView<ListView<ByteString>>(raw: raw.field(0x6174746573746174, 0x696f6e730000000c, "attestations")) }
+    set { raw.setField("attestations", unlessEmpty: newValue.raw) }
+  }
   @_alwaysEmitIntoClient public var audiences: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x61756469656e6365, 0x7300000000000009, "audiences")) }
     set { raw.setField("audiences", unlessEmpty: newValue.raw) }

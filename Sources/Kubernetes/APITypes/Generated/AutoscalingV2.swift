@@ -188,6 +188,10 @@ public struct HorizontalPodAutoscalerCondition: ObjectView {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
+  @_alwaysEmitIntoClient public var observedGeneration: Int64? {
+    get { Int64(ifPresent: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
+    set { raw.setField("observedGeneration", newValue?.raw) }
+  }
   @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", unlessEmpty: newValue.raw) }

@@ -196,6 +196,10 @@ public struct JobSpec: ObjectView {
     get { JobPodReplacementPolicy(ifPresent: raw.field(0x706f645265706c61, 0x63656d656e7450ff, "podReplacementPolicy")) }
     set { raw.setField("podReplacementPolicy", newValue?.raw) }
   }
+  @_alwaysEmitIntoClient public var scheduling: JobSchedulingConfiguration? {
+    get { JobSchedulingConfiguration(ifPresent: raw.field(0x7363686564756c69, 0x6e6700000000000a, "scheduling")) }
+    set { raw.setField("scheduling", newValue?.raw) }
+  }
   @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue?.raw) }
@@ -386,5 +390,28 @@ public struct UncountedTerminatedPods: ObjectView {
   @_alwaysEmitIntoClient public var succeeded: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7375636365656465, 0x6400000000000009, "succeeded")) }
     set { raw.setField("succeeded", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct JobSchedulingConfiguration: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.batch.v1.JobSchedulingConfiguration" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var disruptionMode: WorkloadPodGroupDisruptionMode? {
+    get { WorkloadPodGroupDisruptionMode(ifPresent: raw.field(0x6469737275707469, 0x6f6e4d6f6465000e, "disruptionMode")) }
+    set { raw.setField("disruptionMode", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var resourceClaims: ListView<WorkloadPodGroupResourceClaim> {
+    get { ListView<WorkloadPodGroupResourceClaim>(raw: raw.field(0x7265736f75726365, 0x436c61696d73000e, "resourceClaims")) }
+    set { raw.setField("resourceClaims", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var schedulingConstraints: WorkloadPodGroupSchedulingConstraints? {
+    get { WorkloadPodGroupSchedulingConstraints(ifPresent: raw.field(0x7363686564756c69, 0x6e67436f6e7374ff, "schedulingConstraints")) }
+    set { raw.setField("schedulingConstraints", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var schedulingPolicy: WorkloadPodGroupSchedulingPolicy? {
+    get { WorkloadPodGroupSchedulingPolicy(ifPresent: raw.field(0x7363686564756c69, 0x6e67506f6c6963ff, "schedulingPolicy")) }
+    set { raw.setField("schedulingPolicy", newValue?.raw) }
   }
 }

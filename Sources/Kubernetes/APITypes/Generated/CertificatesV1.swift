@@ -115,3 +115,142 @@ public struct CertificateSigningRequestStatus: ObjectView {
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
 }
+
+public struct ClusterTrustBundle: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.certificates.v1.ClusterTrustBundle" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var spec: ClusterTrustBundleSpec {
+    get { ClusterTrustBundleSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
+    set { raw.setField("spec", newValue.raw) }
+  }
+}
+
+public struct ClusterTrustBundleSpec: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.certificates.v1.ClusterTrustBundleSpec" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var signerName: ByteString {
+    get { ByteString(raw: raw.field(0x7369676e65724e61, 0x6d6500000000000a, "signerName")) }
+    set { raw.setField("signerName", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var trustBundle: ByteString {
+    get { ByteString(raw: raw.field(0x747275737442756e, 0x646c65000000000b, "trustBundle")) }
+    set { raw.setField("trustBundle", newValue.raw) }
+  }
+}
+
+public struct PodCertificateRequest: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.certificates.v1.PodCertificateRequest" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var spec: PodCertificateRequestSpec {
+    get { PodCertificateRequestSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
+    set { raw.setField("spec", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var status: PodCertificateRequestStatus {
+    get { PodCertificateRequestStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct PodCertificateRequestSpec: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.certificates.v1.PodCertificateRequestSpec" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var maxExpirationSeconds: Int64? {
+    get { Int64(ifPresent: raw.field(0x6d61784578706972, 0x6174696f6e5365ff, "maxExpirationSeconds")) }
+    set { raw.setField("maxExpirationSeconds", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var nodeName: ByteString {
+    get { ByteString(raw: raw.field(0x6e6f64654e616d65, 0x0000000000000008, "nodeName")) }
+    set { raw.setField("nodeName", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var nodeUID: ByteString {
+    get { ByteString(raw: raw.field(0x6e6f646555494400, 0x0000000000000007, "nodeUID")) }
+    set { raw.setField("nodeUID", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var podName: ByteString {
+    get { ByteString(raw: raw.field(0x706f644e616d6500, 0x0000000000000007, "podName")) }
+    set { raw.setField("podName", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var podUID: ByteString {
+    get { ByteString(raw: raw.field(0x706f645549440000, 0x0000000000000006, "podUID")) }
+    set { raw.setField("podUID", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var serviceAccountName: ByteString {
+    get { ByteString(raw: raw.field(0x7365727669636541, 0x63636f756e744eff, "serviceAccountName")) }
+    set { raw.setField("serviceAccountName", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var serviceAccountUID: ByteString {
+    get { ByteString(raw: raw.field(0x7365727669636541, 0x63636f756e7455ff, "serviceAccountUID")) }
+    set { raw.setField("serviceAccountUID", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var signerName: ByteString {
+    get { ByteString(raw: raw.field(0x7369676e65724e61, 0x6d6500000000000a, "signerName")) }
+    set { raw.setField("signerName", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var stubPKCS10Request: ByteString {
+    get { ByteString(raw: raw.field(0x73747562504b4353, 0x31305265717565ff, "stubPKCS10Request")) }
+    set { raw.setField("stubPKCS10Request", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var unverifiedUserAnnotations: MapView<ByteString> {
+    get { MapView<ByteString>(raw: raw.field(0x756e766572696669, 0x65645573657241ff, "unverifiedUserAnnotations")) }
+    set { raw.setField("unverifiedUserAnnotations", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct PodCertificateRequestStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.certificates.v1.PodCertificateRequestStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var beginRefreshAt: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x626567696e526566, 0x726573684174000e, "beginRefreshAt")) }
+    set { raw.setField("beginRefreshAt", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var certificateChain: ByteString {
+    get { ByteString(raw: raw.field(0x6365727469666963, 0x61746543686169ff, "certificateChain")) }
+    set { raw.setField("certificateChain", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
+    get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
+    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var notAfter: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6e6f744166746572, 0x0000000000000008, "notAfter")) }
+    set { raw.setField("notAfter", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var notBefore: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6e6f744265666f72, 0x6500000000000009, "notBefore")) }
+    set { raw.setField("notBefore", newValue?.raw) }
+  }
+}

@@ -405,6 +405,10 @@ public struct ClusterTrustBundleProjection: ObjectView {
     get { ByteString(ifPresent: raw.field(0x7369676e65724e61, 0x6d6500000000000a, "signerName")) }
     set { raw.setField("signerName", newValue?.raw) }
   }
+  @_alwaysEmitIntoClient public var user: Int64? {
+    get { Int64(ifPresent: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
+    set { raw.setField("user", newValue?.raw) }
+  }
 }
 
 public struct ComponentCondition: ObjectView {
@@ -572,6 +576,10 @@ public struct ConfigMapVolumeSource: ObjectView {
   @_alwaysEmitIntoClient public var defaultMode: Int64? {
     get { Int64(ifPresent: raw.field(0x64656661756c744d, 0x6f6465000000000b, "defaultMode")) }
     set { raw.setField("defaultMode", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var defaultUser: Int64? {
+    get { Int64(ifPresent: raw.field(0x64656661756c7455, 0x736572000000000b, "defaultUser")) }
+    set { raw.setField("defaultUser", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var items: ListView<KeyToPath> {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
@@ -1001,6 +1009,10 @@ public struct DownwardAPIVolumeFile: ObjectView {
     get { ResourceFieldSelector(ifPresent: raw.field(0x7265736f75726365, 0x4669656c645265ff, "resourceFieldRef")) }
     set { raw.setField("resourceFieldRef", newValue?.raw) }
   }
+  @_alwaysEmitIntoClient public var user: Int64? {
+    get { Int64(ifPresent: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
+    set { raw.setField("user", newValue?.raw) }
+  }
 }
 
 public struct DownwardAPIVolumeSource: ObjectView {
@@ -1011,6 +1023,10 @@ public struct DownwardAPIVolumeSource: ObjectView {
   @_alwaysEmitIntoClient public var defaultMode: Int64? {
     get { Int64(ifPresent: raw.field(0x64656661756c744d, 0x6f6465000000000b, "defaultMode")) }
     set { raw.setField("defaultMode", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var defaultUser: Int64? {
+    get { Int64(ifPresent: raw.field(0x64656661756c7455, 0x736572000000000b, "defaultUser")) }
+    set { raw.setField("defaultUser", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var items: ListView<DownwardAPIVolumeFile> {
     get { ListView<DownwardAPIVolumeFile>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
@@ -1026,6 +1042,10 @@ public struct EmptyDirVolumeSource: ObjectView {
   @_alwaysEmitIntoClient public var medium: ByteString {
     get { ByteString(raw: raw.field(0x6d656469756d0000, 0x0000000000000006, "medium")) }
     set { raw.setField("medium", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var mode: Int64? {
+    get { Int64(ifPresent: raw.field(0x6d6f646500000000, 0x0000000000000004, "mode")) }
+    set { raw.setField("mode", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var sizeLimit: Value? {
     get { Value(ifPresent: raw.field(0x73697a654c696d69, 0x7400000000000009, "sizeLimit")) }
@@ -1571,6 +1591,10 @@ public struct GRPCAction: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  @_alwaysEmitIntoClient public var mode: GRPCActionMode? {
+    get { GRPCActionMode(ifPresent: raw.field(0x6d6f646500000000, 0x0000000000000004, "mode")) }
+    set { raw.setField("mode", newValue?.raw) }
+  }
   @_alwaysEmitIntoClient public var port: Int64 {
     get { Int64(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue.raw) }
@@ -1662,6 +1686,10 @@ public struct HTTPGetAction: ObjectView {
   @_alwaysEmitIntoClient public var port: Value? {
     get { Value(ifPresent: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var `protocol`: HTTPGetActionProtocol? {
+    get { HTTPGetActionProtocol(ifPresent: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
+    set { raw.setField("protocol", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var scheme: HTTPGetActionScheme {
     get { HTTPGetActionScheme(raw: raw.field(0x736368656d650000, 0x0000000000000006, "scheme")) }
@@ -1869,6 +1897,10 @@ public struct KeyToPath: ObjectView {
   @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var user: Int64? {
+    get { Int64(ifPresent: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
+    set { raw.setField("user", newValue?.raw) }
   }
 }
 
@@ -2238,6 +2270,14 @@ public struct NodeAllocatableResourceClaimStatus: ObjectView {
     get { ListView<ByteString>(raw: raw.field(0x636f6e7461696e65, 0x727300000000000a, "containers")) }
     set { raw.setField("containers", unlessEmpty: newValue.raw) }
   }
+  @_alwaysEmitIntoClient public var mapping: ListView<NodeAllocatableMappedResources> {
+    get { ListView<NodeAllocatableMappedResources>(raw: raw.field(0x6d617070696e6700, 0x0000000000000007, "mapping")) }
+    set { raw.setField("mapping", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var overhead: ListView<NodeAllocatableOverheadResources> {
+    get { ListView<NodeAllocatableOverheadResources>(raw: raw.field(0x6f76657268656164, 0x0000000000000008, "overhead")) }
+    set { raw.setField("overhead", unlessEmpty: newValue.raw) }
+  }
   @_alwaysEmitIntoClient public var resourceClaimName: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x436c61696d4e61ff, "resourceClaimName")) }
     set { raw.setField("resourceClaimName", newValue.raw) }
@@ -2431,6 +2471,10 @@ public struct NodeSpec: ObjectView {
     get { ListView<ByteString>(raw: raw.field(0x706f644349445273, 0x0000000000000008, "podCIDRs")) }
     set { raw.setField("podCIDRs", unlessEmpty: newValue.raw) }
   }
+  @_alwaysEmitIntoClient public var podPreemptionPolicy: NodePodPreemptionPolicy? {
+    get { NodePodPreemptionPolicy(ifPresent: raw.field(0x706f64507265656d, 0x7074696f6e506fff, "podPreemptionPolicy")) }
+    set { raw.setField("podPreemptionPolicy", newValue?.raw) }
+  }
   @_alwaysEmitIntoClient public var providerID: ByteString {
     get { ByteString(raw: raw.field(0x70726f7669646572, 0x494400000000000a, "providerID")) }
     set { raw.setField("providerID", unlessEmpty: newValue.raw) }
@@ -2559,6 +2603,10 @@ public struct NodeSystemInfo: ObjectView {
   @_alwaysEmitIntoClient public var osImage: ByteString {
     get { ByteString(raw: raw.field(0x6f73496d61676500, 0x0000000000000007, "osImage")) }
     set { raw.setField("osImage", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var runningInUserNamespace: Bool? {
+    get { Bool(ifPresent: raw.field(0x72756e6e696e6749, 0x6e557365724e61ff, "runningInUserNamespace")) }
+    set { raw.setField("runningInUserNamespace", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var swap: NodeSwapStatus? {
     get { NodeSwapStatus(ifPresent: raw.field(0x7377617000000000, 0x0000000000000004, "swap")) }
@@ -2776,6 +2824,10 @@ public struct PersistentVolumeClaimStatus: ObjectView {
   @_alwaysEmitIntoClient public var currentVolumeAttributesClassName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x63757272656e7456, 0x6f6c756d654174ff, "currentVolumeAttributesClassName")) }
     set { raw.setField("currentVolumeAttributesClassName", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var healthStatus: VolumeHealthStatus? {
+    get { VolumeHealthStatus(ifPresent: raw.field(0x6865616c74685374, 0x617475730000000c, "healthStatus")) }
+    set { raw.setField("healthStatus", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var modifyVolumeStatus: ModifyVolumeStatus? {
     get { ModifyVolumeStatus(ifPresent: raw.field(0x6d6f64696679566f, 0x6c756d65537461ff, "modifyVolumeStatus")) }
@@ -3103,6 +3155,10 @@ public struct PodCertificateProjection: ObjectView {
     get { ByteString(raw: raw.field(0x7369676e65724e61, 0x6d6500000000000a, "signerName")) }
     set { raw.setField("signerName", unlessEmpty: newValue.raw) }
   }
+  @_alwaysEmitIntoClient public var user: Int64? {
+    get { Int64(ifPresent: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
+    set { raw.setField("user", newValue?.raw) }
+  }
   @_alwaysEmitIntoClient public var userAnnotations: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x75736572416e6e6f, 0x746174696f6e730f, "userAnnotations")) }
     set { raw.setField("userAnnotations", unlessEmpty: newValue.raw) }
@@ -3378,6 +3434,10 @@ public struct PodSpec: ObjectView {
     get { ListView<EphemeralContainer>(raw: raw.field(0x657068656d657261, 0x6c436f6e746169ff, "ephemeralContainers")) }
     set { raw.setField("ephemeralContainers", unlessEmpty: newValue.raw) }
   }
+  @_alwaysEmitIntoClient public var evictionResponders: ListView<EvictionResponder> {
+    get { ListView<EvictionResponder>(raw: raw.field(0x6576696374696f6e, 0x526573706f6e64ff, "evictionResponders")) }
+    set { raw.setField("evictionResponders", unlessEmpty: newValue.raw) }
+  }
   @_alwaysEmitIntoClient public var hostAliases: ListView<HostAlias> {
     get { ListView<HostAlias>(raw: raw.field(0x686f7374416c6961, 0x736573000000000b, "hostAliases")) }
     set { raw.setField("hostAliases", unlessEmpty: newValue.raw) }
@@ -3605,6 +3665,10 @@ public struct PodStatus: ObjectView {
     get { ByteString(ifPresent: raw.field(0x737461727454696d, 0x6500000000000009, "startTime")) }
     set { raw.setField("startTime", newValue?.raw) }
   }
+  @_alwaysEmitIntoClient public var volumeHealth: ListView<PodVolumeHealth> {
+    get { ListView<PodVolumeHealth>(raw: raw.field(0x766f6c756d654865, 0x616c74680000000c, "volumeHealth")) }
+    set { raw.setField("volumeHealth", unlessEmpty: newValue.raw) }
+  }
 }
 
 public struct PodTemplate: ObjectView {
@@ -3753,6 +3817,10 @@ public struct ProjectedVolumeSource: ObjectView {
   @_alwaysEmitIntoClient public var defaultMode: Int64? {
     get { Int64(ifPresent: raw.field(0x64656661756c744d, 0x6f6465000000000b, "defaultMode")) }
     set { raw.setField("defaultMode", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var defaultUser: Int64? {
+    get { Int64(ifPresent: raw.field(0x64656661756c7455, 0x736572000000000b, "defaultUser")) }
+    set { raw.setField("defaultUser", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var sources: ListView<VolumeProjection> {
     get { ListView<VolumeProjection>(raw: raw.field(0x736f757263657300, 0x0000000000000007, "sources")) }
@@ -4399,6 +4467,10 @@ public struct SecretVolumeSource: ObjectView {
     get { Int64(ifPresent: raw.field(0x64656661756c744d, 0x6f6465000000000b, "defaultMode")) }
     set { raw.setField("defaultMode", newValue?.raw) }
   }
+  @_alwaysEmitIntoClient public var defaultUser: Int64? {
+    get { Int64(ifPresent: raw.field(0x64656661756c7455, 0x736572000000000b, "defaultUser")) }
+    set { raw.setField("defaultUser", newValue?.raw) }
+  }
   @_alwaysEmitIntoClient public var items: ListView<KeyToPath> {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
@@ -4542,6 +4614,10 @@ public struct ServiceAccountTokenProjection: ObjectView {
   @_alwaysEmitIntoClient public var path: ByteString {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var user: Int64? {
+    get { Int64(ifPresent: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
+    set { raw.setField("user", newValue?.raw) }
   }
 }
 
@@ -5066,6 +5142,10 @@ public struct VolumeMount: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  @_alwaysEmitIntoClient public var bindMountOptions: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x62696e644d6f756e, 0x744f7074696f6eff, "bindMountOptions")) }
+    set { raw.setField("bindMountOptions", unlessEmpty: newValue.raw) }
+  }
   @_alwaysEmitIntoClient public var mountPath: ByteString {
     get { ByteString(raw: raw.field(0x6d6f756e74506174, 0x6800000000000009, "mountPath")) }
     set { raw.setField("mountPath", newValue.raw) }
@@ -5275,5 +5355,118 @@ public struct TopologySelectorTerm: ObjectView {
   @_alwaysEmitIntoClient public var matchLabelExpressions: ListView<TopologySelectorLabelRequirement> {
     get { ListView<TopologySelectorLabelRequirement>(raw: raw.field(0x6d617463684c6162, 0x656c4578707265ff, "matchLabelExpressions")) }
     set { raw.setField("matchLabelExpressions", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct EvictionResponder: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.core.v1.EvictionResponder" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var priority: Int64? {
+    get { Int64(ifPresent: raw.field(0x7072696f72697479, 0x0000000000000008, "priority")) }
+    set { raw.setField("priority", newValue?.raw) }
+  }
+}
+
+public struct NodeAllocatableMappedResources: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAllocatableMappedResources" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var quantity: Value? {
+    get { Value(ifPresent: raw.field(0x7175616e74697479, 0x0000000000000008, "quantity")) }
+    set { raw.setField("quantity", newValue?.raw) }
+  }
+}
+
+public struct NodeAllocatableOverheadResources: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAllocatableOverheadResources" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var perContainer: Value? {
+    get { Value(ifPresent: raw.field(0x706572436f6e7461, 0x696e65720000000c, "perContainer")) }
+    set { raw.setField("perContainer", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var perPod: Value? {
+    get { Value(ifPresent: raw.field(0x706572506f640000, 0x0000000000000006, "perPod")) }
+    set { raw.setField("perPod", newValue?.raw) }
+  }
+}
+
+public struct NodePodPreemptionPolicy: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.core.v1.NodePodPreemptionPolicy" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var disableResizePreemption: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x64697361626c6552, 0x6573697a655072ff, "disableResizePreemption")) }
+    set { raw.setField("disableResizePreemption", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct PodVolumeHealth: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.core.v1.PodVolumeHealth" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var healthConditions: ListView<VolumeHealthCondition> {
+    get { ListView<VolumeHealthCondition>(raw: raw.field(0x6865616c7468436f, 0x6e646974696f6eff, "healthConditions")) }
+    set { raw.setField("healthConditions", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
+    set { raw.setField("lastTransitionTime", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+}
+
+public struct VolumeHealthCondition: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeHealthCondition" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var message: ByteString {
+    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
+    set { raw.setField("message", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var reason: ByteString {
+    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
+    set { raw.setField("reason", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var status: VolumeHealthConditionStatus {
+    get { VolumeHealthConditionStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct VolumeHealthStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeHealthStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var healthConditions: ListView<VolumeHealthCondition> {
+    get { ListView<VolumeHealthCondition>(raw: raw.field(0x6865616c7468436f, 0x6e646974696f6eff, "healthConditions")) }
+    set { raw.setField("healthConditions", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
+    set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
 }

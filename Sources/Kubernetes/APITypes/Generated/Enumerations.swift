@@ -128,6 +128,22 @@ public struct ContainerStopSignal: OpenEnum {
   @_alwaysEmitIntoClient public static var sigxfsz: Self { Self("SIGXFSZ") }
 }
 
+public struct GRPCActionMode: OpenEnum {
+  public let rawValue: ByteString
+  @inlinable public init(_ rawValue: ByteString) { self.rawValue = rawValue }
+
+  @_alwaysEmitIntoClient public static var plaintext: Self { Self("Plaintext") }
+  @_alwaysEmitIntoClient public static var tls: Self { Self("TLS") }
+}
+
+public struct HTTPGetActionProtocol: OpenEnum {
+  public let rawValue: ByteString
+  @inlinable public init(_ rawValue: ByteString) { self.rawValue = rawValue }
+
+  @_alwaysEmitIntoClient public static var http1: Self { Self("HTTP1") }
+  @_alwaysEmitIntoClient public static var http2: Self { Self("HTTP2") }
+}
+
 public struct HTTPGetActionScheme: OpenEnum {
   public let rawValue: ByteString
   @inlinable public init(_ rawValue: ByteString) { self.rawValue = rawValue }
@@ -591,4 +607,31 @@ public struct StorageClassVolumeBindingMode: OpenEnum {
 
   @_alwaysEmitIntoClient public static var immediate: Self { Self("Immediate") }
   @_alwaysEmitIntoClient public static var waitForFirstConsumer: Self { Self("WaitForFirstConsumer") }
+}
+
+public struct VolumeHealthConditionStatus: OpenEnum {
+  public let rawValue: ByteString
+  @inlinable public init(_ rawValue: ByteString) { self.rawValue = rawValue }
+
+  @_alwaysEmitIntoClient public static var dataLoss: Self { Self("DataLoss") }
+  @_alwaysEmitIntoClient public static var degraded: Self { Self("Degraded") }
+  @_alwaysEmitIntoClient public static var inaccessible: Self { Self("Inaccessible") }
+}
+
+public struct StorageHealthConditionAccessMode: OpenEnum {
+  public let rawValue: ByteString
+  @inlinable public init(_ rawValue: ByteString) { self.rawValue = rawValue }
+
+  @_alwaysEmitIntoClient public static var readOnlyMany: Self { Self("ReadOnlyMany") }
+  @_alwaysEmitIntoClient public static var readWriteMany: Self { Self("ReadWriteMany") }
+  @_alwaysEmitIntoClient public static var readWriteOnce: Self { Self("ReadWriteOnce") }
+  @_alwaysEmitIntoClient public static var readWriteOncePod: Self { Self("ReadWriteOncePod") }
+}
+
+public struct StorageHealthConditionStatus: OpenEnum {
+  public let rawValue: ByteString
+  @inlinable public init(_ rawValue: ByteString) { self.rawValue = rawValue }
+
+  @_alwaysEmitIntoClient public static var storageDegraded: Self { Self("StorageDegraded") }
+  @_alwaysEmitIntoClient public static var storageUnreachable: Self { Self("StorageUnreachable") }
 }

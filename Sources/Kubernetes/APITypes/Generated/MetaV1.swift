@@ -589,3 +589,18 @@ public struct FieldSelectorRequirement: ObjectView {
     set { raw.setField("values", unlessEmpty: newValue.raw) }
   }
 }
+
+public struct MetaV1GroupResource: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.GroupResource" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var group: ByteString {
+    get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
+    set { raw.setField("group", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var resource: ByteString {
+    get { ByteString(raw: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
+    set { raw.setField("resource", newValue.raw) }
+  }
+}

@@ -189,6 +189,10 @@ public struct Device: ObjectView {
     get { MapView<NodeAllocatableResourceMapping>(raw: raw.field(0x6e6f6465416c6c6f, 0x63617461626c65ff, "nodeAllocatableResourceMappings")) }
     set { raw.setField("nodeAllocatableResourceMappings", unlessEmpty: newValue.raw) }
   }
+  @_alwaysEmitIntoClient public var nodeAllocatableResources: MapView<NodeAllocatableResource> {
+    get { MapView<NodeAllocatableResource>(raw: raw.field(0x6e6f6465416c6c6f, 0x63617461626c65ff, "nodeAllocatableResources")) }
+    set { raw.setField("nodeAllocatableResources", unlessEmpty: newValue.raw) }
+  }
   @_alwaysEmitIntoClient public var nodeName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e6f64654e616d65, 0x0000000000000008, "nodeName")) }
     set { raw.setField("nodeName", newValue?.raw) }
@@ -402,6 +406,10 @@ public struct DeviceCounterConsumption: ObjectView {
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  @_alwaysEmitIntoClient public var compatibilityGroups: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x636f6d7061746962, 0x696c6974794772ff, "compatibilityGroups")) }
+    set { raw.setField("compatibilityGroups", unlessEmpty: newValue.raw) }
+  }
   @_alwaysEmitIntoClient public var counterSet: ByteString {
     get { ByteString(raw: raw.field(0x636f756e74657253, 0x657400000000000a, "counterSet")) }
     set { raw.setField("counterSet", newValue.raw) }
@@ -472,6 +480,10 @@ public struct DeviceRequestAllocationResult: ObjectView {
     get { ByteString(ifPresent: raw.field(0x7368617265494400, 0x0000000000000007, "shareID")) }
     set { raw.setField("shareID", newValue?.raw) }
   }
+  @_alwaysEmitIntoClient public var skipNodeOperations: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x736b69704e6f6465, 0x4f706572617469ff, "skipNodeOperations")) }
+    set { raw.setField("skipNodeOperations", unlessEmpty: newValue.raw) }
+  }
   @_alwaysEmitIntoClient public var tolerations: ListView<DeviceToleration> {
     get { ListView<DeviceToleration>(raw: raw.field(0x746f6c6572617469, 0x6f6e73000000000b, "tolerations")) }
     set { raw.setField("tolerations", unlessEmpty: newValue.raw) }
@@ -505,6 +517,10 @@ public struct DeviceSubRequest: ObjectView {
   @_alwaysEmitIntoClient public var count: Int64 {
     get { Int64(raw: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
     set { raw.setField("count", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var derivedAttributes: ListView<DeviceDerivedAttribute> {
+    get { ListView<DeviceDerivedAttribute>(raw: raw.field(0x6465726976656441, 0x74747269627574ff, "derivedAttributes")) }
+    set { raw.setField("derivedAttributes", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var deviceClassName: ByteString {
     get { ByteString(raw: raw.field(0x646576696365436c, 0x6173734e616d650f, "deviceClassName")) }
@@ -594,6 +610,10 @@ public struct ExactDeviceRequest: ObjectView {
   @_alwaysEmitIntoClient public var count: Int64 {
     get { Int64(raw: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
     set { raw.setField("count", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var derivedAttributes: ListView<DeviceDerivedAttribute> {
+    get { ListView<DeviceDerivedAttribute>(raw: raw.field(0x6465726976656441, 0x74747269627574ff, "derivedAttributes")) }
+    set { raw.setField("derivedAttributes", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var deviceClassName: ByteString {
     get { ByteString(raw: raw.field(0x646576696365436c, 0x6173734e616d650f, "deviceClassName")) }
@@ -843,6 +863,10 @@ public struct ResourceSliceSpec: ObjectView {
     get { NodeSelector(ifPresent: raw.field(0x6e6f646553656c65, 0x63746f720000000c, "nodeSelector")) }
     set { raw.setField("nodeSelector", newValue?.raw) }
   }
+  @_alwaysEmitIntoClient public var partitionTypeAttribute: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x706172746974696f, 0x6e547970654174ff, "partitionTypeAttribute")) }
+    set { raw.setField("partitionTypeAttribute", newValue?.raw) }
+  }
   @_alwaysEmitIntoClient public var perDeviceNodeSelection: Bool? {
     get { Bool(ifPresent: raw.field(0x7065724465766963, 0x654e6f64655365ff, "perDeviceNodeSelection")) }
     set { raw.setField("perDeviceNodeSelection", newValue?.raw) }
@@ -854,5 +878,145 @@ public struct ResourceSliceSpec: ObjectView {
   @_alwaysEmitIntoClient public var sharedCounters: ListView<CounterSet> {
     get { ListView<CounterSet>(raw: raw.field(0x736861726564436f, 0x756e74657273000e, "sharedCounters")) }
     set { raw.setField("sharedCounters", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var skipNodeOperations: ListView<ByteString> {
+    get { ListView<ByteString>(raw: raw.field(0x736b69704e6f6465, 0x4f706572617469ff, "skipNodeOperations")) }
+    set { raw.setField("skipNodeOperations", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct DeviceDerivedAttribute: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceDerivedAttribute" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var expression: ByteString {
+    get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
+    set { raw.setField("expression", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+}
+
+public struct DeviceTaintRule: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintRule" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var spec: DeviceTaintRuleSpec {
+    get { DeviceTaintRuleSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
+    set { raw.setField("spec", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var status: DeviceTaintRuleStatus {
+    get { DeviceTaintRuleStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct DeviceTaintRuleSpec: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintRuleSpec" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var deviceSelector: DeviceTaintSelector? {
+    get { DeviceTaintSelector(ifPresent: raw.field(0x6465766963655365, 0x6c6563746f72000e, "deviceSelector")) }
+    set { raw.setField("deviceSelector", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var taint: DeviceTaint {
+    get { DeviceTaint(raw: raw.field(0x7461696e74000000, 0x0000000000000005, "taint")) }
+    set { raw.setField("taint", newValue.raw) }
+  }
+}
+
+public struct DeviceTaintRuleStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintRuleStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
+    get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
+    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct DeviceTaintSelector: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintSelector" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var device: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6465766963650000, 0x0000000000000006, "device")) }
+    set { raw.setField("device", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var driver: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
+    set { raw.setField("driver", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var pool: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x706f6f6c00000000, 0x0000000000000004, "pool")) }
+    set { raw.setField("pool", newValue?.raw) }
+  }
+}
+
+public struct NodeAllocatableMapping: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.resource.v1.NodeAllocatableMapping" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var capacityKey: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6361706163697479, 0x4b6579000000000b, "capacityKey")) }
+    set { raw.setField("capacityKey", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var capacityMultiplier: Value? {
+    get { Value(ifPresent: raw.field(0x6361706163697479, 0x4d756c7469706cff, "capacityMultiplier")) }
+    set { raw.setField("capacityMultiplier", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var deviceMultiplier: Value? {
+    get { Value(ifPresent: raw.field(0x6465766963654d75, 0x6c7469706c6965ff, "deviceMultiplier")) }
+    set { raw.setField("deviceMultiplier", newValue?.raw) }
+  }
+}
+
+public struct NodeAllocatableOverhead: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.resource.v1.NodeAllocatableOverhead" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var perContainer: Value? {
+    get { Value(ifPresent: raw.field(0x706572436f6e7461, 0x696e65720000000c, "perContainer")) }
+    set { raw.setField("perContainer", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var perPod: Value? {
+    get { Value(ifPresent: raw.field(0x706572506f640000, 0x0000000000000006, "perPod")) }
+    set { raw.setField("perPod", newValue?.raw) }
+  }
+}
+
+public struct NodeAllocatableResource: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.resource.v1.NodeAllocatableResource" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var mapping: NodeAllocatableMapping? {
+    get { NodeAllocatableMapping(ifPresent: raw.field(0x6d617070696e6700, 0x0000000000000007, "mapping")) }
+    set { raw.setField("mapping", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var overhead: NodeAllocatableOverhead? {
+    get { NodeAllocatableOverhead(ifPresent: raw.field(0x6f76657268656164, 0x0000000000000008, "overhead")) }
+    set { raw.setField("overhead", newValue?.raw) }
   }
 }

@@ -99,6 +99,10 @@ public struct CSINode: ObjectView {
     get { CSINodeSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  @_alwaysEmitIntoClient public var status: CSINodeStatus {
+    get { CSINodeStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
 }
 
 public struct CSINodeDriver: ObjectView {
@@ -370,5 +374,62 @@ public struct VolumeNodeResources: ObjectView {
   @_alwaysEmitIntoClient public var count: Int64? {
     get { Int64(ifPresent: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
     set { raw.setField("count", newValue?.raw) }
+  }
+}
+
+public struct CSINodeStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINodeStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var storageHealth: ListView<StorageHealth> {
+    get { ListView<StorageHealth>(raw: raw.field(0x73746f7261676548, 0x65616c746800000d, "storageHealth")) }
+    set { raw.setField("storageHealth", unlessEmpty: newValue.raw) }
+  }
+}
+
+public struct StorageHealth: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageHealth" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var healthConditions: ListView<StorageHealthCondition> {
+    get { ListView<StorageHealthCondition>(raw: raw.field(0x6865616c7468436f, 0x6e646974696f6eff, "healthConditions")) }
+    set { raw.setField("healthConditions", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+}
+
+public struct StorageHealthCondition: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageHealthCondition" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var accessMode: StorageHealthConditionAccessMode? {
+    get { StorageHealthConditionAccessMode(ifPresent: raw.field(0x6163636573734d6f, 0x646500000000000a, "accessMode")) }
+    set { raw.setField("accessMode", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
+    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
+    set { raw.setField("lastTransitionTime", newValue?.raw) }
+  }
+  @_alwaysEmitIntoClient public var message: ByteString {
+    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
+    set { raw.setField("message", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var reason: ByteString {
+    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
+    set { raw.setField("reason", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var status: StorageHealthConditionStatus {
+    get { StorageHealthConditionStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var volumeMode: VolumeMode? {
+    get { VolumeMode(ifPresent: raw.field(0x766f6c756d654d6f, 0x646500000000000a, "volumeMode")) }
+    set { raw.setField("volumeMode", newValue?.raw) }
   }
 }

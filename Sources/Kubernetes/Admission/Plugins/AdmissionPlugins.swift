@@ -33,6 +33,8 @@ extension AdmissionChain {
     RuntimeClassPlugin(),
     CertificateSignerPlugin.approval,
     CertificateSignerPlugin.signing,
+    ClusterTrustBundleAttestPlugin(),
+    PodCertificateSigningPlugin(),
     CertificateSubjectRestrictionPlugin(),
     DefaultIngressClassPlugin(),
     DeviceAccessPlugin(),

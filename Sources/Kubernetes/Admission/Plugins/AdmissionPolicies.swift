@@ -66,8 +66,9 @@ public struct AdmissionPolicies: Sendable {
   }
 
   private func stored(for target: WriteTarget) -> StoredAdmission? {
-    // Policies and their bindings are exempt, so that a broken one can be removed.
-    guard let stored, !stored.isEmpty,
+    // Policies and their bindings are exempt, so that a broken one can be removed. So are reviews,
+    // so that no policy or webhook can break authentication or authorization.
+    guard let stored, !stored.isEmpty, !target.type.isVirtual,
       !StoredAdmission.types.prefix(4).contains(where: target.type.isA)
     else { return nil }
     return stored
@@ -75,7 +76,7 @@ public struct AdmissionPolicies: Sendable {
 
   /// Returns the key of a skipped object that might have denied a request, whose rules are unknown.
   private func skippedKey(for target: WriteTarget) -> Bytes? {
-    if let key = stored?.skippedPolicy, !target.type.isVirtual { return key }
+    if let key = stored?.skippedPolicy { return key }
     if let key = stored?.skippedWebhooks, !Self.isConfiguration(target.type) { return key }
     return nil
   }

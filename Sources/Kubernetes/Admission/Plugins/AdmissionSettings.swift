@@ -1,3 +1,4 @@
+public import Kinds
 public import Primitives
 
 /// The built-in admission plugins that flags can disable, under kube-apiserver's names.
@@ -5,6 +6,7 @@ public enum AdmissionPluginName: ByteString, CaseIterable, Sendable {
   case certificateApproval = "CertificateApproval"
   case certificateSigning = "CertificateSigning"
   case certificateSubjectRestriction = "CertificateSubjectRestriction"
+  case clusterTrustBundleAttest = "ClusterTrustBundleAttest"
   case defaultIngressClass = "DefaultIngressClass"
   case defaultStorageClass = "DefaultStorageClass"
   case defaultTolerationSeconds = "DefaultTolerationSeconds"
@@ -35,6 +37,8 @@ public struct AdmissionSettings: Hashable, Sendable {
   /// Whether OwnerReferencesPermissionEnforcement runs, the only plugin that is off by default.
   package var enforcesOwnerPermissions = false
   public var allowsPrivileged = true
+  /// The release whose feature gates apply.
+  public var release = KubernetesRelease.newest
   /// Whether a controller creates the `default` ServiceAccount of each namespace, so that pods need not wait for it.
   public var assumesDefaultAccount = false
 

@@ -25,13 +25,18 @@ enum CertificateSignerPlugin: AdmissionPlugin {
 
     let verb = self == .approval ? "approve" : "sign"
     let signer = old.spec.text(\.signerName)
-    let domain = signer.prefix { $0 != "/" }
-    let isAllowed = [signer, "\(domain)/*"].contains {
-      chain.isAuthorized(
-        AuthorizationAttributes(verb, "signers", apiGroup: "certificates.k8s.io", name: $0))
-    }
-    if isAllowed { return [] }
+    if chain.isAuthorized(to: verb, for: signer) { return [] }
     throw chain.forbidden(
       "user not permitted to \(verb) requests with signerName \(GoText.quoted(signer))")
+  }
+}
+
+extension AdmissionChain {
+  /// Whether the user has a permission on a signer, or on all signers of its domain.
+  func isAuthorized(to verb: ByteString, for signer: ByteString) -> Bool {
+    [signer, "\(signer.prefix { $0 != "/" })/*"].contains {
+      isAuthorized(
+        AuthorizationAttributes(verb, "signers", apiGroup: "certificates.k8s.io", name: $0))
+    }
   }
 }

@@ -12,7 +12,7 @@ internal import Requests
 /// Source: "NodeRestriction" in https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers. The
 /// error messages match kube-apiserver's.
 struct NodeRestriction: Sendable {
-  private let node: ByteString
+  let node: ByteString
   private let target: WriteTarget
   private let subresource: ByteString
 
@@ -24,7 +24,7 @@ struct NodeRestriction: Sendable {
     subresource = chain.subresource ?? ""
   }
 
-  private var title: ByteString { "node \(GoText.quoted(node))" }
+  var title: ByteString { "node \(GoText.quoted(node))" }
 
   private func forbidden(_ message: ByteString) -> APIError { target.denial(message) }
 
@@ -44,6 +44,8 @@ struct NodeRestriction: Sendable {
       throw forbidden("\(title) is not allowed to set the following labels: \(labels)")
     case .resourceSlices: try checkSlice(object, "create")
     case .certificateSigningRequests: try checkRequest(SigningRequest(object))
+    case .podCertificateRequests:
+      try checkPodCertificateRequest(PodCertificateRequest(object).spec, chain)
     default: return
     }
   }
@@ -103,6 +105,8 @@ struct NodeRestriction: Sendable {
       if target.name != node {
         throw forbidden(NodeRules.errorMessage(aboutNameOf: "node lease"))
       }
+    case .podCertificateRequests:
+      if operation != .create { throw forbidden("\(title) can only create PodCertificateRequests") }
     case .csiNodes:
       if target.name != node {
         throw forbidden(NodeRules.errorMessage(aboutNameOf: "CSINode"))

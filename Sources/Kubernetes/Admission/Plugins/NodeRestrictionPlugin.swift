@@ -11,8 +11,12 @@ struct NodeRestrictionPlugin: AdmissionPlugin {
   var updates: [ByteString] { ["*"] }
 
   func requiredKeys(for object: Value, _ target: WriteTarget, mayChange: Bool) -> [Bytes] {
-    guard target.type.isA(.pods), let node = target.options.requester.node else { return [] }
+    let isRequest = target.type.isA(.podCertificateRequests)
+    guard isRequest || target.type.isA(.pods), let node = target.options.requester.node else {
+      return []
+    }
     return [ResourceType.nodes.key(namespace: nil, name: node)]
+      + (isRequest ? NodeRestriction.keys(namedBy: object, in: target.namespace) : [])
   }
 
   func mutate(_ object: inout Value, _ chain: AdmissionChain) throws(APIError) {

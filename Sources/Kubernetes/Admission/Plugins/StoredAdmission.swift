@@ -172,8 +172,7 @@ extension StoredAdmission.Entry {
   func mayMatch(
     _ target: WriteTarget, _ subresource: ByteString, _ operations: [AdmissionAttributes.Operation]
   ) -> Bool {
-    // Reviews are exempt, so that no policy can break authentication or authorization.
-    !target.type.isVirtual && policy.base.matcher.mayMatch(target, subresource, operations)
+    policy.base.matcher.mayMatch(target, subresource, operations)
   }
 
   func mayMatch(_ request: AdmissionAttributes) -> Bool {

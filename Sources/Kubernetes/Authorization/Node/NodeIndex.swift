@@ -9,7 +9,7 @@ internal import Serialization
 /// It holds only keys, a few hundred bytes per pod. A decision takes two or three lookups. For a Secret that no pod
 /// references directly, it takes one per object that the node's pods reference, regardless of the cluster's size.
 public struct NodeIndex: ObjectIndex, NodeGraph {
-  /// A Pod, VolumeAttachment or ResourceSlice with a `spec.nodeName`.
+  /// A Pod, or an object of `simpleTypes`, with a `spec.nodeName`.
   private struct BoundObject: Sendable {
     var node: ByteString
     /// The keys of the objects that it references. They share their memory with the keys of `NodeIndex.references`.
@@ -33,7 +33,9 @@ public struct NodeIndex: ObjectIndex, NodeGraph {
 
   public static let pods = ResourceType.builtIn("pods")
   private static let persistentVolumes = ResourceType.builtIn("persistentvolumes")
-  private static let simpleTypes = ["volumeattachments", "resourceslices"].map(ResourceType.builtIn)
+  private static let simpleTypes = [
+    "volumeattachments", "resourceslices", "podcertificaterequests",
+  ].map(ResourceType.builtIn)
 
   public static let types = [pods, persistentVolumes] + simpleTypes
   private static let podPrefix = pods.prefix()

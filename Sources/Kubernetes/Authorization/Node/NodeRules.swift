@@ -102,6 +102,19 @@ public struct NodeRules: Sendable {
           "only the following verbs are allowed for a ResourceSlice: get, watch, list, create, "
             + "update, patch, delete, deletecollection")
       }
+    case ("certificates.k8s.io", "podcertificaterequests"):
+      if hasSubresource {
+        return .denied("nodes may not access the status subresource of PodCertificateRequests")
+      }
+      switch request.verb {
+      case "create": return .allowed
+      case "get": return related()
+      case "list", "watch":
+        return selectsNode
+          ? .allowed
+          : .denied("can only list/watch podcertificaterequests with nodeName field selector")
+      default: return .denied("nodes may not \(request.verb) podcertificaterequests")
+      }
     default: return Self.defaultRules.contains { $0.allows(request) } ? .allowed : .denied("")
     }
   }

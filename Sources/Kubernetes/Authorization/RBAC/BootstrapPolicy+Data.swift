@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// What a kube-apiserver 1.36.2 makes at its first start. Written by scripts/generate-default-roles.
+/// What a kube-apiserver 1.37.0 makes at its first start. Written by scripts/generate-default-roles.
 extension BootstrapPolicy {
   /// Each role, with its namespace in front if it has one; the label behind `>` has it taken up by others, and that behind
   /// `<` takes up others. Then its rules: verbs, groups, resources and names, or verbs and paths.
@@ -60,6 +60,8 @@ extension BootstrapPolicy {
      approve certificates.k8s.io signers kubernetes.io/kubelet-serving
     system:certificates.k8s.io:legacy-unknown-approver
      approve certificates.k8s.io signers kubernetes.io/legacy-unknown
+    system:cluster-trust-bundle-discovery
+     get,list,watch certificates.k8s.io clustertrustbundles
     system:controller:attachdetach-controller
      list,watch core persistentvolumeclaims,persistentvolumes
      get,list,watch core nodes
@@ -108,6 +110,8 @@ extension BootstrapPolicy {
      get,list,watch resource.k8s.io resourceslices
      get,list,watch resource.k8s.io deviceclasses
      create,patch,update core,events.k8s.io events
+     patch,update resource.k8s.io devicetaintrules/status
+     get,list,watch resource.k8s.io devicetaintrules
     system:controller:disruption-controller
      get,list,watch apps,extensions deployments
      get,list,watch apps,extensions replicasets
@@ -164,6 +168,10 @@ extension BootstrapPolicy {
      update batch jobs/finalizers
      create,delete,list,patch,watch core pods
      create,patch,update core,events.k8s.io events
+    system:controller:kube-apiserver-serving-clustertrustbundle-publisher
+     attest certificates.k8s.io signers kubernetes.io/kube-apiserver-serving
+     create,delete,list,update,watch certificates.k8s.io clustertrustbundles
+     create,patch,update core,events.k8s.io events
     system:controller:legacy-service-account-token-cleaner
      get core configmaps kube-apiserver-legacy-service-account-token-tracking
      delete,patch core secrets
@@ -177,6 +185,7 @@ extension BootstrapPolicy {
      patch,update core pods/status
      delete,get,list,watch core pods
      create,patch,update core,events.k8s.io events
+     get,list,watch coordination.k8s.io leases
     system:controller:persistent-volume-binder
      create,delete,get,list,update,watch core persistentvolumes
      update core persistentvolumes/status
@@ -191,6 +200,8 @@ extension BootstrapPolicy {
      delete,list,watch core pods
      get,list,watch core nodes
      patch core pods/status
+    system:controller:podcertificaterequestcleaner
+     delete,get,list,watch certificates.k8s.io podcertificaterequests
     system:controller:pv-protection-controller
      get,list,update,watch core persistentvolumes
      create,patch,update core,events.k8s.io events
@@ -264,6 +275,11 @@ extension BootstrapPolicy {
      delete,update core persistentvolumeclaims
      update core pods/finalizers
      create,patch,update core,events.k8s.io events
+    system:controller:storage-version-migrator-controller
+     list,patch * *
+     get apiextensions.k8s.io customresourcedefinitions
+     patch apiextensions.k8s.io customresourcedefinitions/status
+     update storagemigration.k8s.io storageversionmigrations/status
     system:controller:ttl-after-finished-controller
      delete,get,list,watch batch jobs
      create,patch,update core,events.k8s.io events
@@ -328,6 +344,7 @@ extension BootstrapPolicy {
      get,list,watch resource.k8s.io resourceslices
      create,delete resource.k8s.io resourceclaims
      patch,update resource.k8s.io resourceclaims/binding
+     get,list,watch resource.k8s.io devicetaintrules
     system:kubelet-api-admin
      get,list,watch core nodes
      proxy core nodes
@@ -362,6 +379,8 @@ extension BootstrapPolicy {
      get resource.k8s.io resourceclaims
      deletecollection resource.k8s.io resourceslices
      get core serviceaccounts
+     get,list,watch certificates.k8s.io clustertrustbundles
+     create,get,list,watch certificates.k8s.io podcertificaterequests
     system:node-bootstrapper
      create,get,list,watch certificates.k8s.io certificatesigningrequests
     system:node-problem-detector
@@ -414,6 +433,7 @@ extension BootstrapPolicy {
   static let bindingText = """
     cluster-admin ClusterRole cluster-admin Group:system:masters
     system:basic-user ClusterRole system:basic-user Group:system:authenticated
+    system:cluster-trust-bundle-discovery ClusterRole system:cluster-trust-bundle-discovery Group:system:serviceaccounts
     system:controller:attachdetach-controller ClusterRole system:controller:attachdetach-controller ServiceAccount:kube-system/attachdetach-controller
     system:controller:certificate-controller ClusterRole system:controller:certificate-controller ServiceAccount:kube-system/certificate-controller
     system:controller:clusterrole-aggregation-controller ClusterRole system:controller:clusterrole-aggregation-controller ServiceAccount:kube-system/clusterrole-aggregation-controller
@@ -430,11 +450,13 @@ extension BootstrapPolicy {
     system:controller:generic-garbage-collector ClusterRole system:controller:generic-garbage-collector ServiceAccount:kube-system/generic-garbage-collector
     system:controller:horizontal-pod-autoscaler ClusterRole system:controller:horizontal-pod-autoscaler ServiceAccount:kube-system/horizontal-pod-autoscaler
     system:controller:job-controller ClusterRole system:controller:job-controller ServiceAccount:kube-system/job-controller
+    system:controller:kube-apiserver-serving-clustertrustbundle-publisher ClusterRole system:controller:kube-apiserver-serving-clustertrustbundle-publisher ServiceAccount:kube-system/kube-apiserver-serving-clustertrustbundle-publisher
     system:controller:legacy-service-account-token-cleaner ClusterRole system:controller:legacy-service-account-token-cleaner ServiceAccount:kube-system/legacy-service-account-token-cleaner
     system:controller:namespace-controller ClusterRole system:controller:namespace-controller ServiceAccount:kube-system/namespace-controller
     system:controller:node-controller ClusterRole system:controller:node-controller ServiceAccount:kube-system/node-controller
     system:controller:persistent-volume-binder ClusterRole system:controller:persistent-volume-binder ServiceAccount:kube-system/persistent-volume-binder
     system:controller:pod-garbage-collector ClusterRole system:controller:pod-garbage-collector ServiceAccount:kube-system/pod-garbage-collector
+    system:controller:podcertificaterequestcleaner ClusterRole system:controller:podcertificaterequestcleaner ServiceAccount:kube-system/podcertificaterequestcleaner
     system:controller:pv-protection-controller ClusterRole system:controller:pv-protection-controller ServiceAccount:kube-system/pv-protection-controller
     system:controller:pvc-protection-controller ClusterRole system:controller:pvc-protection-controller ServiceAccount:kube-system/pvc-protection-controller
     system:controller:replicaset-controller ClusterRole system:controller:replicaset-controller ServiceAccount:kube-system/replicaset-controller
@@ -449,6 +471,7 @@ extension BootstrapPolicy {
     system:controller:service-cidrs-controller ClusterRole system:controller:service-cidrs-controller ServiceAccount:kube-system/service-cidrs-controller
     system:controller:service-controller ClusterRole system:controller:service-controller ServiceAccount:kube-system/service-controller
     system:controller:statefulset-controller ClusterRole system:controller:statefulset-controller ServiceAccount:kube-system/statefulset-controller
+    system:controller:storage-version-migrator-controller ClusterRole system:controller:storage-version-migrator-controller ServiceAccount:kube-system/storage-version-migrator-controller
     system:controller:ttl-after-finished-controller ClusterRole system:controller:ttl-after-finished-controller ServiceAccount:kube-system/ttl-after-finished-controller
     system:controller:ttl-controller ClusterRole system:controller:ttl-controller ServiceAccount:kube-system/ttl-controller
     system:controller:validatingadmissionpolicy-status-controller ClusterRole system:controller:validatingadmissionpolicy-status-controller ServiceAccount:kube-system/validatingadmissionpolicy-status-controller

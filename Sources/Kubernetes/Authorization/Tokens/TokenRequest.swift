@@ -41,6 +41,8 @@ public struct TokenRequest: Sendable {
   package func defaulted(_ request: Value) -> Value {
     var object = Object(request)
     object.spec.expirationSeconds = seconds(in: request)
+    // Their feature gate is off, so the token attests nothing.
+    object.spec.attestations = [:]
     object[\.status] = nil
     return FieldOwnership.recorded(
       object.raw.withMetadata { _ in },

@@ -80,29 +80,11 @@ extension RuleChecker {
   }
 
   private mutating func checkRequestedSigner(_ name: ByteString) {
-    let (field, parts) = (\CertificateSigningRequestSpec.signerName, name.parts(separatedBy: "/"))
-    if name.isEmpty { return }
+    let field = \CertificateSigningRequestSpec.signerName
     if name == "kubernetes.io/legacy-unknown" {
-      return invalid(field, name, ["the legacy signerName is not allowed via this API version"])
-    }
-    guard parts.count == 2 else {
-      return invalid(
-        field, name,
-        ["must be a fully qualified domain and path of the form 'example.com/signer-name'"])
-    }
-    for (text, bytesMax) in [(parts[0], 253), (name, 571)] where text.utf8.count > bytesMax {
-      tooLong(field, bytesMax: bytesMax)
-    }
-    for (part, rule) in zip(parts, [NameRules.Rule.label, .subdomain]) {
-      let messages = part.parts(separatedBy: ".").lazy.map { label in
-        NameRules.errorMessages(name: label, rule: rule).map {
-          "validating label \(GoText.quoted(label)): \($0)"
-        }
-      }
-      invalid(field, part, messages.first { !$0.isEmpty } ?? [])
-    }
-    if !parts[0].contains(".") {
-      invalid(field, parts[0], ["should be a domain with at least two segments separated by dots"])
+      invalid(field, name, ["the legacy signerName is not allowed via this API version"])
+    } else if !name.isEmpty {
+      checkSignerName(name, at: field)
     }
   }
 }

@@ -15,16 +15,6 @@ struct LeaseStrategy: TableStrategy {
     "Holder": { lease, _ in lease.spec.holderIdentity ?? "" }
   ]
 
-  func prepareForCreate(_ lease: inout Lease, now: ByteString) {
-    prepareForUpdate(&lease, from: Lease(), now: now)
-  }
-
-  /// Drops the fields behind the gate CoordinatedLeaderElection.
-  func prepareForUpdate(_ lease: inout Lease, from old: Lease, now: ByteString) {
-    lease.drop(disabled: \.spec.strategy, unlessIn: old)
-    lease.drop(disabled: \.spec.preferredHolder, unlessIn: old)
-  }
-
   static let typeRules: [TypeRule] = [
     .check(LeaseSpec.self) { checker, spec in
       if let seconds = spec.leaseDurationSeconds, seconds <= 0 {

@@ -8,6 +8,11 @@ internal import Primitives
 extension RuleChecker {
   static let deviceTaintEffects = ["NoExecute", "NoSchedule", "None"]
 
+  mutating func checkDeviceTaint(_ taint: DeviceTaint) {
+    checkMembers(of: taint, [\.key: .qualifiedName, \.value: .labelValue])
+    requireChoice(\.effect, of: taint, Self.deviceTaintEffects)
+  }
+
   mutating func checkPoolName<View: ObjectView>(_ field: PartialKeyPath<View>, of owner: View) {
     let name = owner.string(field)
     if name.isEmpty { return required(field) }

@@ -31,7 +31,8 @@ struct ResourceSliceStrategy: SelectorStrategy {
   }
 
   func selectableFields(in apiVersion: ByteString) -> [ByteString: SelectableField]? {
-    apiVersion == "resource.k8s.io/v1" ? selectable(\.spec.driver, \.spec.nodeName) : nil
+    apiVersion == "resource.k8s.io/v1"
+      ? selectable(\.spec.driver, \.spec.nodeName, \.spec.pool.name) : nil
   }
 
   func unsupportedSelectorMessage(_ name: ByteString) -> ByteString {
@@ -40,13 +41,6 @@ struct ResourceSliceStrategy: SelectorStrategy {
 
   static let typeRules: [TypeRule] = [
     .defaults(Counter.self, also: DeviceCapacity.self, values: [\.value: "0"]),
-    .computedDefaults(Device.self) { device, _ in device[\.nodeAllocatableResourceMappings] = nil
-    },
-    .computedDefaults(DeviceAttribute.self) { attribute, _ in
-      for list: DeviceAttribute.Field in [\.bools, \.ints, \.strings, \.versions] {
-        attribute[list] = nil
-      }
-    },
     .check(ResourceSliceSpec.self) { $0.checkResourceSlice($1) },
   ]
 }

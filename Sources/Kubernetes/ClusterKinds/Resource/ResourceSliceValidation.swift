@@ -83,10 +83,7 @@ extension RuleChecker {
         checker.checkRequestPolicy(policy, capacity: Amount(capacity.value))
       }
     }
-    eachLimited(\.taints, of: device, max: 16) { checker, taint in
-      checker.checkMembers(of: taint, [\.key: .qualifiedName, \.value: .labelValue])
-      checker.requireChoice(\.effect, of: taint, Self.deviceTaintEffects)
-    }
+    eachLimited(\.taints, of: device, max: 16) { $0.checkDeviceTaint($1) }
     checkCounterSets(\.consumesCounters, of: device, max: 2, key: \.counterSet)
     let condition = "`perDeviceNodeSelection` is set to true in the ResourceSlice spec"
     let access = device.as(ResourceSliceSpec.self)

@@ -11,14 +11,8 @@ struct CSIDriverStrategy: ResourceStrategy {
     $0.returnsDeletedObject = true
   }
 
-  /// Drops the field behind the gate VolumeLimitScaling.
-  func prepareForCreate(_ driver: inout CSIDriver, now: ByteString) {
-    driver.drop(disabled: \.spec.preventPodSchedulingIfMissing, unlessIn: nil)
-  }
-
   /// A new CSIDriver has no generation, but updates are counted.
   func prepareForUpdate(_ driver: inout CSIDriver, from old: CSIDriver, now: ByteString) {
-    driver.drop(disabled: \.spec.preventPodSchedulingIfMissing, unlessIn: old)
     if driver.spec != old.spec { incrementGeneration(of: &driver, from: old) }
   }
 
@@ -46,6 +40,7 @@ struct CSIDriverStrategy: ResourceStrategy {
         \.attachRequired: true, \.podInfoOnMount: false, \.storageCapacity: false,
         \.fsGroupPolicy: "ReadWriteOnceWithFSType", \.requiresRepublish: false,
         \.volumeLifecycleModes: .array(["Persistent"]), \.seLinuxMount: false,
+        \.preventPodSchedulingIfMissing: false,
       ]),
     .fields(StorageV1TokenRequest.self, rules: [\.audience: .custom]),
     .fields(

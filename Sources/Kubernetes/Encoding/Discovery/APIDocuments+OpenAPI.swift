@@ -79,21 +79,23 @@ extension APIDocuments {
   }
 
   /// The paths that have an OpenAPI v3 document without any CRD.
-  /// `allBuiltInPaths` without the groups and versions that `--runtime-config` disables.
   private var builtInPaths: [ByteString] {
-    if table.runtimeConfig.servesEverything { return Self.allBuiltInPaths }
+    if table.runtimeConfig.isDefault { return Self.defaultPaths }
     var builtIn = ResourceTable.kubernetes
     builtIn.runtimeConfig = table.runtimeConfig
-    return Self.allBuiltInPaths.filter {
+    return Self.paths(in: builtIn).filter {
       if case .document? = try? RequestPath("/" + $0, in: builtIn) { true } else { false }
     }
   }
 
-  private static let allBuiltInPaths =
+  private static let defaultPaths = paths(in: .kubernetes)
+
+  private static func paths(in table: ResourceTable) -> [ByteString] {
     ["api", "api/v1", "apis", "version"]
-    + ResourceTable.kubernetes.servedGroups.flatMap { group in
-      ["apis/\(group.name)"] + group.versions.map { "apis/\(group.name)/\($0)" }
-    }
+      + table.servedGroups.flatMap { group in
+        ["apis/\(group.name)"] + group.versions.map { "apis/\(group.name)/\($0)" }
+      }
+  }
 
   /// The URLs of the v3 documents, each with a hash that changes whenever the document does.
   private var index: Value {

@@ -3,6 +3,7 @@ internal import Authorization
 package import Documents
 package import ObjectClient
 internal import ObjectPrinting
+package import Kinds
 package import Primitives
 
 package struct ImportOptions: Sendable {
@@ -21,6 +22,8 @@ package struct ImportOptions: Sendable {
   package var prunesContents = false
   /// Whether custom resources without a CRD are skipped.
   package var ignoresMissingSchemas = false
+  /// For validation, the release whose kinds and fields exist.
+  package var release = KubernetesRelease.newest
   /// For validation, the kinds to leave out: `KIND` or `APIVERSION/KIND`.
   package var skippedKinds: [ByteString] = []
   /// For validation, whether an error is about a variable that is substituted before the apply.

@@ -64,6 +64,8 @@ final class ObjectImport: Sendable {
   private var writeOptions: WriteOptions {
     var result = WriteOptions()
     (result.isPreview, result.requester) = (options.isDryRun, admission.user)
+    // Manifests are decoded earlier, so this concerns only the fields that an older release lacks.
+    result.fieldValidation = options.validation
     return result
   }
 

@@ -106,6 +106,7 @@ package struct ManifestValidation {
   ) async throws(StoreFailure) -> Findings {
     var admission = DirectAdmission()
     (admission.policies, admission.parameters) = (policies, parameters)
+    admission.release = options.release
     var planner = ManifestImport(
       into: store, options: options, admission: admission, now: now, random: random)
     var findings = Findings()

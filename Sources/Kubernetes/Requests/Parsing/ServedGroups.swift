@@ -29,6 +29,7 @@ extension ResourceTable {
     "admissionregistration.k8s.io": 16_700, "apiextensions.k8s.io": 16_700,
     "scheduling.k8s.io": 16_600, "coordination.k8s.io": 16_500, "node.k8s.io": 16_300,
     "discovery.k8s.io": 16_200, "resource.k8s.io": 16_200, "flowcontrol.apiserver.k8s.io": 16_100,
+    "storagemigration.k8s.io": 15_800,
   ]
 
   private static let groupOrder = [
@@ -37,5 +38,6 @@ extension ResourceTable {
     "policy", "rbac.authorization.k8s.io", "storage.k8s.io", "admissionregistration.k8s.io",
     "apiextensions.k8s.io", "scheduling.k8s.io", "coordination.k8s.io", "node.k8s.io",
     "discovery.k8s.io", "resource.k8s.io", "flowcontrol.apiserver.k8s.io",
+    "storagemigration.k8s.io",
   ]
 }

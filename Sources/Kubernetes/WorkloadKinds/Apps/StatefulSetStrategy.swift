@@ -12,15 +12,6 @@ struct StatefulSetStrategy: RolloutStrategy {
     $0.podTemplatePath = (\StatefulSet.spec.template).fieldNames
   }
 
-  /// Drops `maxUnavailable`, whose feature gate is off. This happens after defaulting, so its manager still owns it.
-  func prepareForCreate(_ object: inout StatefulSet, now: ByteString) {
-    object.drop(disabled: \.spec.updateStrategy.rollingUpdate?.maxUnavailable, unlessIn: nil)
-  }
-
-  func prepareForUpdate(_ object: inout StatefulSet, from old: StatefulSet, now: ByteString) {
-    prepareForCreate(&object, now: now)
-  }
-
   func validateUpdate(from old: StatefulSet, to new: StatefulSet, _ checker: inout RuleChecker) {
     let changeable: [PartialKeyPath<StatefulSetSpec>] = [
       \.replicas, \.ordinals, \.template, \.updateStrategy, \.revisionHistoryLimit,
@@ -67,7 +58,9 @@ struct StatefulSetStrategy: RolloutStrategy {
       // An explicit type without `rollingUpdate` stays as it is.
       if strategy[\.type] != nil, strategy.rollingUpdate == nil { return }
       strategy.setDefaults([\.type: "RollingUpdate"])
-      if strategy.type == .rollingUpdate { strategy.setDefaults([\.rollingUpdate?.partition: 0]) }
+      if strategy.type == .rollingUpdate {
+        strategy.setDefaults([\.rollingUpdate?.partition: 0, \.rollingUpdate?.maxUnavailable: 1])
+      }
     },
     .computedDefaults(StatefulSetSpec.self) { set, _ in
       // kube-apiserver's responses have these fields in the claim templates.
@@ -75,6 +68,7 @@ struct StatefulSetStrategy: RolloutStrategy {
         ($0.apiVersion, $0.kind) = ("v1", "PersistentVolumeClaim")
       }
     },
+    .fields(StatefulSetUpdateStrategy.self, rules: [\.type: .custom]),
     .fields(StatefulSetOrdinals.self, rules: [\.start: .nonNegative]),
     .fields(
       StatefulSetSpec.self,
@@ -109,7 +103,15 @@ extension RuleChecker {
     }
     let strategy = spec.updateStrategy
     switch strategy.type {
-    case .rollingUpdate: check(\.updateStrategy.rollingUpdate?.partition, of: spec, .nonNegative)
+    case .rollingUpdate:
+      check(\.updateStrategy.rollingUpdate?.partition, of: spec, .nonNegative)
+      ifSet(\.updateStrategy.rollingUpdate?.maxUnavailable, of: spec) { checker, count in
+        checker.check(count, .intOrCappedPercent, at: "")
+        let digits = count.string?.prefix { $0 != "%" }
+        if count == 0 || digits?.allSatisfy({ $0 == "0" }) == true {
+          checker.invalid("", count, "cannot be 0")
+        }
+      }
     case .onDelete:
       if strategy.rollingUpdate != nil {
         invalid(

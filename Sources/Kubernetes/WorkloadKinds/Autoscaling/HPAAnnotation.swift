@@ -5,7 +5,8 @@ internal import Primitives
 enum HPAAnnotation {
   /// The fields of metrics and conditions, in an order that agrees with that of each Go struct.
   private static let order = [
-    "type", "status", "lastTransitionTime", "reason", "message", "object", "pods", "resource",
+    "type", "status", "lastTransitionTime", "reason", "message", "observedGeneration", "object",
+    "pods", "resource",
     "containerResource", "external", "target", "kind", "name", "apiVersion", "metricName",
     "metricSelector", "targetValue", "currentValue", "targetAverageUtilization",
     "currentAverageUtilization", "targetAverageValue", "currentAverageValue", "selector",

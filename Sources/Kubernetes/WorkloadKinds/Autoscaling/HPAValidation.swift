@@ -8,7 +8,7 @@ extension RuleChecker {
   mutating func checkHPA(_ spec: HorizontalPodAutoscalerSpec) {
     typealias Spec = HorizontalPodAutoscalerSpec
     let (low, high) = (spec.minReplicas ?? 1, spec.maxReplicas)
-    if low < 1 { invalid(\.minReplicas, of: spec, "must be greater than or equal to 1") }
+    if low < 0 { invalid(\.minReplicas, of: spec, "must be greater than or equal to 0") }
     if low == 0,
       !spec.metrics.contains(where: { $0.type == "Object" || $0.type == "External" })
     {

@@ -7,6 +7,8 @@ struct HorizontalPodAutoscalerStrategy: SubresourceStrategy, RequestStrategy {
   typealias Object = HorizontalPodAutoscaler
   private typealias Older = HPAConversion.Older
 
+  static let traits = KindTraits { $0.generation = .countsChanges }
+
   static let typeRules: [TypeRule] = [
     .defaults(
       AutoscalingV1HorizontalPodAutoscalerSpec.self, also: HorizontalPodAutoscalerSpec.self,
@@ -52,6 +54,14 @@ struct HorizontalPodAutoscalerStrategy: SubresourceStrategy, RequestStrategy {
 
   func prepareForCreate(_ object: inout HorizontalPodAutoscaler, now: ByteString) {
     HPAConversion.dropStatusAnnotations(&object)
+  }
+
+  /// In v1, annotations hold parts of the spec.
+  func prepareForUpdate(_ object: inout Object, from old: Object, now: ByteString) {
+    guard object.apiVersion == "autoscaling/v1",
+      Object(HPAConversion.newer(object.raw)).spec != Object(HPAConversion.newer(old.raw)).spec
+    else { return }
+    incrementGeneration(of: &object, from: old)
   }
 
   func validateStatus(of object: HorizontalPodAutoscaler, _ checker: inout RuleChecker) {

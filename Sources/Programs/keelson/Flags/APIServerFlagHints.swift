@@ -54,7 +54,7 @@ enum APIServerFlagHints {
         "allow-metric-labels*", "contention-profiling", "coordinated-leadership-*",
         "cors-allowed-origins", "debug-socket-path", "default-not-ready-toleration-seconds",
         "default-unreachable-toleration-seconds", "disable-http2-serving", "disabled-metrics",
-        "emulated-version", "emulation-forward-compatible", "enable-logs-handler", "event-ttl",
+        "emulated-version", "emulation-forward-compatible", "enable-logs-handler",
         "goaway-chance", "kubelet-port", "kubelet-read-only-port", "kubernetes-service-node-port",
         "livez-grace-period", "log-flush-frequency", "log-json-*", "log-text-*",
         "min-compatibility-version", "min-request-timeout", "permit-*", "profiling",

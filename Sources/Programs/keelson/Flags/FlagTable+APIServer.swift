@@ -33,6 +33,8 @@ extension FlagDefinition {
       "Admission plugins that must run. All supported ones but OwnerReferencesPermissionEnforcement run by default."
     ),
     works("disable-admission-plugins", .list, "", .apiServer, "Admission plugins that do not run."),
+    works(
+      "event-ttl", .duration, "1h", .apiServer, "How long an event is kept after its last change."),
     works("allow-privileged", .boolean, "true", .apiServer, "Allows privileged containers."),
     works(
       "anonymous-auth", .boolean, "", .apiServer,

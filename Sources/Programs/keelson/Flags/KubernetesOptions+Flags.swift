@@ -31,7 +31,7 @@ extension KubernetesOptions {
 
   /// kube-apiserver's plugins that do nothing for the APIs that Keelson serves.
   private static let idlePlugins = [
-    "AlwaysAdmit", "ClusterTrustBundleAttest", "JobValidation", "PodGroupProtection",
+    "AlwaysAdmit", "JobValidation", "PodGroupProtection",
     "PodGroupWorkloadExists",
   ]
   /// Its plugins that Keelson lacks. They can only be disabled.
@@ -84,7 +84,7 @@ extension KubernetesOptions {
     }
     for key in ["api/beta", "api/alpha"] where settings[key] == true {
       throw FlagError(
-        description: "--runtime-config: \(key)=true is not supported: only stable APIs are served")
+        description: "--runtime-config: \(key)=true is not supported: name each GROUP/VERSION")
     }
     var config = RuntimeConfig()
     config.servesOthers = settings["api/ga"] ?? settings["api/all"] ?? true
@@ -97,8 +97,10 @@ extension KubernetesOptions {
           description: "--runtime-config: \"\(key)\" is not GROUP/VERSION or GROUP/VERSION/RESOURCE"
         )
       }
-      let served = ResourceTable.kubernetes.served(
-        group: ByteString(parts[0]), version: ByteString(parts[1]))
+      // A version that is not stable is served only with a setting.
+      var table = ResourceTable.kubernetes
+      table.runtimeConfig.settings[ByteString(parts.prefix(2).joined(separator: "/"))] = true
+      let served = table.served(group: ByteString(parts[0]), version: ByteString(parts[1]))
       if served.contains(where: { parts.count == 2 || $0.name == ByteString(parts[2]) }) {
         config.settings[ByteString(parts.joined(separator: "/"))] = isServed
       } else if isServed || !parts[1].contains("alpha") && !parts[1].contains("beta") {

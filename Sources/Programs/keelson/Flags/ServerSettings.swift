@@ -290,6 +290,10 @@ struct ServerSettings: Sendable {
       kubernetesControllers = try ControllerSelection(
         ByteString(values.list("kube-controllers").joined(separator: ",")))
     } catch { throw FlagError(description: "--kube-controllers: \(error.message)") }
+    kubernetesControllers.eventSeconds = values.nanoseconds("event-ttl") / 1_000_000_000
+    if kubernetesControllers.eventSeconds < 1 {
+      throw FlagError(description: "--event-ttl must be at least 1s")
+    }
     kubernetesNames = values.list("kube-cert-sans")
     kubernetesClusterName = [values.text("kube-cluster-name")].first { !$0.isEmpty }
     kubernetesAccess = try KubernetesAccessFlags(values)

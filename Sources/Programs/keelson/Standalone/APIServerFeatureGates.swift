@@ -29,86 +29,104 @@ enum APIServerFeatureGates {
     (value ? enabled : disabled).split(whereSeparator: \.isWhitespace)
   }
 
-  // The lists follow the folder test/compatibility_lifecycle/reference of Kubernetes' source.
+  // The lists follow the folder test/compatibility_lifecycle/reference of Kubernetes' source. A gate whose
+  // default has changed is in both, so that a command line which worked before still starts.
   private static let enabled = """
     APIResponseCompression APIServerIdentity APIServerTracing AggregatedDiscoveryRemoveBetaType
-    AllowParsingUserUIDFromCertAuth AllowServiceExternalIPs AnonymousAuthConfigurableEndpoints
-    AnyVolumeDataSource AtomicFIFO AuthorizeNodeWithSelectors
+    AllowParsingUserUIDFromCertAuth AllowServiceExternalIPs AllowUnsafeMalformedObjectDeletion
+    AnonymousAuthConfigurableEndpoints AnyVolumeDataSource AtomicFIFO AuthorizeNodeWithSelectors
     AuthorizePodWebsocketUpgradeCreatePermission AuthorizeWithSelectors BtreeWatchCache
     CPUManagerPolicyBetaOptions CPUManagerPolicyOptions CRDObservedGenerationTracking
     CRDValidationRatcheting CSIServiceAccountTokenSecrets ClearingNominatedNodeNameAfterBinding
-    ClientsAllowCARotation ClientsAllowTLSCacheGC ComponentFlagz ComponentStatusz
-    ConsistentListFromCache ConstrainedImpersonation ContainerCheckpoint ContainerRestartRules
-    ContextualLogging CustomCPUCFSQuotaPeriod CustomResourceFieldSelectors DRAAdminAccess
-    DRAConsumableCapacity DRADeviceBindingConditions DRADeviceTaints DRAExtendedResource
-    DRAPartitionableDevices DRAPrioritizedList DRAResourceClaimDeviceStatus
-    DRAResourceClaimGranularStatusAuthorization DRASchedulerFilterTimeout DeclarativeValidation
-    DeclarativeValidationBeta DeploymentReplicaSetTerminatingReplicas DetectCacheInconsistency
-    DisableAllocatorDualWrite DisableCPUQuotaWithExclusiveCPUs DisableNodeKubeProxyVersion
-    DynamicResourceAllocation EnvFiles ExecProbeTimeout ExtendWebSocketsToKubelet
-    ExternalServiceAccountTokenSigner GracefulNodeShutdown GracefulNodeShutdownBasedOnPodPriority
-    HPAConfigurableTolerance HostnameOverride ImageMaximumGCAge ImageVolume InOrderInformers
-    InOrderInformersBatchProcess InPlacePodLevelResourcesVerticalScaling InPlacePodVerticalScaling
+    ClientsAllowCARotation ClientsAllowTLSCacheGC ClusterTrustBundle ClusterTrustBundleProjection
+    ComponentFlagz ComponentStatusz ConcurrentWatchObjectDecode ConsistentListFromCache
+    ConstrainedImpersonation ContainerCheckpoint ContainerRestartRules ContextualLogging
+    CustomCPUCFSQuotaPeriod CustomResourceFieldSelectors DRAAdminAccess DRAConsumableCapacity
+    DRADeviceBindingConditions DRADeviceTaintRules DRADeviceTaints DRAExtendedResource
+    DRAFractionalCapacityRange DRAPartitionableDevices DRAPrioritizedList
+    DRAResourceClaimDeviceStatus DRAResourceClaimGranularStatusAuthorization
+    DRASchedulerFilterTimeout DeclarativeValidation DeclarativeValidationBeta
+    DeploymentReplicaSetTerminatingReplicas DetectCacheInconsistency DisableAllocatorDualWrite
+    DisableCPUQuotaWithExclusiveCPUs DisableNodeKubeProxyVersion DynamicResourceAllocation EnvFiles
+    EtcdRangeStream ExcludeAdmissionWebhookVirtualResources ExecProbeTimeout
+    ExtendWebSocketsToKubelet ExternalServiceAccountTokenSigner GracefulNodeShutdown
+    GracefulNodeShutdownBasedOnPodPriority HPAConfigurableTolerance HPAGeneration
+    HPAOptimizedSelectorStore HPAScaleToZero HostnameOverride HugepageAwareEviction
+    ImageMaximumGCAge ImageVolume InOrderInformers InOrderInformersBatchProcess
+    InPlacePodLevelResourcesVerticalScaling InPlacePodVerticalScaling
     InPlacePodVerticalScalingInitContainers InformerResourceVersion JobBackoffLimitPerIndex
-    JobManagedBy JobPodReplacementPolicy JobSuccessPolicy KubeletCgroupDriverFromCRI
-    KubeletCrashLoopBackOffMax KubeletEnsureSecretPulledImages KubeletFineGrainedAuthz KubeletPSI
-    KubeletPodResourcesDynamicResources KubeletPodResourcesGet KubeletPodResourcesListUseActivePods
-    KubeletSeparateDiskGC KubeletServiceAccountTokenForCredentialProviders KubeletTracing
-    ListFromCacheSnapshot LogarithmicScaleDown LoggingBetaOptions MatchLabelKeysInPodAffinity
-    MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge
+    JobManagedBy JobPodReplacementPolicy JobSuccessPolicy KubeProxyIPVS KubeletCgroupDriverFromCRI
+    KubeletCrashLoopBackOffMax KubeletEnsureSecretPulledImages KubeletFineGrainedAuthz
+    KubeletInUserNamespace KubeletPSI KubeletPodResourcesDynamicResources KubeletPodResourcesGet
+    KubeletPodResourcesListUseActivePods KubeletSeparateDiskGC
+    KubeletServiceAccountTokenForCredentialProviders KubeletTracing ListFromCacheSnapshot
+    LogarithmicScaleDown LoggingBetaOptions ManifestBasedAdmissionControlConfig
+    MatchLabelKeysInPodAffinity MatchLabelKeysInPodTopologySpread
+    MatchLabelKeysInPodTopologySpreadSelectorMerge MaxUnavailableStatefulSet MemoryQoS
     MultiCIDRServiceAllocator MutableCSINodeAllocatableCount MutablePodResourcesForSuspendedJobs
-    MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy NFTablesProxyMode
-    NodeDeclaredFeatures NodeInclusionPolicyInPodTopologySpread NodeLogQuery NodeSwap
-    NominatedNodeNameForExpectation OpenAPIEnums OpportunisticBatching OrderedNamespaceDeletion
-    PLEGOnDemandRelist PodDeletionCost PodLevelResources PodLifecycleSleepAction
+    MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy NFTablesNetlink
+    NFTablesProxyMode NodeControllerLeaseCircuitBreaker NodeDeclaredFeatures
+    NodeInclusionPolicyInPodTopologySpread NodeLogQuery NodeSwap NominatedNodeNameForExpectation
+    OpenAPIEnums OpportunisticBatching OrderedNamespaceDeletion PLEGOnDemandRelist
+    PersistentVolumeClaimUnusedSinceTime PodCertificateRequest PodDeletionCost PodLevelResources
+    PodLevelResourcesFixDefaulting PodLevelResourcesFixKubeletQOSClass PodLifecycleSleepAction
     PodLifecycleSleepActionAllowZero PodObservedGenerationTracking
-    PodReadyToStartContainersCondition PodSchedulingReadiness PodTopologyLabelsAdmission
+    PodReadyToStartContainersCondition PodSchedulingReadiness PodTopologyLabelsAdmission PodsAPI
     PortForwardWebsockets PreferSameTrafficDistribution PreventStaticPodAPIReferences ProcMountType
     RecoverVolumeExpansionFailure RecursiveReadOnlyMounts RelaxedDNSSearchValidation
     RelaxedEnvironmentVariableValidation RelaxedServiceNameValidation ReloadKubeletClientCAFile
     ReloadKubeletServerCertificateFile RemoteRequestHeaderUID ResilientWatchCacheInitialization
     ResourceHealthStatus ResourceHealthStatusMessage RestartAllContainersOnContainerExits
-    RetryGenerateName RotateKubeletServerCertificate SELinuxChangePolicy
+    RetryGenerateName RotateKubeletServerCertificate SELinuxChangePolicy SELinuxMount
     SELinuxMountReadWriteOncePod SchedulerAsyncPreemption SchedulerPopFromBackoffQ
     SchedulerQueueingHints SeparateTaintEvictionController ServiceAccountNodeAudienceRestriction
     ServiceAccountTokenJTI ServiceAccountTokenNodeBinding ServiceAccountTokenNodeBindingValidation
     ServiceAccountTokenPodNodeInfo ServiceCIDRStatusFieldWiping SidecarContainers
-    SizeBasedListCostEstimate StaleControllerConsistencyDaemonSet StaleControllerConsistencyJob
-    StaleControllerConsistencyReplicaSet StaleControllerConsistencyStatefulSet
-    StatefulSetSemanticRevisionComparison StorageNamespaceIndex StorageVersionHash
+    SizeBasedListCostEstimate StaleControllerConsistencyDaemonSet StaleControllerConsistencyHPA
+    StaleControllerConsistencyJob StaleControllerConsistencyReplicaSet
+    StaleControllerConsistencyStatefulSet StatefulSetSemanticRevisionComparison
+    StorageCapacityScoring StorageNamespaceIndex StorageVersionHash StorageVersionMigrator
     StreamingCollectionEncodingToJSON StreamingCollectionEncodingToProtobuf StrictIPCIDRValidation
     StructuredAuthenticationConfiguration StructuredAuthenticationConfigurationEgressSelector
     StructuredAuthenticationConfigurationJWKSMetrics SupplementalGroupsPolicy SystemdWatchdog
     TokenRequestServiceAccountUIDValidation TopologyManagerPolicyBetaOptions
     TopologyManagerPolicyOptions TranslateStreamCloseWebsocketRequests
     UnauthenticatedHTTP2DOSMitigation UnknownVersionInteroperabilityProxy UnlockWhileProcessingFIFO
-    UserNamespacesSupport VolumeAttributesClass WatchCacheInitializationPostStartHook WatchList
-    WatchListClient WinDSR WinOverlay WindowsGracefulNodeShutdown
+    UserNamespacesSupport VolumeAttributesClass VolumeLimitScaling
+    WatchCacheInitializationPostStartHook WatchList WatchListClient WatchListCompression
+    WebhookRoundTripLoadBalancing WinDSR WinOverlay WindowsGracefulNodeShutdown
     """
 
   private static let disabled = """
-    APIServingWithRoutine AllAlpha AllowDNSOnlyNodeCSR
+    APIServerWebhookAuthenticationToken APIServingWithRoutine AllAlpha AllowDNSOnlyNodeCSR
     AllowInsecureKubeletCertificateSigningRequests AllowOverwriteTerminationGracePeriodSeconds
-    AllowUnsafeMalformedObjectDeletion CBORServingAndStorage CPUManagerPolicyAlphaOptions
-    CRIListStreaming CSIVolumeHealth ChangeContainerStatusOnKubeletRestart ClientsAllowCBOR
-    ClientsPreferCBOR CloudControllerManagerWatchBasedRoutesReconciliation
-    CloudControllerManagerWebhook ClusterTrustBundle ClusterTrustBundleProjection
-    ConcurrentWatchObjectDecode ContainerStopSignals
+    AllowUnsafeMalformedObjectDeletion AtomicWriteVolumeUserFields CBORServingAndStorage
+    CPUManagerPolicyAlphaOptions CRIListStreaming CSIVolumeHealth
+    ChangeContainerStatusOnKubeletRestart ClientsAllowCBOR ClientsPreferCBOR
+    CloudControllerManagerWatchBasedRoutesReconciliation CloudControllerManagerWebhook
+    ClusterTrustBundle ClusterTrustBundleProjection CompositePodGroup ConcurrentWatchObjectDecode
+    ConsistentListFromCacheSkipTimeoutFallback ContainerStopSignals
     ControllerManagerReleaseLeaderElectionLockOnExit CoordinatedLeaderElection
-    CrossNamespaceVolumeDataSource DRADeviceTaintRules DRAListTypeAttributes
-    DRANodeAllocatableResources DRAResourcePoolStatus DRAWorkloadResourceClaims
-    DeclarativeValidationTakeover EventedPLEG GangScheduling GenericWorkload GitRepoVolumeDriver
-    HPAScaleToZero ImageVolumeWithDigest InPlacePodVerticalScalingExclusiveCPUs
-    InPlacePodVerticalScalingExclusiveMemory KMSv1 KubeletInUserNamespace
+    CrossNamespaceVolumeDataSource DRADerivedAttributes DRADeviceCompatibilityGroups
+    DRADeviceTaintRules DRAListTypeAttributes DRANodeAllocatableResources DRAOptionalNodeOperations
+    DRAPartitionableDevicesType DRAResourcePoolStatus DRAWorkloadResourceClaims
+    DeclarativeValidationTakeover DefaultPodSysctls EmptyDirVolumeMode EventedPLEG
+    EvictionRequestAPI GRPCContainerProbeTLS GangScheduling GenericWorkload GitRepoVolumeDriver
+    H2CContainerProbe HPAScaleToZero ImageVolumeWithDigest InPlacePodVerticalScalingExclusiveCPUs
+    InPlacePodVerticalScalingExclusiveMemory InPlacePodVerticalScalingMemoryBackedVolumes
+    InPlacePodVerticalScalingSchedulerPreemption InterPodAffinityHostnameFastPath KMSv1
+    KubeProxyNFTablesLocalhostNodePorts KubeletAllocatedPodsEndpoint KubeletInUserNamespace
     KubeletRegistrationGetOnExistsOnly LocalStorageCapacityIsolationFSQuotaMonitoring
     LoggingAlphaOptions ManifestBasedAdmissionControlConfig MaxUnavailableStatefulSet MemoryQoS
-    MutablePVNodeAffinity NativeHistograms PersistentVolumeClaimUnusedSinceTime
-    PodAndContainerStatsFromCRI PodCertificateRequest PodLevelResourceManagers
-    PodLogsQuerySplitStreams PodsAPI QOSReserved ReduceDefaultCrashLoopBackOffDecay
-    RuntimeClassInImageCriApi SELinuxMount SchedulerAsyncAPICalls SeparateCacheWatchRPC
-    ShardedListAndWatch StorageCapacityScoring StorageVersionAPI StorageVersionMigrator
+    MutablePVNodeAffinity NativeHistograms NodeLifecycleConditions
+    PersistentVolumeClaimUnusedSinceTime PodAndContainerStatsFromCRI PodCertificateRequest
+    PodGroupPreemptionPolicy PodLevelResourceManagers PodLogsQuerySplitStreams PodsAPI QOSReserved
+    ReduceDefaultCrashLoopBackOffDecay RuntimeClassInImageCriApi SELinuxMount SchedulerAsyncAPICalls
+    SchedulerPreQueueingHints SeparateCacheWatchRPC ShardedListAndWatch StatefulSetRecreateStrategy
+    StorageCapacityScoring StorageVersionAPI StorageVersionMigrator
     TaintTolerationComparisonOperators TopologyAwareWorkloadScheduling
-    TopologyManagerPolicyAlphaOptions UserNamespacesHostNetworkSupport VolumeLimitScaling
-    WindowsCPUAndMemoryAffinity WindowsHostNetwork WorkloadAwarePreemption WorkloadWithJob
+    TopologyManagerPolicyAlphaOptions UserNamespacesHostNetworkSupport VolumeBindMountOptions
+    VolumeLimitScaling WindowsCPUAndMemoryAffinity WindowsHostNetwork WorkloadAwarePreemption
+    WorkloadWithJob
     """
 }

@@ -58,6 +58,7 @@ struct KubeInitCluster: AsyncParsableCommand {
     if let podNetworkCidr, ranges.contains(where: { IPRange(ByteString($0)) == nil }) {
       throw Failure.badArguments("--pod-network-cidr is \"\(podNetworkCidr)\"; a CIDR is expected")
     }
+    try SetupFolder.checkVersions()
     let store = try await KeelsonStore(global, encryption.keys(), for: .unconfirmed)
     let issuer = try await signing.issuer(in: store)
     let url = try await serverURL(in: store)

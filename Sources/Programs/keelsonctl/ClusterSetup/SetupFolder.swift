@@ -4,7 +4,9 @@ internal import Environment
 internal import Glibc
 internal import KubernetesConnection
 internal import LinuxEnvironment
+internal import Kinds
 internal import Primitives
+internal import Processes
 internal import Storage
 internal import URLs
 
@@ -67,6 +69,21 @@ struct SetupFolder {
       try CertificateIssuer.secondsLeft(of: certificate) > least
     else { return false }
     return try await APIClient(access, timeoutSeconds: 30).send("GET", "/api").status != 401
+  }
+
+  /// Throws if an installed component is newer than the API. It could wait for a kind that is not served.
+  static func checkVersions() throws(Failure) {
+    for name in components {
+      // A component that is not installed yet cannot be checked.
+      guard let output = try? Subprocess.output(of: [program(name), "--version"], bytesMax: 4_096)
+      else { continue }
+      let version = ByteString(decoding: output.prefix { $0 != UInt8(ascii: "\n") })
+      guard KubernetesRelease.newest.isOlder(than: version) else { continue }
+      throw Failure(
+        .error,
+        "\(program(name)) is \(version), but the API is that of Kubernetes \(KubernetesRelease.newest): "
+          + "install that release of it, or upgrade Keelson")
+    }
   }
 
   /// Writes the components' settings and units, and returns the paths of the units.

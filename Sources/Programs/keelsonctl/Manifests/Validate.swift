@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Kinds
 internal import ManifestFolders
 internal import Manifests
 internal import Primitives
@@ -41,6 +42,13 @@ struct Validate: AsyncParsableCommand {
   var ignoreMissingSchemas = false
 
   @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The release of the cluster that the manifests are for: 1.36 or 1.37.", valueName: "version"),
+    completion: .list(KubernetesRelease.allCases.map(\.description)))
+  var kubernetesVersion = KubernetesRelease.newest.description
+
+  @Option(
     name: [.customShort("o"), .long], parsing: .unconditional,
     help: ArgumentHelp("text, json, junit, sarif or github.", valueName: "format"),
     completion: .list(ValidationFormat.allCases.map { String($0.rawValue) }))
@@ -57,7 +65,12 @@ struct Validate: AsyncParsableCommand {
     guard let format = ValidationFormat(rawValue: ByteString(output)) else {
       throw Failure.badArguments("--output must be text, json, junit, sarif or github")
     }
+    guard let release = KubernetesRelease(version: ByteString(kubernetesVersion)) else {
+      let known = KubernetesRelease.allCases.map(\.description).joined(separator: " or ")
+      throw Failure.badArguments("--kubernetes-version must be \(known)")
+    }
     var options = try AtomicRequest(flags: input.query()).options
+    options.release = release
     options.ignoresMissingSchemas = ignoreMissingSchemas
     options.skippedKinds = skip.flatMap { $0.split(separator: ",") }.map { ByteString(String($0)) }
     var inFolders: [PathFile] = []

@@ -46,7 +46,7 @@ enum FlagTable {
 
   /// Command-specific flags that take a value.
   static let options: Set<String> = [
-    "applyset", "kustomize", "with", "to", "skip", "timeout",
+    "applyset", "kustomize", "with", "to", "skip", "timeout", "kubernetes-version",
     "lease", "rev", "limit", "order", "sort-by", "consistency", "min-mod-rev", "max-mod-rev",
     "min-create-rev", "max-create-rev", "filename", "namespace", "output", "snapshot", "selector",
     "field-selector", "revision", "label-columns", "api-group", "api-version", "verbs",

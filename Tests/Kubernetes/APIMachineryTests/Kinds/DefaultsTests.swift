@@ -99,7 +99,7 @@ struct DefaultsTests {
       ("apps/v1", "StatefulSet", "spec: {}", "podManagementPolicy", "\"OrderedReady\""),
       (
         "apps/v1", "StatefulSet", "spec: {}", "updateStrategy",
-        "{\"rollingUpdate\":{\"partition\":0},\"type\":\"RollingUpdate\"}"
+        "{\"rollingUpdate\":{\"maxUnavailable\":1,\"partition\":0},\"type\":\"RollingUpdate\"}"
       ),
       (
         "apps/v1", "DaemonSet", "spec: {}", "updateStrategy",

@@ -13,7 +13,27 @@ import Testing
   "Discovery and OpenAPI documents",
   .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))
 struct RecordedDiscoveryTests {
-  static let documents = APIDocuments(.kubernetes, serverAddress: "127.0.0.1:33002")
+  /// The documents without the resources that are newer than the recordings.
+  static let documents = {
+    var table = ResourceTable.kubernetes
+    for resource in Recordings.newResources { table.runtimeConfig.settings[resource] = false }
+    return APIDocuments(table, serverAddress: "127.0.0.1:33002")
+  }()
+
+  /// Returns the types whose rows in the schema's table differ from those of the recorded release.
+  private static func changedTypes() throws -> Set<ByteString> {
+    func rows(_ path: String) throws -> Set<[Substring]> {
+      let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
+      let rows = lines.map { $0.split(separator: "\t", omittingEmptySubsequences: false) }
+      // Only this project's table has a 14th column, which marks the fields that are gone.
+      return Set(rows.filter { $0.count < 14 || $0[13].isEmpty }.map { Array($0.prefix(11)) })
+    }
+    let name: String = "kubernetes-schema.tsv"
+    let ours: String = #filePath + "/../../../../../scripts/tables/" + name
+    let changed = try rows(URL(filePath: ours).standardized.path)
+      .symmetricDifference(rows(#require(TestSettings.dataFolder(name))))
+    return Set(changed.map { ByteString(String($0[0])) })
+  }
 
   static func files(_ isMeant: (ByteString) -> Bool) throws -> [ByteString] {
     try FileManager.default.contentsOfDirectory(atPath: (Recordings.folder ?? "") + "/discovery")
@@ -59,6 +79,7 @@ struct RecordedDiscoveryTests {
   func openAPI() throws {
     var (documents, paths, schemas) = (0, 0, 0)
     var others: [ByteString] = []
+    let changed = try Self.changedTypes()
     for file in try Self.files({ $0.hasPrefix("openapi-v") }) {
       let name = file.replacing(".json.gz", with: "")
       if Self.exceptions.contains(name) { continue }
@@ -88,7 +109,8 @@ struct RecordedDiscoveryTests {
         guard let theirs = find(recorded) else { continue }
         let shared = recorded["parameters"]?.object ?? Value.Object()
         let known = find(ours)
-        for member in theirs.members where !Self.isForeign(member.name) {
+        for member in theirs.members
+        where !Self.isForeign(member.name) && !changed.contains(member.name) {
           let left = Self.compared(known?[member.name] ?? .null, [:])
           let right = Self.compared(member.value, shared)
           if document == .openAPIv3Paths ? known?[member.name] != nil : left == right {

@@ -20,7 +20,10 @@ struct RecordedResponseTests {
   ]
 
   /// Objects whose response has another form.
-  static let exceptions: [ByteString: ByteString] = [:]
+  static let exceptions: [ByteString: ByteString] = {
+    let status = "a CSINode had no status in the recorded release"
+    return ["CSINode/minimal": status, "CSINode/driver": status, "CSINode/no spec": status]
+  }()
 
   @Test("come out of the store with the same fields in the same order")
   func objects() throws {

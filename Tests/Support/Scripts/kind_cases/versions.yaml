@@ -1,8 +1,10 @@
-# How Kubernetes 1.36, which Keelson follows, differs from the kube-apiserver 1.34 of the tests.
+# How Kubernetes 1.37, which Keelson follows, differs from the kube-apiserver 1.34 of the tests.
 
-# Gates that are off by default in 1.34 and on in 1.36 (pkg/features/kube_features.go). The test turns them on.
+# Gates that are off by default in 1.34 and on in 1.37 (pkg/features/kube_features.go). The test turns them on.
 featureGates:
   - ClearingNominatedNodeNameAfterBinding
+  - ClusterTrustBundle
+  - ClusterTrustBundleProjection
   - ContainerRestartRules
   - DRAConsumableCapacity
   - DRADeviceBindingConditions
@@ -12,22 +14,40 @@ featureGates:
   - DeploymentReplicaSetTerminatingReplicas
   - EnvFiles
   - HPAConfigurableTolerance
+  - HPAScaleToZero
   - HostnameOverride
   - ImageVolume
+  - MaxUnavailableStatefulSet
   - MutableCSINodeAllocatableCount
   - NominatedNodeNameForExpectation
+  - PodCertificateRequest
   - PodTopologyLabelsAdmission
   - RelaxedServiceNameValidation
   - ResourceHealthStatus
+  - SELinuxMount
   - StrictIPCIDRValidation
+
+# The versions in which 1.34 has the kinds that are stable in 1.37. Both servers serve them in the test.
+versions: [certificates.k8s.io/v1beta1, resource.k8s.io/v1alpha3]
+
+# Fields that a member sets by itself, and 1.34 lacks. They are removed from its objects before the comparison.
+addedFields:
+  CSIDriver: spec.preventPodSchedulingIfMissing
+  CSINode: status
+  DeviceTaintRule: status
+  HorizontalPodAutoscaler: metadata.generation
 
 # Fields that are never generated, as TYPE.FIELD, each with its reason.
 fields:
   resource.v1.Device.consumesCounters: 1.34 needs the counter sets in the same slice, which 1.36 forbids (validateResourceSliceSpec)
+  resource.v1alpha3.DeviceTaintSelector.deviceClassName: removed in 1.35
+  resource.v1alpha3.DeviceTaintSelector.selectors: removed in 1.35
 
-# `pattern` is searched in "KIND: SIGNATURE: kube-apiserver's side: the member's side". `evidence` is in 1.36's source.
+# `pattern` is searched in "KIND: SIGNATURE: kube-apiserver's side: the member's side". `evidence` is in the source of 1.36 or 1.37.
 # `stored`, if given, must occur in the object's JSON from before the request.
 differences:
+  - pattern: '^DeviceTaintRule: stored managedFields.*timeAdded'
+    evidence: This one holds for every version. SetDefaults_DeviceTaint runs before the managers are recorded, and a member sets the time afterwards.
   - pattern: pods with pod-level resources cannot be resized
     evidence: InPlacePodLevelResourcesVerticalScaling is on (ValidatePodResize).
   - pattern: resources for non-sidecar init containers are immutable|only cpu and memory resources for (init or )?sidecar containers are mutable

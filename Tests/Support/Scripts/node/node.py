@@ -89,15 +89,16 @@ class Node:
     def start(self, program: str, *flags: object) -> None:
         self.daemons[program] = Daemon(program, program, *flags)
 
-    def join(self, api: APIServer, manager_flags: Sequence[str] = ()) -> None:
-        """Completes a cluster around an API server, and returns when it can run pods."""
+    def join(self, api: APIServer, manager_flags: Sequence[str] = (), gates: Sequence[str] = ()) -> None:
+        """Completes a cluster around an API server, and returns when it can run pods. `gates` are for the scheduler and the kubelet."""
         self.use(api)
         self.start(
             "kube-controller-manager", "--kubeconfig", self._kubeconfig("kube-controller-manager"), "--secure-port=0",
             "--leader-elect=false", "--use-service-account-credentials", f"--root-ca-file={api.ca_file}",
             f"--flex-volume-plugin-dir={VOLUME_PLUGINS}", *manager_flags)
-        self.start("kube-scheduler", "--kubeconfig", self._kubeconfig("kube-scheduler"), "--secure-port=0", "--leader-elect=false")
-        self._bootstrap_kubelet()
+        self.start("kube-scheduler", "--kubeconfig", self._kubeconfig("kube-scheduler"), "--secure-port=0", "--leader-elect=false",
+                   "--feature-gates=" + ",".join(f"{gate}=true" for gate in gates))
+        self._bootstrap_kubelet(gates)
         self.start_addons()
 
     def use(self, api: APIServer) -> None:
@@ -139,7 +140,7 @@ class Node:
         self.api.issue(f"system:{program}", path)
         return path
 
-    def _bootstrap_kubelet(self) -> None:
+    def _bootstrap_kubelet(self, gates: Sequence[str]) -> None:
         """The kubelet requests its certificate with a token, and the controller manager approves it and its renewals."""
         requests = "system:certificates.k8s.io:certificatesigningrequests"
         for role, group in {"system:node-bootstrapper": "bootstrappers", f"{requests}:nodeclient": "bootstrappers",
@@ -151,6 +152,7 @@ class Node:
             "clusters": [{"name": "node", "cluster": {"server": self.api.url, "certificate-authority": str(self.api.ca_file)}}],
             "users": [{"name": "node", "user": {"token": token}}],
             "contexts": [{"name": "node", "context": {"cluster": "node", "user": "node"}}]})
-        settings = KUBELET | {"authentication": {"x509": {"clientCAFile": str(self.api.ca_file)}}}
+        settings = KUBELET | {
+            "authentication": {"x509": {"clientCAFile": str(self.api.ca_file)}}, "featureGates": dict.fromkeys(gates, True)}
         self.start("kubelet", "--config", write("kubelet.json", settings), "--bootstrap-kubeconfig", bootstrap,
                    "--kubeconfig", Path("kubelet.kubeconfig").absolute())

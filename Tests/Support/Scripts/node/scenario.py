@@ -15,6 +15,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parent.parent))
 
 import autoscaling
+import images
 import recovery
 import rollout
 import sandbox
@@ -22,13 +23,16 @@ import streams
 from balancer import Balancer, is_ready
 from every_feature import Cluster, Member
 from node import APIServer, Node
-from processes import LOGS, get, kubectl, log_tails, note, run, until
+from processes import LOGS, create, get, kubectl, log_tails, note, run, until
 from workload import Workload, fetch
 
 HOSTS = ["198.51.100.11", "198.51.100.12", "198.51.100.13"]
 URL = f"https://{sandbox.ADDRESS}:6443"
 # Within the delay, the leader must update the endpoints, and kube-proxy its rules. Each can take a second even on an idle machine.
-MEMBER_FLAGS = ["--enable-bootstrap-token-auth", f"--kube-cert-sans={sandbox.ADDRESS}", "--shutdown-delay-duration=9s"]
+MEMBER_FLAGS = ["--enable-bootstrap-token-auth", f"--kube-cert-sans={sandbox.ADDRESS}", "--shutdown-delay-duration=9s",
+                "--runtime-config=certificates.k8s.io/v1beta1=true,resource.k8s.io/v1alpha3=true"]
+# These are on by default in 1.37. With them, the scheduler binds no pod until it has listed the DeviceTaintRules.
+GATES = ["ClusterTrustBundle", "ClusterTrustBundleProjection", "DRADeviceTaints"]
 # Members recognise a controller manager by its Lease. It exits if it loses that, and nothing here would restart it.
 MANAGER_FLAGS = ["--leader-elect=true", "--leader-elect-lease-duration=5m", "--leader-elect-renew-deadline=4m"]
 
@@ -42,7 +46,7 @@ class Site:
         self.api = APIServer(URL, Path("ca.crt").absolute(), Path("admin.kubeconfig").absolute(), self.issue)
         self.copy_credentials()
         self.node = Node()
-        self.node.join(self.api, MANAGER_FLAGS)
+        self.node.join(self.api, MANAGER_FLAGS, GATES)
         self.node.add_volumes(1)
         self.workload = Workload()
         self.final_checks: list[Callable[[], None]] = []
@@ -98,6 +102,21 @@ def step(*, interrupts_api: bool = False) -> Callable[[Step], None]:
 @step()
 def deleted_namespace(site: Site) -> None:
     site.final_checks.append(recovery.delete_and_recover(site.node, site.kube, release_manager_lease))
+
+
+@step()
+def trust_bundle(site: Site) -> None:
+    """The kubelet reads the bundle in v1beta1."""
+    anchors = site.api.ca_file.read_text()
+    source = {"clusterTrustBundle": {"name": "company", "path": "ca.pem"}}
+    create({"apiVersion": "certificates.k8s.io/v1", "kind": "ClusterTrustBundle", "metadata": {"name": "company"},
+            "spec": {"trustBundle": anchors}},
+           {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "trusting"}, "spec": {
+               "restartPolicy": "Never", "volumes": [{"name": "trust", "projected": {"sources": [source]}}],
+               "containers": [{"name": "main", "image": images.BUSYBOX, "command": ["cat", "/trust/ca.pem"],
+                               "volumeMounts": [{"name": "trust", "mountPath": "/trust"}]}]}})
+    until("the bundle in the pod", lambda: anchors.splitlines()[1] in kubectl("logs", "trusting"))
+    kubectl("delete", "pod", "trusting", "--wait=false")
 
 
 @step()

@@ -140,7 +140,9 @@ class Takeover(Case):
         must_run(KEELSONCTL, "--endpoints", etcd, "del", "/registry/podsecuritypolicy/old")
 
     def local_api_services(self) -> dict[str, Any]:
-        return {item["metadata"]["name"]: (item["metadata"]["labels"], item["spec"]) for item in self.admin.get(API_SERVICES)["items"]}
+        # This group is not served by default in kube-apiserver 1.34.
+        items = [item for item in self.admin.get(API_SERVICES)["items"] if item["spec"].get("group") != "storagemigration.k8s.io"]
+        return {item["metadata"]["name"]: (item["metadata"]["labels"], item["spec"]) for item in items}
 
     def test_there_and_back(self) -> None:
         etcd, url = self.start_etcd(PEERS / "bin/etcd")

@@ -42,24 +42,27 @@ struct KindDifferentialTests {
       "--token-auth-file=\(tokens)",
       "--enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement",
     ]
-    let member = try await KubernetesCluster(features, flags: flags + [controllers])
-    let gates = try await member.python("kind_differential.py", ["--print-feature-gates"]).output
+    let printed = try await store.python("kind_differential.py", ["--print-feature-gates"]).output
+    let lines = printed.split(separator: "\n").map(String.init)
+    let (gates, versions) = (lines[0], lines[1])
+    let member = try await KubernetesCluster(features, flags: flags + [controllers, versions])
     let reference = try await APIServer(
-      on: store,
-      flags: flags + [
-        "--watch-cache=false", "--allow-privileged", gates.trimmingCharacters(in: .newlines),
-      ])
+      on: store, flags: flags + ["--watch-cache=false", "--allow-privileged", gates, versions])
 
-    let random = try await member.python(
-      "kind_differential.py",
-      [
-        "--reference=\(reference.port)", "--member=\(member.kubePorts[0])",
-        "--first=\(cases.lowerBound)", "--cases=\(cases.count)",
-      ],
-      seconds: Double(500 + cases.count))
-    print(random.output)
-    #expect(random.code == 0, "\(random.output)\(random.errors)")
-    for status in [200, 201, 422] { #expect(random.output.contains("responses with \(status)")) }
+    for (examples, count) in [("*/*.yaml", cases.count), ("kubernetes-1.37.yaml", cases.count / 5)]
+    {
+      let random = try await member.python(
+        "kind_differential.py",
+        [
+          "--reference=\(reference.port)", "--member=\(member.kubePorts[0])",
+          "--examples=\(examples)",
+          "--first=\(cases.lowerBound)", "--cases=\(count)",
+        ],
+        seconds: Double(500 + count))
+      print(random.output)
+      #expect(random.code == 0, "\(random.output)\(random.errors)")
+      for status in [200, 201, 422] { #expect(random.output.contains("responses with \(status)")) }
+    }
 
     for script in ["chain_differential.py", "request_differential.py"] {
       let outcome = try await member.python(

@@ -149,7 +149,16 @@ struct KnownDifference {
     KnownDifference(
       what: "a refusal shows the whole object, and with it who wrote which fields",
       reason: "the object was recorded without that",
-      inUpdates: ["message", "causes"].map { Place("Deployment/merge text for a number", $0) })
+      inUpdates: ["message", "causes"].map { Place("Deployment/merge text for a number", $0) }),
+    KnownDifference(
+      what: "the version is 1.37, and autoscalers have a generation",
+      reason: "the recordings are of 1.36",
+      inSessions: ["minor", "emulationMinor", "minCompatibilityMinor"].map {
+        Place("GET /version", $0)
+      } + [
+        Place("kubectl autoscale", "metadata.generation"),
+        Place("kubectl get hpa", "rows.*.object.metadata.generation"),
+      ]),
   ]
 }
 

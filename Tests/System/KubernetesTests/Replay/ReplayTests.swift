@@ -28,6 +28,7 @@ struct ReplayTests {
       flags: [
         "--kube-controllers=clusterrole-aggregation", "--token-auth-file", users,
         "--job-objects=false",
+        "--runtime-config=" + Recordings.newResources.map { "\($0)=false" }.joined(separator: ","),
       ],
       restoreFlags: ["--bump-revision=0", "--mark-compacted=false"])
     let member = try await ReplayedMember(cluster)

@@ -57,6 +57,7 @@ extension FieldDescriptions {
      names The image's tags and digests.
      sizeBytes The image's size in bytes.
     core.v1.NodeSystemInfo
+     runningInUserNamespace Whether the node runs in a user namespace.
      architecture The processor architecture, such as amd64.
      bootID An ID that changes with every boot.
      containerRuntimeVersion The runtime and its version, as RUNTIME://VERSION.

@@ -91,7 +91,8 @@ extension FieldDescriptions {
     core.v1.NodeAllocatableResourceClaimStatus
      containers The containers that use the claim.
      resourceClaimName The name of the ResourceClaim.
-     resources The amounts that the claim takes from the node.
+     mapping The node resources that the claim's devices stand for.
+     overhead The node resources that the claim's devices need besides.
     core.v1.PodResourceClaimStatus
      name The name of the entry in spec.resourceClaims.
      resourceClaimName The generated ResourceClaim. Unset if none was needed.

@@ -3,8 +3,11 @@ public import Primitives
 /// Short documentation of the most common kinds and fields.
 public struct FieldDescriptions: Sendable {
   public static let kubernetes = FieldDescriptions(
-    [claims, common, networking, nodes, podStatus, pods, rbac, scheduling, volumes, workloads]
-      .joined(separator: "\n"))
+    [
+      claims, common, gated, networking, nodes, podStatus, pods, rbac, scheduling, volumes,
+      workloads,
+    ]
+    .joined(separator: "\n"))
 
   /// The descriptions of types, by short name such as `core.v1.PodSpec`.
   private var types: [ByteString: ByteString] = [:]

@@ -1,0 +1,58 @@
+// Written by scripts/generate-views: do not edit.
+// swift-format-ignore-file
+
+public import Documents
+public import Primitives
+
+public struct StorageVersionMigration: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.storagemigration.v1.StorageVersionMigration" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var apiVersion: ByteString {
+    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
+    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var kind: ByteString {
+    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
+    set { raw.setField("kind", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
+    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
+    set { raw.setField("metadata", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var spec: StorageVersionMigrationSpec {
+    get { StorageVersionMigrationSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
+    set { raw.setField("spec", newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var status: StorageVersionMigrationStatus {
+    get { StorageVersionMigrationStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
+    set { raw.setField("status", newValue.raw) }
+  }
+}
+
+public struct StorageVersionMigrationSpec: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.storagemigration.v1.StorageVersionMigrationSpec" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var resource: MetaV1GroupResource {
+    get { MetaV1GroupResource(raw: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
+    set { raw.setField("resource", newValue.raw) }
+  }
+}
+
+public struct StorageVersionMigrationStatus: ObjectView {
+  public static var schemaName: StaticString { "io.k8s.api.storagemigration.v1.StorageVersionMigrationStatus" }
+  public var raw: Value
+  @inlinable public init(raw: Value) { self.raw = raw }
+
+  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
+    get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
+    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
+  }
+  @_alwaysEmitIntoClient public var resourceVersion: ByteString {
+    get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
+    set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
+  }
+}
