@@ -142,9 +142,15 @@ extension KubernetesCall {
     guard authorizer.status(of: request, by: user)["denied"] != true,
       authorizer.allows(request.listVisible, to: user)
     else { return nil }
-    let visibility = Visibility(
+    var visibility = Visibility(
       of: request, by: user, among: roles.query { $0.candidateNamespaces(for: request, of: user) },
       since: since, authorizer, mayShowAll: webhookAuthorizer == nil)
+    for namespace in visibility.namespaces ?? [] {
+      let grant = roles.query {
+        $0.lastChange(allowing: request.narrowed(to: namespace), for: user)
+      }
+      visibility.granted = max(visibility.granted, grant.revision)
+    }
     // After the denial, the request runs again with the webhook's responses.
     return webhookAuthorizer?.hasAllResponses ?? true ? visibility : nil
   }
@@ -152,9 +158,12 @@ extension KubernetesCall {
   /// Runs `body` on the event loop with a revision as of which `authorization.visibility` holds, or
   /// with zero if the request has none. A later revision could hold objects that are already hidden.
   func withVisibleRevision(_ body: @escaping @Sendable (Revision) -> Void) {
-    guard authorization.visibility != nil else { return body(.zero) }
-    let revision = context.member.store.currentRevision
-    reauthorize(through: revision) { body(revision) }
+    guard let visibility = authorization.visibility else { return body(.zero) }
+    let revision = max(context.member.store.currentRevision, visibility.since.revision)
+    reauthorize(through: revision) {
+      let isOutdated = self.authorization.visibility.map { $0.since.revision > revision } ?? false
+      if isOutdated { self.withVisibleRevision(body) } else { body(revision) }
+    }
   }
 
   // MARK: Reauthorization

@@ -150,7 +150,8 @@ final class WatchHandler: @unchecked Sendable {
 
   /// Whether the last authorization has shown other namespaces than the client has.
   private var hasVisibilityChanged: Bool {
-    call.authorization.visibility?.namespaces != visible?.namespaces
+    let latest = call.authorization.visibility
+    return visible.map { !$0.isConfirmed(by: latest) } ?? (latest?.namespaces != nil)
   }
 
   /// Makes each change of RBAC reauthorize the watch, because a grant causes no other event.

@@ -6,13 +6,19 @@ internal import Primitives
 
 /// The keys of a resource that a filtered list or watch may show.
 struct VisibleKeys: Sendable {
-  let namespaces: Set<ByteString>
+  private let namespaces: Set<ByteString>
+  private let granted: Revision
   private let type: ResourceType
 
   /// Returns nil if nothing is hidden.
   init?(_ visibility: Visibility?, of type: ResourceType) {
-    guard let namespaces = visibility?.namespaces else { return nil }
-    (self.namespaces, self.type) = (namespaces, type)
+    guard let visibility, let namespaces = visibility.namespaces else { return nil }
+    (self.namespaces, granted, self.type) = (namespaces, visibility.granted, type)
+  }
+
+  /// Returns whether a later decision shows the same keys, and none was hidden in between.
+  func isConfirmed(by later: Visibility?) -> Bool {
+    later.map { $0.namespaces == namespaces && $0.granted <= granted } ?? false
   }
 
   func contains(_ record: Record) -> Bool {

@@ -235,9 +235,9 @@ public struct RBACIndex: Authorizer, ObjectIndex {
     return last
   }
 
-  /// Returns since when the user's ClusterRoleBindings have allowed a request without a break.
+  /// Returns since when one of the user's bindings has allowed a request without a break.
   package func lastChange(allowing request: AuthorizationAttributes, for user: UserInfo) -> Change {
-    subjects(of: user).flatMap(\.everywhere).filter { allows(request, role: $0.role) }
+    grants(of: user, in: request.namespace).filter { allows(request, role: $0.role) }
       .map(lastChange(of:)).min() ?? Change()
   }
 

@@ -13,6 +13,8 @@ package struct Visibility: Sendable {
   package let isFiltered: Bool
   /// The last change of RBAC that can have changed `namespaces`.
   package let since: RBACIndex.Change
+  /// The revision since which all of `namespaces` have been visible without a break.
+  package var granted = Revision.zero
 
   /// The visibility for a user who may list across all namespaces.
   package init(wholeSince since: RBACIndex.Change) {

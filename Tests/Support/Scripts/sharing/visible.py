@@ -45,9 +45,12 @@ class Visible(Case):
         self.assertEqual(cluster.kubectl("get", "namespaces", "-o", "name")[0], "namespace/a\nnamespace/a-b\n")
         self.assertEqual(cluster.kubectl("auth", "can-i", "list", "configmaps", "-A")[0], "no\n")
         for query, expected in [
-            ("labelSelector=kind", ["a-b/one", "a/one"]), ("fieldSelector=metadata.name=two", ["a-b/two", "a/two"]),
-            ("fieldSelector=metadata.namespace=hidden", []), ("fieldSelector=metadata.namespace=hidden,metadata.name=one", []),
-            ("fieldSelector=metadata.namespace=a,metadata.name=one", ["a/one"]), ("resourceVersion=0", VISIBLE),
+            ("labelSelector=kind", ["a-b/one", "a/one"]),
+            ("fieldSelector=metadata.name=two", ["a-b/two", "a/two"]),
+            ("fieldSelector=metadata.namespace=hidden", []),
+            ("fieldSelector=metadata.namespace=hidden,metadata.name=one", []),
+            ("fieldSelector=metadata.namespace=a,metadata.name=one", ["a/one"]),
+            ("resourceVersion=0", VISIBLE),
         ]:
             self.assertEqual(self.listed(f"{ALL_MAPS}?{query}"), expected, query)
         self.assertEqual(self.listed(f"{NAMESPACES}?fieldSelector=metadata.name=hidden"), [])
@@ -114,9 +117,10 @@ class Visible(Case):
         self.assertEqual(titles([next(initial)["object"] for _ in VISIBLE]), VISIBLE)
         self.assertEqual(next(initial)["type"], "BOOKMARK")
         cluster.bind("view", "hidden", holder="bob")
+        resumed = watch(f"resourceVersion={start}")
+        cluster.bind("edit", "a")
         cluster.add("hidden", "three")
         cluster.add("a", "three")
-        resumed = watch(f"resourceVersion={start}")
         for stream in [initial, resumed]:
             self.assertEqual(titles([next(stream)["object"]]), ["a/three"])
 
@@ -149,7 +153,9 @@ class Visible(Case):
         def respond(_path: str, _headers: object, body: dict[str, Any]) -> tuple[int, object]:
             request = body["spec"].get("resourceAttributes", {})
             denied = request.get("namespace") == "a-b" or (request.get("resource"), request.get("verb"), request.get("namespace")) in [
-                ("pods", "list", None), ("services", "list-visible", None)]
+                ("pods", "list", None),
+                ("services", "list-visible", None),
+            ]
             return 200, {**body, "status": {"allowed": False, "denied": denied}}
 
         mock = MockServer(self, respond)
