@@ -24,5 +24,8 @@ struct SharingTests {
   @Test(
     "no writer stops 1,000 nodes or another team, also behind a kube-apiserver", .release,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
-  func flood() async throws { try await runPythonTests("sharing/flood") }
+  func flood() async throws {
+    try await runPythonTests(
+      "sharing/flood", environment: ["FACTOR": TestSettings.size("2", long: "10")])
+  }
 }

@@ -99,8 +99,9 @@ struct GroupAdmission {
     let usage = "\(group) uses \(StorageUsage.text(bytes: used))"
     guard let budget else {
       return .overShare(
-        "the store has reached its quota, and \(usage), so it cannot grow; delete data there, or "
-          + "raise --quota-backend-bytes; \(advice)")
+        "the store has reached its quota, and \(usage), so it cannot grow by "
+          + "\(StorageUsage.text(bytes: added)); delete data there, or raise --quota-backend-bytes; \(advice)"
+      )
     }
     return .overBudget(
       "\(usage) of its storage budget of \(StorageUsage.text(bytes: budget)), and the request "

@@ -27,11 +27,15 @@ class Budgets(Case):
         for path, body in [(MAPS, config_map("more", 50_000)), (core("secrets", "shop"), named("more", stringData={"a": "x" * 50_000}))]:
             status, error = ann.call("POST", path, body)
             self.assertEqual(status, 403)
-            self.assertRegex(error["message"], r"namespace shop uses \S+ KiB of its storage budget of 100.0 KiB.*kubectl keelson usage -n shop")
+            self.assertRegex(
+                error["message"], r"namespace shop uses \S+ KiB of its storage budget of 100.0 KiB.*kubectl keelson usage -n shop"
+            )
         cluster.create(core("configmaps", "other"), config_map("more", 200_000))
 
         def used() -> int:
-            return int(cluster.get(f"{QUOTAS}/storage").get("status", {}).get("used", {}).get("keelson.dev/storage", "0").removesuffix("Ki"))
+            return int(
+                cluster.get(f"{QUOTAS}/storage").get("status", {}).get("used", {}).get("keelson.dev/storage", "0").removesuffix("Ki")
+            )
 
         self.assertIn(until(used, "the quota's status"), range(59, 64))
         report = groups(cluster.kubectl("keelson", "usage", "-n", "shop", "-o", "json")[0])
@@ -55,9 +59,18 @@ class Budgets(Case):
         cluster = Teams(self, ["shop"])
         define_things(cluster)
         cluster.ctl("put", "/app/logs/a", "x" * 3_000)
-        self.assertEqual(cluster.ctl("budget", "set", "--prefix", "/app/logs/", "4Ki"), "prefix /app/logs/ has a budget of 4.0 KiB, and uses 3.0 KiB\n")
+        self.assertEqual(
+            cluster.ctl("budget", "set", "--prefix", "/app/logs/", "4Ki"), "prefix /app/logs/ has a budget of 4.0 KiB, and uses 3.0 KiB\n"
+        )
         self.assertIn("resource things.example.test has", cluster.ctl("budget", "set", "thing", "10k"))
-        for words in [["things", "500m"], ["things", "-1"], ["things", "lots"], ["nothings", "1Mi"], ["--prefix", "/keelson/a", "1Mi"], ["things"]]:
+        for words in [
+            ["things", "500m"],
+            ["things", "-1"],
+            ["things", "lots"],
+            ["nothings", "1Mi"],
+            ["--prefix", "/keelson/a", "1Mi"],
+            ["things"],
+        ]:
             self.assertNotEqual(cluster.attempt("budget", "set", *words).returncode, 0, words)
 
         cluster.restart()
@@ -80,7 +93,13 @@ class Budgets(Case):
         _, keelson = self.start_etcd(PROGRAMS / "keelson")
         control = [PROGRAMS / "keelsonctl", "--command-timeout=60s", "--dial-timeout=60s", "--endpoints"]
         for endpoint in [etcd, keelson]:
-            for key, size in [("/registry/pods/a/1", 900), ("/registry/pods/b/1", 50), ("/t/1", 10), ("/t/2", 7), ("/registry/pods/a/1", 99)]:
+            for key, size in [
+                ("/registry/pods/a/1", 900),
+                ("/registry/pods/b/1", 50),
+                ("/t/1", 10),
+                ("/t/2", 7),
+                ("/registry/pods/a/1", 99),
+            ]:
                 must_run(*control, endpoint, "put", key, "x" * size)
             must_run(*control, endpoint, "del", "/t/2")
         must_run(*control, etcd, "snapshot", "save", self.folder / "etcd.db")

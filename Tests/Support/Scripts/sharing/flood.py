@@ -1,8 +1,9 @@
-"""A writer tries to store ten times the quota, while 1,000 nodes and another team keep writing."""
+"""A writer tries to store FACTOR times the quota, while 1,000 nodes and another team keep writing."""
 
 import base64
 import itertools
 import json
+import os
 import threading
 import unittest
 from collections.abc import Callable
@@ -13,7 +14,7 @@ from http_client import Connection, request
 from review.support import core
 from teams import NAMESPACES, config_map, define_things, thing, things
 
-QUOTA, SIZE, NODES = 8 << 20, 200_000, 1_000
+QUOTA, SIZE, NODES = 16 << 20, 200_000, 1_000
 FLAGS = [f"--quota-backend-bytes={QUOTA}"]
 TEAMS = ["quiet", *(f"team-{number}" for number in range(9))]
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
@@ -57,7 +58,11 @@ class Flood(Case):
         _, store = self.start_etcd(PROGRAMS / "keelson", *FLAGS)
         files, port = EnvtestFiles(self.folder), next(PORTS)
         server = self.start(
-            PEERS / "kubernetes/bin/kube-apiserver", *files.flags(port, store), "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none")
+            PEERS / "kubernetes/bin/kube-apiserver",
+            *files.flags(port, store),
+            "--advertise-address=127.0.0.1",
+            "--endpoint-reconciler-type=none",
+        )
         api = files.client(port)
         server.wait_until(lambda: api.status("/readyz") == 200)
         self.check(api, store)
@@ -79,9 +84,16 @@ class Flood(Case):
             return sum(float(line.split()[-1]) for line in lines if line.startswith(name + " "))
 
         def flood(group: str, write: Callable[[int], tuple], delete: Callable[[], object]) -> None:
-            results = [write(number) for number in range(10 * QUOTA // SIZE)]
+            results = [write(number) for number in range(int(os.environ["FACTOR"]) * QUOTA // SIZE)]
+
+            def is_full() -> bool:
+                """Behind a kube-apiserver, the last flood takes space until the member has compacted it."""
+                results.append(write(len(results)))
+                return results[-1][0] >= 300 and metric(f'keelson_storage_bytes{{group="{group}"}}') > 0.7 * QUOTA
+
+            until(is_full, "the writer to fill the store")
             errors = [str(result[1]) for result in results if result[0] >= 300]
-            self.assertGreater(len(errors), 0.85 * len(results))
+            self.assertLess((len(results) - len(errors)) * SIZE, QUOTA)
             self.assertEqual([error for error in errors if f"{group} uses" not in error], [])
             report = json.loads(must_run(*control, "usage", "-o", "json"))
             self.assertEqual([each["name"] for each in report["groups"] if each.get("dominant")], [group])
@@ -100,14 +112,20 @@ class Flood(Case):
         with closing(api.connect()) as kube, closing(Connection(store)) as etcd:
             maps = core("configmaps", "team-0")
             flood(
-                "resource configmaps in namespace team-0", lambda number: kube.call("POST", maps, config_map(f"m{number}", SIZE)),
-                lambda: api.must("DELETE", maps))
+                "resource configmaps in namespace team-0",
+                lambda number: kube.call("POST", maps, config_map(f"m{number}", SIZE)),
+                lambda: api.must("DELETE", maps),
+            )
             flood(
-                "resource things.example.test", lambda number: kube.call("POST", things(TEAMS[number % 10]), thing(f"t{number}", SIZE)),
-                lambda: [api.must("DELETE", things(name)) for name in TEAMS])
+                "resource things.example.test",
+                lambda number: kube.call("POST", things(TEAMS[number % 10]), thing(f"t{number}", SIZE)),
+                lambda: [api.must("DELETE", things(name)) for name in TEAMS],
+            )
             flood(
-                "prefix /raw/", lambda number: etcd.call("POST", "/v3/kv/put", {"key": encoded(f"/raw/{number}/a"), "value": encoded("x" * SIZE)}),
-                lambda: must_run(*control, "del", "--prefix", "/raw/"))
+                "prefix /raw/",
+                lambda number: etcd.call("POST", "/v3/kv/put", {"key": encoded(f"/raw/{number}/a"), "value": encoded("x" * SIZE)}),
+                lambda: must_run(*control, "del", "--prefix", "/raw/"),
+            )
 
         self.assertTrue(others.is_alive())
         others.ends.set()

@@ -75,8 +75,13 @@ class Model(Case):
             union = [item["metadata"] for status, body in lists if status == 200 for item in body["items"]]
             self.assertEqual([item["metadata"] for item in ann.get(ALL_MAPS)["items"]], union)
             expected = {(each["uid"], each["resourceVersion"]) for each in union}
-            until(lambda expected=expected: {(each.metadata.uid, each.metadata.resource_version) for each in cache.cache.list()} == expected, "the cache")
+            until(
+                lambda expected=expected: {(each.metadata.uid, each.metadata.resource_version) for each in cache.cache.list()} == expected,
+                "the cache",
+            )
 
+        cluster.process.stop()
+        cache.stop()
         self.assertTrue(any('"code":410' in text for text in received))
         self.assertTrue(any("ConfigMapList" in text for text in received))
         self.assertEqual([text for text in received if "hidden" in text], [])

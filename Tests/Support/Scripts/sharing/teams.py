@@ -25,9 +25,18 @@ def things(namespace: str = "") -> str:
 
 def define_things(api: Client) -> None:
     schema = {"type": "object", "x-kubernetes-preserve-unknown-fields": True}
-    api.create(CRDS, named("things.example.test", spec={
-        "group": "example.test", "scope": "Namespaced", "names": {"plural": "things", "kind": "Thing"},
-        "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": schema}}]}))
+    api.create(
+        CRDS,
+        named(
+            "things.example.test",
+            spec={
+                "group": "example.test",
+                "scope": "Namespaced",
+                "names": {"plural": "things", "kind": "Thing"},
+                "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": schema}}],
+            },
+        ),
+    )
     until(lambda: api.status(things()) == 200, "the CRD")
 
 
