@@ -137,7 +137,7 @@ struct KnownDifference {
         Place("GET /livez?verbose", "text"), Place("GET /readyz?verbose", "text"),
       ]),
     KnownDifference(
-      what: "`/version` says `v1.36.2+keelson`, and names the compiler that built it",
+      what: "`/version` says `v1.37.0+keelson`, and names the compiler that built it",
       reason: "clients can tell the servers apart",
       inSessions: ["gitVersion", "gitCommit", "goVersion", "compiler"].map {
         Place("GET /version", $0)
