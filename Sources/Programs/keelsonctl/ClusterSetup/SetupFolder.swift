@@ -75,13 +75,14 @@ struct SetupFolder {
   static func checkVersions() throws(Failure) {
     for name in components {
       // A component that is not installed yet cannot be checked.
-      guard let output = try? Subprocess.output(of: [program(name), "--version"], bytesMax: 4_096)
+      guard let path = installedPath(of: name),
+        let output = try? Subprocess.output(of: [path, "--version"], bytesMax: 4_096)
       else { continue }
       let version = ByteString(decoding: output.prefix { $0 != UInt8(ascii: "\n") })
       guard KubernetesRelease.newest.isOlder(than: version) else { continue }
       throw Failure(
         .error,
-        "\(program(name)) is \(version), but the API is that of Kubernetes \(KubernetesRelease.newest): "
+        "\(path) is \(version), but the API is that of Kubernetes \(KubernetesRelease.newest): "
           + "install that release of it, or upgrade Keelson")
     }
   }
@@ -111,13 +112,16 @@ struct SetupFolder {
     path.allSatisfy { $0.isLetter || $0.isNumber || "/._-+@".contains($0) }
   }
 
-  /// Returns a program's absolute path, because systemd does not search the user's PATH.
-  private static func program(_ name: String) -> String {
+  private static func installedPath(of name: String) -> String? {
     let paths = (Session.environment["PATH"] ?? "").split(separator: ":").map { "\($0)/\(name)" }
-    let found = paths.first {
+    return paths.first {
       $0.hasPrefix("/") && fitsUnit($0) && (unsafe Glibc.access($0, X_OK) == 0)
     }
-    if let found { return found }
+  }
+
+  /// Returns a program's absolute path, because systemd does not search the user's PATH.
+  private static func program(_ name: String) -> String {
+    if let path = installedPath(of: name) { return path }
     Output.writeError("Warning: \(name) is not in PATH; install it as /usr/local/bin/\(name)\n")
     return "/usr/local/bin/\(name)"
   }

@@ -1,7 +1,9 @@
 """`keelsonctl kube init-cluster` without a node, which node/joining.py adds. Run it with `unshare --net`."""
 
+import os
 import subprocess
 import unittest
+from unittest import mock
 
 from backends import ADDRESS, TIMEOUTS, Backend, create_network
 from harness import PROGRAMS, Case, Member, Pair, run
@@ -47,6 +49,12 @@ class InitCluster(Case):
         self.assertIn("give --server", self.init().stderr)
         self.assertIn("https://HOST:PORT is expected", self.init("--server=http://localhost").stderr)
         self.assertIn("a CIDR is expected", self.init("--pod-network-cidr=10").stderr)
+
+        scheduler = self.folder / "kube-scheduler"
+        scheduler.write_text("#!/bin/sh\necho Kubernetes v1.99.0\n")
+        scheduler.chmod(0o755)
+        with mock.patch.dict(os.environ, PATH=f"{self.folder}:{os.environ['PATH']}"):
+            self.assertIn(f"{scheduler} is Kubernetes v1.99.0, but the API is that of Kubernetes 1.", self.init().stderr)
         self.assertFalse((self.folder / "out").exists())
 
 

@@ -1,4 +1,4 @@
-"""Service ranges, admission flags and --runtime-config."""
+"""Service ranges, admission flags, --runtime-config and --event-ttl."""
 
 import ipaddress
 import unittest
@@ -141,6 +141,14 @@ class RuntimeConfig(Case):
         self.assertEqual({resource["name"].split("/")[0] for resource in member.get("/api/v1")["resources"]}, {"namespaces"})
         member.restart()
         self.assertEqual(member.status(f"{PODS}/kept"), 200)
+
+
+class Events(Case):
+    def test_lifetime(self) -> None:
+        member = Member(self).start("--event-ttl=1s")
+        events = "/api/v1/namespaces/default/events"
+        member.create(events, named("e", involvedObject={"kind": "Pod", "namespace": "default", "name": "p"}))
+        until(lambda: member.status(f"{events}/e") == 404, "the event's deletion")
 
 
 class Encryption(Case):
