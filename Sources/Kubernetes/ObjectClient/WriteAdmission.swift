@@ -51,17 +51,22 @@ package protocol WriteAdmission: Sendable {
 
   /// Charges the result of a whole plan to the quotas, and returns the first denial.
   /// - Parameter kinds: the served kinds, with those that the plan defines.
-  func chargeQuotas(_ kinds: ResourceTable) async throws(StoreFailure) -> QuotaCharges.Denial?
+  /// - Parameter prepaid: unless it is nil, quotas are charged in the store at once, where that is
+  ///   possible. It collects their keys, so that none is charged twice.
+  func chargeQuotas(_ kinds: ResourceTable, prepaid: inout Set<Bytes>?) async throws(StoreFailure)
+    -> QuotaCharges.Denial?
 
   /// Has other writes wait that would change the plan's quotas or allocators, as far as that is
   /// possible. They continue when the returned function is called.
-  func lockSharedRecords() async -> @Sendable () -> Void
+  func lockSharedRecords(_ kinds: ResourceTable) async -> @Sendable () -> Void
 }
 
 extension WriteAdmission {
-  package func chargeQuotas(_ kinds: ResourceTable) -> QuotaCharges.Denial? { nil }
+  package func chargeQuotas(_ kinds: ResourceTable, prepaid: inout Set<Bytes>?) -> QuotaCharges
+    .Denial?
+  { nil }
 
-  package func lockSharedRecords() -> @Sendable () -> Void { {} }
+  package func lockSharedRecords(_ kinds: ResourceTable) -> @Sendable () -> Void { {} }
 }
 
 package typealias WebhookCaller = @Sendable (WebhookCalls) async -> Result<WebhookReplies, APIError>

@@ -46,7 +46,7 @@ extension ServiceAllocator {
   /// The keys of the records that describe the default ranges.
   public static let recordKeys = addressKeys + [portsKey, ServiceRanges.defaultKey]
 
-  static let addressKeys = ["serviceips", "secondaryserviceips"].map {
+  package static let addressKeys = ["serviceips", "secondaryserviceips"].map {
     Bytes("/registry/ranges/\($0)".utf8)
   }
   static let portsKey = Bytes("/registry/ranges/servicenodeports".utf8)

@@ -2,14 +2,22 @@ internal import APIMachinery
 internal import Admission
 internal import KubernetesCaches
 internal import KubernetesRuntime
+internal import MVCC
+internal import Member
 internal import ObjectClient
 internal import Primitives
+internal import Registry
 internal import Requests
 internal import Serialization
 internal import Synchronization
 
 extension ServerAdmission {
-  func chargeQuotas(_ planned: ResourceTable) async throws(StoreFailure) -> QuotaCharges.Denial? {
+  /// How often a quota is read and charged in the store, before the plan's batch tries it.
+  private static let prepaymentsMax = 100
+
+  func chargeQuotas(_ planned: ResourceTable, prepaid: inout Set<Bytes>?) async throws(StoreFailure)
+    -> QuotaCharges.Denial?
+  {
     guard context.options.admission.enables(.resourceQuota) else { return nil }
     let kinds = kinds(adding: planned)
     let view = StagedStore.View(staged, over: MemberStoreView(kinds: kinds, store: context.store))
@@ -24,13 +32,19 @@ extension ServerAdmission {
         charges.add(type, at: change.key, old: change.old, new: change.new)
       }
 
-      for record in records {
+      for record in records where prepaid?.contains(record.key) != true {
         guard var quota = Quota(record) else { continue }
         let isCounted = hasController && charges.needCount(of: quota)
         if isCounted {
           quota.setUsed(try QuotaCounter().used(by: quota, in: namespace, of: view, at: stamp))
         }
         do {
+          if prepaid != nil, !isCounted, staged.knownRecord(record.key) == nil,
+            try await prepay(charges, at: record.key)
+          {
+            prepaid?.insert(record.key)
+            continue
+          }
           let charged = try charges.charged(to: quota, areCounted: isCounted, at: stamp.seconds)
           if let value = try charged?.update(at: stamp).value {
             staged.write(value, replacing: record)
@@ -41,6 +55,21 @@ extension ServerAdmission {
       }
     }
     return nil
+  }
+
+  /// Charges a quota in a small transaction of its own, as kube-apiserver does for each object.
+  /// If the plan then fails, the quota controller corrects the usage.
+  private func prepay(_ charges: QuotaCharges, at key: Bytes) async throws -> Bool {
+    for _ in 0..<Self.prepaymentsMax {
+      let stamp = RequestStamp.now
+      guard let quota = try await store.record(key).flatMap(Quota.init),
+        let charged = try charges.charged(to: quota, areCounted: false, at: stamp.seconds)
+      else { return true }
+      var transaction = RecordTransaction()
+      transaction.add([try charged.update(at: stamp)])
+      if case .written = try await store.commit(transaction) { return true }
+    }
+    return false
   }
 
   /// Returns the plan's writes of the objects that quotas can count, by namespace.
@@ -58,12 +87,12 @@ extension ServerAdmission {
   }
 
   /// Takes the locks in the order of single writes, which hold at most one of each kind.
-  func lockSharedRecords() async -> @Sendable () -> Void {
-    let quotas = ResourceType.resourceQuotas
-    let namespaces = staged.versions(below: quotas.prefix())
-      .compactMap { quotas.identity(ofKey: $0.key)?.namespace }
-    var locks = Set(namespaces).sorted().map { (mutex: context.quotas.locks, name: $0) }
-    if !staged.versions(below: ResourceType.services.prefix()).isEmpty {
+  func lockSharedRecords(_ planned: ResourceTable) async -> @Sendable () -> Void {
+    let namespaces = countableChanges(kinds(adding: planned)).keys.filter {
+      !context.member.store.hasNoKeys(below: ResourceType.resourceQuotas.prefix(namespace: $0))
+    }
+    var locks = namespaces.sorted().map { (mutex: context.quotas.locks, name: $0) }
+    if staged.versions(below: ResourceType.services.prefix()).contains(where: \.isWritten) {
       locks.append((context.serviceLock, ""))
     }
 

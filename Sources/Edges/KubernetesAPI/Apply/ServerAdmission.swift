@@ -23,6 +23,7 @@ struct ServerAdmission: WriteAdmission {
   var chargesEachObject = false
   let policies: AdmissionPolicies?
 
+  var store: MemberObjectStore { apply.store }
   var context: KubernetesContext { apply.store.context }
   var user: UserInfo { apply.user }
   var serviceRanges: ServiceRanges.Flags? { context.options.serviceRanges }

@@ -23,6 +23,8 @@ package struct AtomicApply {
   private static let attemptsMax = 8
   /// How often each plan is brought up to date. The writers at other members do not wait for it.
   private static let commitsMax = 32
+  /// After this many conflicts, the commit stops depending on the records that change the most.
+  private static let conflictsBeforeDetaching = 2
 
   /// - Parameter author: the user that a new version of the apply set names.
   package init(
@@ -95,8 +97,10 @@ package struct AtomicApply {
   private func commit(
     _ plan: inout Plan, _ planner: inout ManifestImport, _ staged: StagedStore
   ) async throws(StoreFailure) -> ApplyResult? {
+    var prepaid: Set<Bytes>?
     for count in 0..<Self.commitsMax {
-      switch try await commitOnce(plan, planner, staged, afterConflict: count > 0) {
+      if count == Self.conflictsBeforeDetaching { prepaid = [] }
+      switch try await commitOnce(plan, planner, staged, prepaid: &prepaid) {
       case .done(let result): return result
       case .needsNewPlan: return nil
       case .conflict: break
@@ -113,15 +117,17 @@ package struct AtomicApply {
     return nil
   }
 
+  /// - Parameter prepaid: the quotas that were charged apart from the batch; nil until that is needed.
   private func commitOnce(
-    _ plan: Plan, _ planner: ManifestImport, _ staged: StagedStore, afterConflict: Bool
+    _ plan: Plan, _ planner: ManifestImport, _ staged: StagedStore, prepaid: inout Set<Bytes>?
   ) async throws(StoreFailure) -> Outcome {
     let (admission, shared) = (
       planner.objects.admission, SharedRecords(staged: staged, store: store)
     )
-    let unlock = afterConflict ? await admission.lockSharedRecords() : nil
+    let unlock = request.options.isDryRun ? nil : await admission.lockSharedRecords(planner.table)
     defer { unlock?() }
-    if afterConflict {
+    let isStale = try await shared.areStale()
+    if isStale {
       let isAllocated = try await shared.reallocate(for: plan.members, admission.serviceRanges) {
         planner.objects.stamp
       }
@@ -129,14 +135,15 @@ package struct AtomicApply {
     }
 
     // An apply that may write a part has charged each object, to find those that fit.
-    if request.isAtomic || afterConflict {
-      guard try await shared.resetQuotas() else { return .needsNewPlan }
-      if let denial = try await admission.chargeQuotas(planner.table) {
+    if request.isAtomic || isStale || prepaid != nil {
+      guard try await shared.resetQuotas(detaches: prepaid != nil) else { return .needsNewPlan }
+      if let denial = try await admission.chargeQuotas(planner.table, prepaid: &prepaid) {
         return request.isAtomic ? .done(plan.rejected(by: denial)) : .needsNewPlan
       }
     }
 
     var transaction = try staged.transaction()
+    if prepaid != nil { SharedRecords.dropAddressRanges(from: &transaction) }
     ApplySetHistory.delimit(&transaction)
     if request.options.isDryRun || transaction.writes.isEmpty { return .done(plan.result) }
     guard case .written = try await store.commit(transaction) else { return .conflict }

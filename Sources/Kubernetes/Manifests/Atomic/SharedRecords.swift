@@ -21,9 +21,22 @@ struct SharedRecords {
     key.starts(with: "/registry/ranges/".utf8) || key.starts(with: ServiceAllocator.addressPrefix)
   }
 
+  /// Whether others have changed one of these records since the plan has read it.
+  func areStale() async throws(StoreFailure) -> Bool {
+    try await !staged.changedKeys(among: staged.versions(below: []).map(\.key).filter(Self.holds))
+      .isEmpty
+  }
+
+  /// Lets a batch overwrite the bitmaps of ClusterIPs. The conditions on its IPAddress objects still
+  /// keep addresses unique, and the next allocation corrects the bitmaps.
+  static func dropAddressRanges(from batch: inout RecordTransaction) {
+    batch.conditions.removeAll { ServiceAllocator.addressKeys.contains($0.key) }
+  }
+
   /// Gives the plan's quotas their current status, which drops the plan's charges.
+  /// - Parameter detaches: whether the commit stops depending on the quotas that it does not edit.
   /// - Returns: false if another writer has changed more than the status.
-  func resetQuotas() async throws(StoreFailure) -> Bool {
+  func resetQuotas(detaches: Bool) async throws(StoreFailure) -> Bool {
     func content(_ record: StoredRecord?) -> Value? {
       record.flatMap { StoredValue($0.value).object }?.with("status", nil)
         .withMetadata { $0["managedFields"] = nil }
@@ -34,7 +47,7 @@ struct SharedRecords {
       let theirs = current[quota.key]
       guard content(theirs) == content(quota.old) else { return false }
       if content(quota.new) == content(quota.old) {
-        staged.revert(quota.key, to: theirs)
+        if detaches { staged.forget([quota.key]) } else { staged.revert(quota.key, to: theirs) }
         continue
       }
       let stored = quota.isRecreated ? nil : theirs.flatMap { StoredValue($0.value).object }
@@ -52,12 +65,11 @@ struct SharedRecords {
     for manifests: [Bytes: Value], _ flags: ServiceRanges.Flags?, stamp: () -> RequestStamp
   ) async throws(StoreFailure) -> Bool {
     let allocations = staged.versions(below: []).map(\.key).filter(Self.isAllocation)
+    if try await staged.changedKeys(among: allocations).isEmpty { return true }
     let writesRanges = staged.versions(below: ServiceRanges.type.prefix()).contains(
       where: \.isWritten)
-    if writesRanges || allocations.contains(where: { manifests[$0] != nil }) {
-      // The store's allocator lacks what the input adds to it, so the plan's must still be current.
-      return try await staged.changedKeys(among: allocations).isEmpty
-    }
+    // The store's allocator lacks what the input adds to it.
+    if writesRanges || allocations.contains(where: { manifests[$0] != nil }) { return false }
     staged.forget(Set(allocations))
 
     let changes = staged.versions(below: Self.services).filter(\.isWritten)

@@ -2,12 +2,13 @@
 
 import contextlib
 import json
+import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 from every_feature import Webhook
 from harness import MAPS, PEERS, Case, Member, run, until
-from support import APPLY, ORDERS, apply, binding, collection, config_map, control, guard, manifest, must_apply, quota, text
+from support import APPLY, ORDERS, apply, binding, collection, config_map, control, guard, manifest, must_apply, quota, start_members, text
 
 SET = "applySet=configmap/shop&prune=true"
 ROLLBACK = "applySet=configmap/shop&rollbackTo="
@@ -81,6 +82,26 @@ class Results(Case):
         assert len({spec["clusterIP"] for spec in specs}) == len({spec["ports"][0]["nodePort"] for spec in specs}) == 18
         assert len(member.get("/apis/networking.k8s.io/v1/ipaddresses")["items"]) == 19
         until(lambda: used(member, "services") == "19", "the quota's usage")
+
+    def test_writers_at_another_member(self):
+        first, _, last = start_members(self)
+        must_apply(first, [quota(configmaps="100000")])
+        is_done, created = threading.Event(), []
+
+        def write():
+            while not is_done.wait(0.01):
+                created.append(first.create(MAPS, config_map(f"other-{len(created)}")))
+
+        ours = [config_map(f"own-{number}") for number in range(200)] + [service("own")]
+        with ThreadPoolExecutor() as pool:
+            writer = pool.submit(write)
+            try:
+                until(lambda: created, "the other writer")
+                must_apply(last, ours, SET)
+            finally:
+                is_done.set()
+            writer.result()
+        until(lambda: used(first, "configmaps") == str(len(first.get(MAPS)["items"])), "the quota's usage")
 
     def test_what_others_take_meanwhile_is_not_given_twice(self):
         member, others = Member(self).start(), []
