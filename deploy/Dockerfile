@@ -43,7 +43,8 @@ RUN apt-get update \
  && useradd --uid 10001 --gid keelson --home-dir /var/lib/keelson --no-create-home --shell /usr/sbin/nologin keelson \
  && install -d -o keelson -g keelson -m 0700 /var/lib/keelson \
  && ln -s keelson /usr/local/bin/etcd \
- && ln -s keelsonctl /usr/local/bin/etcdctl
+ && ln -s keelsonctl /usr/local/bin/etcdctl \
+ && ln -s keelsonctl /usr/local/bin/kubectl-keelson
 COPY --from=build /programs/ /usr/local/bin/
 COPY deploy/container-start /usr/local/bin/
 COPY LICENSE /usr/share/doc/keelson/

@@ -50,12 +50,43 @@ struct PackageTests {
     }
   }
 
+  /// Runs the plugin through a kubectl in the root: without a kubeconfig, and then at a member.
+  private func usePlugin(_ root: CleanRoot, kubeconfig: String) async throws {
+    guard Programs.hasPeers else { return }
+    let kubectl = try Programs.peer("bin/kubectl")
+    try FileManager.default.copyItem(
+      atPath: URL(filePath: kubectl).resolvingSymlinksInPath().path,
+      toPath: root.path + "/tmp/kubectl")
+    let manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}"
+    for (words, shown) in [
+      (["keelson", "validate", "-f", "-"], "1 valid"),
+      (["__complete", "keelson", "hist"], "history\n"),
+      (["keelson", "history", "cm/settings", "-n", "shop", "--kubeconfig", kubeconfig], "created"),
+    ] {
+      let response = try await root.run(["/tmp/kubectl"] + words, input: manifest)
+      #expect(response.code == 0 && response.output.contains(shown), "\(response)")
+    }
+  }
+
+  @Test("krew's manifest names an archive without links, whose program is the plugin")
+  func krew() async throws {
+    let script = #"""
+      cd "$2" && grep -q "sha256: \"$(sha256sum < "$0" | cut -c -64)\"" "$1" && tar -xzf "$0" &&
+        test -z "$(find . -type l)" && ln -s "$(sed -n 's/ *bin: //p' "$1")" kubectl-keelson &&
+        ./kubectl-keelson --help
+      """#
+    let folder = try TemporaryDirectory()
+    let files = try await [Self.package(".tgz"), Self.package(".yaml")]
+    let response = try await run("/bin/sh", ["-c", script] + files + [folder.path])
+    #expect(response.output.contains("USAGE: kubectl keelson"), "\(response) in \(folder.path)")
+  }
+
   @Test("the checksums match the files")
   func checksums() async throws {
     let sums = try await Self.package("SHA256SUMS")
     let response = try await run(
       "/bin/sh", ["-c", #"cd "$(dirname "$0")" && sha256sum -c "$0""#, sums])
-    #expect(response.code == 0 && response.output.split(separator: "\n").count == 3, "\(response)")
+    #expect(response.code == 0 && response.output.split(separator: "\n").count == 5, "\(response)")
   }
 
   /// Checks the files that accompany the programs in a folder, and that the programs are stripped.
@@ -85,6 +116,7 @@ struct PackageTests {
       "bash-completion/completions/keelsonctl", "zsh/vendor-completions/_keelsonctl",
       "fish/vendor_completions.d/keelsonctl.fish", "doc/keelson/copyright",
       "doc/keelson/keelson.cdx.json", "doc/keelson/docs/leaks.md",
+      "doc/keelson/examples/manifests/20-config.yaml",
     ] { #expect(list.output.contains("/usr/share/\(file)\n"), "\(file)") }
   }
 
@@ -133,7 +165,7 @@ struct PackageTests {
     #expect(unit.contains("\nEnvironmentFile=-/opt/keelson/etc/keelson/keelson.env\n"))
 
     try await make("uninstall")
-    let left = try await run("/usr/bin/find", [folder.path, "-type", "f"]).output
+    let left = try await run("/usr/bin/find", [folder.path, "!", "-type", "d"]).output
     #expect(left == installed + "/etc/keelson/keelson.env\n")
   }
 
@@ -161,10 +193,12 @@ struct PackageTests {
     let server = try root.start(
       [
         "/bin/keelson", "--data-dir=/tmp/data", "--listen-client-urls=http://127.0.0.1:\(port)",
+        "--listen-kube-urls=https://127.0.0.1:\(LoopbackPorts.next())",
       ], user: "65534:65534")
     defer { server.kill() }
     try await server.waitUntilReady()
     try await use(root, "/bin/keelsonctl", port: port)
+    try await usePlugin(root, kubeconfig: "/tmp/data/kube/admin.kubeconfig")
     server.signal(SIGTERM)
     #expect(try await server.wait(seconds: 30) == 0)
   }
@@ -222,15 +256,7 @@ struct PackageTests {
     var server = try await start()
     defer { server.kill() }
     try await use(root, "keelsonctl", port: port)
-    if Programs.hasPeers {
-      let objects = try await run(
-        try Programs.peer("bin/kubectl"),
-        [
-          "--kubeconfig", root.path + "/var/lib/keelson/kube/admin.kubeconfig", "get", "configmaps",
-          "-n", "shop",
-        ])
-      #expect(objects.output.contains("settings"), "\(objects)")
-    }
+    try await usePlugin(root, kubeconfig: "/var/lib/keelson/kube/admin.kubeconfig")
     server.signal(SIGTERM)
     #expect(try await server.wait(seconds: 30) == 0)
 

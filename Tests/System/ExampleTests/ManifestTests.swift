@@ -36,6 +36,23 @@ struct ManifestTests {
     ] { #expect(checked.contains { $0.kind == kind }, "\(kind)") }
   }
 
+  @Test("are installed with the manual, whose links all lead to installed files")
+  func installed() async throws {
+    let folder = try TemporaryDirectory()
+    #expect(try await run(Documents.root + "/scripts/install-documents", [folder.path]).code == 0)
+    let files = try FileManager.default.subpathsOfDirectory(atPath: folder.path)
+    #expect(files.contains("examples/manifests/20-config.yaml"))
+    for file in files where file.hasSuffix(".md") {
+      let page = URL(filePath: "\(folder.path)/\(file)")
+      for link in try String(contentsOf: page, encoding: .utf8).split(separator: "](").dropFirst() {
+        let target = link.prefix { $0 != ")" && $0 != "#" }
+        if target.contains(":") || target.contains(" ") { continue }
+        let path = page.deletingLastPathComponent().path + "/" + target
+        #expect(FileManager.default.fileExists(atPath: path), "\(file): \(target)")
+      }
+    }
+  }
+
   @Test("are each stored under their key, and applying them again changes nothing")
   func applied() async throws {
     let control = try Programs.ours("keelsonctl")
