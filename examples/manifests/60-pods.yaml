@@ -10,7 +10,8 @@ metadata:
     apps.kubernetes.io/pod-index: "0"
 spec:
   nodeName: worker-1
-  terminationGracePeriodSeconds: 60
+  # No kubelet would confirm the end of a grace period, so the pod could never be deleted.
+  terminationGracePeriodSeconds: 0
   containers:
     - name: postgres
       image: registry.example.com/postgres:17.2
