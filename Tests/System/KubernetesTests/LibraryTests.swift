@@ -1,5 +1,7 @@
+import Foundation
 import KeelsonKubernetes
 import ProcessHarness
+import Synchronization
 import TestSupport
 import Testing
 
@@ -78,6 +80,131 @@ struct LibraryTests {
     try await waitUntil("the second cache") { idle.object(named: "c") != nil }
     task.cancel()
     await task.value
+  }
+
+  /// A type that knows only a part of a Service.
+  private struct PartialService: KubernetesObject {
+    struct Port: Codable {
+      var name: String
+      var port: Int
+    }
+
+    struct Spec: Codable {
+      var ports: [Port]
+      var selector: [String: String]?
+    }
+
+    static let resource = Service.resource
+    var metadata: ObjectMeta
+    var spec: Spec
+  }
+
+  /// A type that cannot decode a ConfigMap without `data`.
+  private struct StrictMap: KubernetesObject {
+    static let resource = ConfigMap.resource
+    var metadata: ObjectMeta
+    var data: [String: String]
+  }
+
+  private func withClient(
+    _ body: (KubernetesClient, ServerProcess, _ port: Int) async throws -> Void
+  ) async throws {
+    let port = LoopbackPorts.next()
+    let server = try ServerProcess(
+      .keelson, flags: ["--listen-kube-urls", "https://127.0.0.1:\(port)"])
+    defer { server.kill() }
+    try await server.start(seconds: 120)
+    try await body(
+      KubernetesClient(kubeconfig: server.dataDirectory + "/kube/admin.kubeconfig"), server, port)
+  }
+
+  @Test("a partial type erases no unknown field, and its informer keeps no stale object")
+  func partialTypes() async throws {
+    try await withClient { client, _, _ in
+      let ports: [Value] = [
+        .object(["name": "a", "port": 1, "targetPort": 11]),
+        .object(["name": "b", "port": 2, "targetPort": 22]),
+      ]
+      let spec = Value.object([
+        "ports": .array(ports), "selector": .object(["app": "x"]), "type": "NodePort",
+      ])
+      let services = client.objects(Service.self)
+      try await services.create(
+        Service(.object(["metadata": .object(["name": "web"]), "spec": spec])))
+      let partial = client.objects(PartialService.self)
+      var web = try #require(try await partial.get("web"))
+      web.spec = .init(ports: [.init(name: "c", port: 3), .init(name: "b", port: 20)])
+      try await partial.update(web)
+      let stored = try #require(try await services.get("web")).spec
+      #expect(stored.raw["type"] == "NodePort")
+      #expect(stored.raw["selector"] == nil)
+      #expect(stored.ports.map { $0.raw["targetPort"] } == [3, 22])
+      let stale = await #expect(throws: KubernetesError.self) { try await partial.update(web) }
+      #expect(stale?.status == 409)
+
+      let maps = client.objects(ConfigMap.self)
+      try await maps.create(Self.map("a"))
+      let informer = client.objects(StrictMap.self).informer(labels: "app=test")
+      try await maps.create(Self.map("b"))
+      var kinds: [Substring] = []
+      for await event in informer {
+        kinds.append("\(event)".prefix { $0 != "(" })
+        if case .synced = event { try await maps.patch("a", .merge(.object(["data": .null]))) }
+        if case .deleted = event { break }
+        if case .failed = event { try await maps.delete("b") }
+      }
+      #expect(kinds == ["added", "added", "synced", "failed", "deleted"])
+      #expect(informer.objects.map(\.metadata.name) == ["b"])
+    }
+  }
+
+  @Test("finalizers hold an object, requests share connections, and a timeout ends them")
+  func finalizersAndConnections() async throws {
+    try await withClient { client, server, port in
+      let maps = client.objects(ConfigMap.self)
+      let created = try await maps.create(Self.map("a"))
+      try await maps.addFinalizer("example.com/one", to: created)
+      let stale = await #expect(throws: KubernetesError.self) {
+        try await maps.addFinalizer("example.com/two", to: created)
+      }
+      #expect(stale?.status == 409)
+      try await maps.delete("a")
+      let held = try #require(try await maps.get("a"))
+      #expect(held.isBeingDeleted && !created.isBeingDeleted)
+      try await maps.removeFinalizer("example.com/one", from: held)
+      try await maps.removeFinalizer("example.com/one", from: held)
+
+      try await withThrowingTaskGroup { group in
+        for _ in 0..<300 { group.addTask { try await maps.get("a") } }
+        for try await found in group { #expect(found == nil) }
+      }
+      // The table also has the connections that were closed in the last minute.
+      let sockets = try String(contentsOfFile: "/proc/net/tcp", encoding: .utf8)
+      let ends = sockets.ranges(of: String(format: " 0100007F:%04X ", port)).count
+      #expect((2..<200).contains(ends))
+
+      var impatient = client
+      impatient.timeout = .milliseconds(50)
+      server.process?.signal(SIGSTOP)
+      // The signal takes effect a little later. Without the timeout, the request would outlast the wait.
+      let outcome = Mutex<KubernetesError?>(nil)
+      let requests = Task { [impatient] in
+        do throws(KubernetesError) {
+          while true { _ = try await impatient.objects(ConfigMap.self).get("a") }
+        } catch { outcome.withLock { $0 = error } }
+      }
+      defer { requests.cancel() }
+      try await waitUntil("the timeout", seconds: 90) { outcome.withLock { $0 != nil } }
+      #expect(outcome.withLock { $0?.status } == nil)
+    }
+  }
+
+  @Test("objects print as JSON, without the values of a Secret")
+  func descriptions() {
+    #expect(
+      "\(Self.map("a"))" == #"{"data":{"key":"1"},"metadata":{"labels":{"app":"test"},"name":"a"}}"#
+    )
+    #expect("\(Secret(Self.map("a").raw))" == #"{"metadata":{"labels":{"app":"test"},"name":"a"}}"#)
   }
 
   private func runController(with server: String) async throws {
