@@ -24,6 +24,7 @@ struct SessionTests {
     "the session produces the output that is shown",
     arguments: [
       ("README.md", "## A session", [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
+      ("docs/review.md", nil, [kubernetes, "https://127.0.0.1:\(LoopbackPorts.next())"]),
       ("docs/backups.md", "## Snapshots", []),
       ("docs/compaction.md", "## When the store is full", ["--quota-backend-bytes", "200000"]),
       ("docs/recipes/barriers.md", "## A session", []),
@@ -31,8 +32,11 @@ struct SessionTests {
       ("docs/recipes/sequences.md", "## A session", []),
       ("docs/recipes/transactions.md", "## A session", []),
     ])
-  func session(_ document: String, _ heading: String, _ flags: [String]) async throws {
-    let steps = Documents.session(try Documents.block(of: document, under: heading))
+  func session(_ document: String, _ heading: String?, _ flags: [String]) async throws {
+    let blocks =
+      try heading.map { [try Documents.block(of: document, under: $0)] }
+      ?? Documents.text(document).matches(of: /(?s)```console\n(.*?\n)```/).map { String($0.1) }
+    let steps = Documents.session(blocks.joined())
     #expect(steps.count > 3)
     try await withServer(.keelson, flags: flags) { server in
       try FileManager.default.createSymbolicLink(
@@ -45,12 +49,15 @@ struct SessionTests {
           program: try Programs.ours("keelsonctl"))
         #expect(stored.code == 0, "\(stored.errors)")
       }
+      let closed = "127.0.0.1:\(LoopbackPorts.next())"
       for (command, shown) in steps {
+        // kubectl and the plugin must work without the etcd port.
+        let endpoint = command.hasPrefix("kubectl ") ? closed : server.endpoint
         let response = try await run(
           "/bin/bash", ["-c", "cd \(server.folder.path) && \(command)"],
           environment: [
-            "PATH": try searchPath(), "KEELSONCTL_ENDPOINTS": server.endpoint,
-            "ETCDCTL_ENDPOINTS": server.endpoint, "ETCDCTL_API": "3",
+            "PATH": try searchPath(), "KEELSONCTL_ENDPOINTS": endpoint,
+            "ETCDCTL_ENDPOINTS": endpoint, "ETCDCTL_API": "3",
             "KUBECONFIG": server.dataDirectory + "/kube/admin.kubeconfig",
             "HOME": server.folder.path,
           ])
@@ -83,17 +90,15 @@ struct SessionTests {
       defer { child.signal(SIGTERM) }
       let isServing = try await child.wait(seconds: 60) { $0.output.contains("Press Ctrl-C") }
       #expect(isServing, "\(child.output)\(child.errors)")
-      let summary = child.output.firstMatch(of: /\n(\d+) created, 0 configured, (\d+) unchanged/)
-      #expect(summary.map { $0.1 != "0" } == isFirst, "\(child.output)")
-      #expect(summary.map { $0.2 == "0" } == isFirst)
+      #expect(child.output.contains(" created, 0 configured") == isFirst, "\(child.output)")
       #expect(child.output.contains("Keelson serves the Kubernetes API on \(kube)."))
       #expect(child.output.contains("export KEELSONCTL_ENDPOINTS=\(endpoint)\n"))
-      let line = try #require(
-        child.output.split(separator: "\n").first { $0.hasPrefix("  kubectl ") })
-      let pods = try await run(
-        "/bin/bash", ["-c", String(line)],
+      let printed = try #require(
+        child.output.firstMatch(of: /export PATH=.*\n  export KUBECONFIG=.*\n.*\n.* history .*/))
+      let shown = try await run(
+        "/bin/bash", ["-ec", String(printed.0)],
         environment: ["PATH": try searchPath(), "HOME": folder.path])
-      #expect(pods.output.contains("\nshop "), "\(line)\n\(pods.errors)")
+      #expect(shown.code == 0 && shown.output.contains("\nshop "), "\(printed.0)\n\(shown.errors)")
       child.signal(SIGTERM)
       #expect(try await child.wait(seconds: 30) == 0)
     }

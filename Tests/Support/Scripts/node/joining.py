@@ -5,7 +5,9 @@ The sandbox has no systemd, so this file also runs as `systemctl`, and starts wh
 
 import configparser
 import os
+import re
 import shlex
+import subprocess
 import sys
 from pathlib import Path
 
@@ -15,7 +17,7 @@ from manual import code_blocks
 from node import KUBELET, Node
 from processes import Daemon, get, log_tails, note, run, until, write
 
-BLOCKS = code_blocks("docs/control-plane.md")
+PAGE = "docs/control-plane.md"
 # The other settings are the cluster's.
 SANDBOX_SETTINGS = {name: value for name, value in KUBELET.items() if name not in ("clusterDNS", "clusterDomain", "rotateCertificates")}
 
@@ -38,29 +40,40 @@ def systemctl(verb: str, *words: str) -> None:
         )
 
 
+def session(heading: str, replacements: dict[str, str]) -> str:
+    """Runs the commands under a heading, compares their output with the page's, and returns the last one."""
+    for step in code_blocks(PAGE, "console")[heading][0].split("$ ")[1:]:
+        command, shown = step.split("\n", 1)
+        for old, new in replacements.items():
+            command = command.replace(old, new)
+        if command.startswith("export "):
+            os.environ.update([command.removeprefix("export ").split("=")])
+            continue
+        result = subprocess.run(shlex.split(command), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=400, check=False)
+        pattern = re.sub("ADDRESS|TOKEN|HASH|TIME", r"\\S+", re.escape(shown)).replace("…\\\n", "(?s:.*)")
+        assert result.returncode == 0 and re.fullmatch(pattern, result.stdout), f"$ {command}\n{result.stdout}"
+    return result.stdout
+
+
 def main() -> None:
     Node()
     stand_in = write("bin/systemctl", f'#!/bin/sh\nexec {sys.executable} {__file__} "$@"\n')
     stand_in.chmod(0o755)
     os.environ.update(PATH=f"{stand_in.parent}:{os.environ['PATH']}", KEELSONCTL_DIAL_TIMEOUT="30s", KEELSONCTL_COMMAND_TIMEOUT="60s")
 
-    lines = BLOCKS["A control plane"][0].replace("=busybox", f"={images.BUSYBOX}").splitlines()
-    serve, init, join, start_pod, logs = (shlex.split(line, comments=True) for line in lines)
-    member = Daemon("keelson", *serve[:-1])
+    member = Daemon("keelson", *shlex.split(code_blocks(PAGE)["Start a member"][0]))
     until("the member", lambda: "ready to serve client requests" in member.log.read_text())
-    printed = run(*init).split()
-    assert printed[:2] == join[:2] and printed[3::2] == join[3::2], printed
+    os.environ.pop("KUBECONFIG", None)
+    printed = session("Start the controller manager and the scheduler", {}).split()[-5::2]
     # The preflight checks would run modprobe.
-    run(*printed, "--skip-phases=preflight")
+    session("Join a node", {"ADDRESS:6443": printed[0], "TOKEN": printed[1], "HASH": f"{printed[2]} --skip-phases=preflight"})
     note("the node has joined")
-    run(*start_pod)
-    until("the log", lambda: run(*logs) == "hello\n")
+    session("Run a pod", {"=busybox": f"={images.BUSYBOX}"})
 
     # A privileged pod must not run in the sandbox, so the add-ons are only created.
-    os.environ["KUBECONFIG"] = logs[2]
     run("kubectl", "label", "namespace", "kube-system", "pod-security.kubernetes.io/enforce=baseline")
     run("kubectl", "cordon", sandbox.HOSTNAME)
-    run("sh", "-ec", BLOCKS["Services and DNS"][0])
+    session("Services and DNS", {})
     get("--namespace=kube-system", "daemonset/kube-proxy")
     assert get("--namespace=kube-system", "service/kube-dns")["spec"]["clusterIP"] in Path("/var/lib/kubelet/config.yaml").read_text()
 
