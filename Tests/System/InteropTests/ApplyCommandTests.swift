@@ -152,7 +152,8 @@ struct ApplyCommandTests {
       ] as [([String], String, Int32)] {
         let outcome = try await server.control(
           ["apply", "-f", "-"] + words, program: Programs.ours("keelsonctl"), input: text)
-        #expect(outcome.errors == Self.notice(server) + errors, "\(words)")
+        let notice = words.contains("--dry-run") ? "" : Self.notice(server)
+        #expect(outcome.errors == notice + errors, "\(words)")
         #expect(outcome.code == code, "\(words)")
       }
     }

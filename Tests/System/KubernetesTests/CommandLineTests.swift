@@ -10,9 +10,17 @@ struct CommandLineTests {
   @Test("each reading command prints the same from each source", .release)
   func sources() async throws { try await runPythonTests("commands/sources") }
 
-  @Test("the plugin follows kubectl, and needs only RBAC")
+  @Test("every command of the plugin needs only a kubeconfig and RBAC")
   func plugin() async throws {
-    try await runPythonTests("commands/plugin", ["Conventions", "Rights"])
+    try await runPythonTests(
+      "commands/plugin", ["Conventions.test_without_a_kubeconfig", "Rights.test_every_command"])
+  }
+
+  @Test("the plugin follows kubectl's conventions, and recovers with the members' keys", .release)
+  func conventionsAndRecovery() async throws {
+    try await runPythonTests(
+      "commands/plugin",
+      ["Conventions.test_kubeconfigs", "Rights.test_recovery_with_the_members_keys"])
   }
 
   @Test(
@@ -20,8 +28,16 @@ struct CommandLineTests {
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func otherServer() async throws { try await runPythonTests("commands/plugin", ["OtherServer"]) }
 
-  @Test("the first hour", .enabled(if: Network.isAvailable, "needs network namespaces"))
+  @Test(
+    "keelsonctl names its server", .enabled(if: Network.isAvailable, "needs network namespaces"))
+  func server() async throws {
+    try await runPythonTests(
+      "commands/first_hour", ["Server"], wrapper: ["/usr/bin/unshare", "--net"])
+  }
+
+  @Test("the first hour", .release, .enabled(if: Network.isAvailable, "needs network namespaces"))
   func firstHour() async throws {
-    try await runPythonTests("commands/first_hour", wrapper: ["/usr/bin/unshare", "--net"])
+    try await runPythonTests(
+      "commands/first_hour", ["FirstHour"], wrapper: ["/usr/bin/unshare", "--net"])
   }
 }

@@ -179,7 +179,7 @@ struct LibraryTests {
         for try await found in group { #expect(found == nil) }
       }
       // The table also has the connections that were closed in the last minute.
-      let sockets = try String(contentsOfFile: "/proc/net/tcp", encoding: .utf8)
+      let sockets = try await run("/bin/cat", ["/proc/net/tcp"]).output
       let ends = sockets.ranges(of: String(format: " 0100007F:%04X ", port)).count
       #expect((2..<200).contains(ends))
 

@@ -13,7 +13,7 @@ assert [name for _, name in socket.if_nameindex()] == ["lo"], "run it with `unsh
 must_run("ip", "link", "set", "lo", "up")
 
 
-class FirstHour(Commands):
+class Server(Commands):
     def on_terminal(self, line, answer, code=0):
         primary, terminal = pty.openpty()
         self.addCleanup(os.close, primary)
@@ -39,6 +39,8 @@ class FirstHour(Commands):
         both = self.command(f"keelsonctl kube history configmap d --endpoints={far.endpoint} --kubeconfig={near.kubeconfig}")
         self.assertIn("--endpoints has no effect", both.stderr)
 
+
+class FirstHour(Commands):
     def test_make_run(self):
         def start():
             script = self.start(f"{SAMPLES}/../../scripts/run-with-samples", PROGRAMS, self.folder / "data")
