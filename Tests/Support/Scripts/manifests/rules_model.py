@@ -83,7 +83,11 @@ class Rules(Case):
         return stored
 
     def act_as_another_user(self):
-        """Creates an object that the set may adopt, or deletes one that it has created once."""
+        """Creates an object that the set may adopt, or deletes one that it has created once. Sometimes it frees the quota."""
+        for name in sorted(self.stored.keys() - self.versions[-1].keys()):
+            if self.rng.random() < 0.3:
+                self.member.must("DELETE", f"{MAPS}/{name}")
+                del self.stored[name]
         name = self.rng.choice([name for name in NAMES if rule(name) in ("plain", "ignore", "once")])
         if name in self.stored and rule(name) == "once":
             self.member.must("DELETE", f"{MAPS}/{name}")
@@ -97,7 +101,8 @@ class Rules(Case):
             number, wanted = rng.choice(list(self.numbered.items())[-9:])
             objects, query = [], f"{SET}&rollbackTo={number}"
         else:
-            wanted = {name: rng.choice("ab") for name in rng.sample(NAMES, rng.randint(2, 6))} | ({HOOK: ""} if rng.random() < 0.5 else {})
+            names = ["replace-0", *rng.sample(NAMES, rng.randint(2, 6))]
+            wanted = {name: rng.choice("ab") for name in names} | ({HOOK: ""} if rng.random() < 0.4 else {})
             objects, query = [self.manifest(name, value) for name, value in wanted.items()], f"{SET}&prune=true"
 
         # Usage that a deletion has freed is subtracted a moment later.
@@ -112,6 +117,7 @@ class Rules(Case):
             assert status == 200, (wanted, response)
             self.versions.append(wanted)
             self.numbered[response["version"]] = wanted
+            self.counts["adopted"] += any(self.stored[name].is_adopted for name in wanted.keys() & self.stored.keys())
             self.counts.update(item["action"] for item in response["objects"])
 
         live = {item["metadata"]["name"]: item for item in self.member.get(MAPS)["items"] if item["metadata"]["name"] in NAMES}
@@ -146,7 +152,7 @@ class Rules(Case):
                 is_done.set()
             writer.result()
         print(dict(self.counts))
-        assert min(self.counts[action] for action in ("created", "configured", "pruned")) > 0, self.counts
+        assert min(self.counts[action] for action in ("created", "configured", "replaced", "pruned")) > 0, self.counts
 
 
 if __name__ == "__main__":
