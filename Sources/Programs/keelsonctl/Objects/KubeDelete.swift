@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
+internal import Encryption
 internal import Manifests
 internal import ObjectClient
 internal import ObjectPrinting
@@ -83,7 +84,7 @@ struct KubeDelete: AsyncParsableCommand {
       }
       for target in try await targets(ofFilesIn: store, &failures) {
         count += 1
-        try await delete(target, deletion, &failures)
+        try await delete(target, deletion, in: store, &failures)
       }
     } else {
       let query = try await KubeQuery(words, command: "delete", in: StoreSource(store))
@@ -94,7 +95,7 @@ struct KubeDelete: AsyncParsableCommand {
         for name in request.names {
           count += 1
           let target = Target(type: all.type, namespace: all.namespace.map(String.init), name: name)
-          try await delete(target, deletion, &failures)
+          try await delete(target, deletion, in: store, &failures)
         }
         if !request.names.isEmpty { continue }
         try await source.forEach(all) { object in
@@ -102,7 +103,7 @@ struct KubeDelete: AsyncParsableCommand {
           count += 1
           let target = Target(
             type: all.type, namespace: object.namespace.map(String.init), name: String(object.name))
-          try await delete(target, deletion, &failures)
+          try await delete(target, deletion, in: store, &failures)
         }
       }
     }
@@ -111,8 +112,10 @@ struct KubeDelete: AsyncParsableCommand {
   }
 
   private func delete(
-    _ target: Target, _ deletion: ObjectDeletion<KeelsonStore>, _ failures: inout [String]
+    _ target: Target, _ deletion: ObjectDeletion<KeelsonStore>, in store: KeelsonStore,
+    _ failures: inout [String]
   ) async throws {
+    let warning = await applySetWarning(about: target, in: store)
     let outcome = try await deletion.delete(
       target.type, namespace: target.namespace.map(ByteString.init), name: ByteString(target.name))
     let kind = target.type.singular + (target.type.group.isEmpty ? "" : ".\(target.type.group)")
@@ -120,7 +123,9 @@ struct KubeDelete: AsyncParsableCommand {
     let place = target.namespace.map { " from \($0) namespace" } ?? ""
     let suffix = dryRun ? " (dry run)" : ""
     switch outcome {
-    case .deleted: Output.write("\(title) deleted\(place)\(suffix)\n")
+    case .deleted:
+      if let warning { Output.writeError("Warning: \(TerminalText.printable(warning))\n") }
+      Output.write("\(title) deleted\(place)\(suffix)\n")
     case .held(let finalizers):
       Output.write(
         "\(title) marked for deletion\(place): it stays until these finalizers are removed: "
@@ -140,6 +145,17 @@ struct KubeDelete: AsyncParsableCommand {
       }
     case .rejected(let reason): failures.append("\(title): \(reason)")
     }
+  }
+
+  /// Names the members if the object is the parent of an apply set whose versions can be read.
+  private func applySetWarning(about target: Target, in store: KeelsonStore) async -> ByteString? {
+    let (namespace, name) = (target.namespace.map(ByteString.init), ByteString(target.name))
+    guard var set = ApplySet(parent: target.type, namespace: namespace, name: name) else {
+      return nil
+    }
+    set.root = store.keys.prefix.root
+    return try? await ApplySetHistory(of: set, in: store, for: DirectAdmission())
+      .deletionWarning { _ in true }
   }
 
   /// Returns the objects in the manifests, with namespaces last so that their contents are deleted first. Unknown kinds

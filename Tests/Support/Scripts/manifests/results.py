@@ -164,6 +164,7 @@ class Results(Case):
         rules = [{"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get", "delete"]}]
         must_apply(member, [manifest("Role", "ann", rules=rules), binding("ann", "default", "ann", "ann")])
         must_apply(member, [config_map("a"), manifest("Secret", "private")], SET)
+        assert "secret/private in default" in control("kube", "delete", "configmap/shop", "--dry-run", f"--endpoints={member.endpoint}")
         words = [f"--kubeconfig={member.kubeconfig}", "--as=ann", "delete", "configmap", "shop", "--wait=false"]
         assert "which stay: configmap/a in default, 1 not shown" in run(PEERS / "bin/kubectl", f"--cache-dir={self.folder}", *words).stderr
 
