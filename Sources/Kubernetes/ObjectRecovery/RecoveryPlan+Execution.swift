@@ -86,7 +86,7 @@ extension RecoveryPlan {
   /// Returns the indexes of the items to write, by transaction and in order.
   ///
   /// Objects that owner references connect go together, owners first, so that no controller sees one without the others.
-  /// Namespaces go last: until then, no controller can create a replacement for their contents.
+  /// Namespaces follow their contents: until then, no controller can create a replacement for those.
   private func batches() -> [[Int]] {
     let written = items.indices.filter { items[$0].isWritten }
     let byUID = Dictionary(written.map { (items[$0].past.metadata?.uid ?? "", $0) }) { first, _ in
@@ -114,6 +114,8 @@ extension RecoveryPlan {
     }
     func rank(_ members: [Int]) -> (Int, Int) {
       func has(_ type: ResourceType) -> Bool { members.contains { items[$0].past.type.isA(type) } }
+      // A storage budget would refuse the rest of a namespace that had exceeded it.
+      if has(.resourceQuotas) { return (4, members[0]) }
       // The token controller deletes a token Secret whose ServiceAccount is missing.
       return (
         has(.namespaces) ? 3 : has(.customResourceDefinitions) ? 0 : has(.serviceAccounts) ? 1 : 2,

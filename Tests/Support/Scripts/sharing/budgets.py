@@ -55,6 +55,18 @@ class Budgets(Case):
         cluster.must("PATCH", f"{QUOTAS}/storage", {"spec": {"hard": {"keelson.dev/storage": "1Mi"}}})
         ann.create(MAPS, config_map("more", 500_000))
 
+    def test_recovery_above_the_budget(self) -> None:
+        cluster = Teams(self, ["shop"])
+        cluster.create(MAPS, config_map("large", 60_000))
+        cluster.create(core("secrets", "shop"), named("late"))
+        cluster.create(QUOTAS, named("storage", spec={"hard": {"keelson.dev/storage": "1Ki"}}))
+        cluster.must("DELETE", f"{NAMESPACES}/shop")
+        until(lambda: cluster.status(f"{NAMESPACES}/shop") == 404, "the deletion")
+        cluster.bind("cluster-admin")
+        _, errors = cluster.kubectl("keelson", "recover", "namespace/shop", "--yes")
+        for path in [f"{NAMESPACES}/shop", core("secrets", "shop") + "/late", f"{QUOTAS}/storage"]:
+            self.assertEqual(cluster.status(path), 200, errors)
+
     def test_resources_and_prefixes(self) -> None:
         cluster = Teams(self, ["shop"])
         define_things(cluster)
