@@ -18,10 +18,18 @@ package actor APIClient {
   private let slots = ConnectionSlots()
   private var login: (authorization: String?, trust: ServerTrust?)?
 
+  /// The `Warning` headers that are still awaited, and what to call when one first arrives.
+  private var awaitedWarnings: [ByteString]
+  private let onWarning: @Sendable (ByteString) -> Void
+
   private static let responseBytesMax = 256 << 20
   private static let attemptsMax = 10
 
-  package init(_ access: KubernetesAccess, timeoutSeconds: Double = 300) {
+  package init(
+    _ access: KubernetesAccess, timeoutSeconds: Double = 300, reporting warnings: [ByteString] = [],
+    to onWarning: @escaping @Sendable (ByteString) -> Void = { _ in }
+  ) {
+    (awaitedWarnings, self.onWarning) = (warnings, onWarning)
     self.access = access
     self.timeoutSeconds = timeoutSeconds
     namespace = access.namespace
@@ -74,6 +82,10 @@ package actor APIClient {
   private func decoded(_ response: HTTPResponse, _ path: String) throws(ConnectionError) -> (
     status: Int, body: Value
   ) {
+    for header in response.headers.all(named: "warning") {
+      guard let index = awaitedWarnings.firstIndex(where: { header.contains($0) }) else { continue }
+      onWarning(awaitedWarnings.remove(at: index))
+    }
     if let value = try? Value(json: response.body) { return (response.status, value) }
     guard response.status >= 300 else {
       throw ConnectionError(

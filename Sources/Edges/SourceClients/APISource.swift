@@ -211,6 +211,8 @@ package final class APISource: ObjectSource {
     let probe = try await client.send(
       "GET", String(InspectionEndpoint.search.rawValue), query: [("kinds", "true")])
     if probe.status == 200 { return }
+    // A user who is denied everything, as after a refused impersonation, needs the first error.
+    guard try await client.send("GET", "/apis").status == 200 else { return }
     throw SourceFailure(
       "the server has no \(feature): it is a kube-apiserver, or an earlier release of Keelson")
   }

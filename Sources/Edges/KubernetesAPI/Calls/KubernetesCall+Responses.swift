@@ -62,9 +62,6 @@ extension KubernetesCall {
     respond(404, Bytes("404 page not found\n".utf8), contentType: "text/plain; charset=utf-8")
   }
 
-  private static let filterWarning: ByteString =
-    "the result is filtered: it shows only the namespaces in which you have access"
-
   static let compressionHeaders: Headers = [
     ("content-encoding", "gzip"), ("vary", "Accept-Encoding"),
   ]
@@ -76,7 +73,7 @@ extension KubernetesCall {
     let deprecation = target?.deprecation
     let isFiltered = authorization.visibility?.isFiltered == true
     if deprecation == nil, warnings.isEmpty, !isFiltered { return headers }
-    let all = (deprecation.map { [$0] } ?? []) + warnings + (isFiltered ? [Self.filterWarning] : [])
+    let all = (deprecation.map { [$0] } ?? []) + warnings + (isFiltered ? [Visibility.warning] : [])
     for warning in WarningHeaders.texts(of: all) {
       headers.append("warning", "299 - \(Self.quoted(warning))")
     }

@@ -6,6 +6,8 @@ package struct Visibility: Sendable {
   package static let verb: ByteString = "list-visible"
   /// The audit annotation that names the namespaces of a filtered response.
   package static let annotation: ByteString = "keelson.dev/visible-namespaces"
+  package static let warning: ByteString =
+    "the result is filtered: it shows only the namespaces in which you have access"
 
   /// The visible namespaces, or nil if nothing is hidden.
   package let namespaces: Set<ByteString>?

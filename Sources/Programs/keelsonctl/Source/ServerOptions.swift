@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import ArgumentParser
+internal import Authorization
 internal import Documents
 internal import Encryption
 internal import Glibc
@@ -43,7 +44,9 @@ struct KubeconfigOptions: ParsableArguments {
     (selection.path, selection.context) = (kubeconfig, context)
     return APIClient(
       try KubernetesAccess(selection),
-      timeoutSeconds: Plugin.flags?.timeoutSeconds ?? timeoutSeconds)
+      timeoutSeconds: Plugin.flags?.timeoutSeconds ?? timeoutSeconds,
+      reporting: [Visibility.warning]
+    ) { Output.writeError("Warning: \($0)\n") }
   }
 }
 
