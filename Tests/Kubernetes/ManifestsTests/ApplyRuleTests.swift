@@ -98,6 +98,19 @@ struct ApplyRuleTests {
     #expect((try target.uid("jobs/default/migrate") != nil) == returns)
   }
 
+  @Test(
+    "get a warning if they are misspelled, or are labels",
+    arguments: [
+      ("annotations: {keelson.dev/kepp: 'true'}", 1), ("labels: {keelson.dev/keep: 'true'}", 1),
+      ("annotations: {keelson.dev/keep: 'true', keelson.dev/version: '1'}", 0),
+    ] as [(ByteString, Int)])
+  func mistakes(metadata: ByteString, count: Int) async throws {
+    let lines = try await target.lines(
+      "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, \(metadata)}}", set)
+    #expect(lines.count { $0.hasSuffix("did you mean the annotation keelson.dev/keep?") } == count)
+    #expect(lines.count == count + 1)
+  }
+
   @Test("leave ignored fields to their writer")
   func ignoredFields() async throws {
     func ignoring(_ paths: ByteString) -> ByteString {

@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Documents
 internal import Primitives
 
@@ -55,6 +56,25 @@ enum ApplyRule {
         return options.contains { values.contains(ByteString($0)) }
       }
     }?.name
+  }
+
+  /// Returns a warning for each annotation or label that resembles one of Keelson's rules, but sets none.
+  static func mistakes(in object: Value) -> [ByteString] {
+    let domain: ByteString = "keelson.dev/"
+    var warnings: [ByteString] = []
+    for place: ByteString in ["annotations", "labels"] {
+      for member in object[path: "metadata", place]?.object?.members ?? []
+      where member.name.hasPrefix(domain) {
+        let names = table.map(\.name).filter { $0.hasPrefix(domain) }
+        guard let meant = EditDistance.nearest(member.name, among: names).first,
+          meant != member.name || place == "labels"
+        else { continue }
+        warnings.append(
+          "metadata.\(place)[\(member.name)]: it has no effect; did you mean the annotation \(meant)?"
+        )
+      }
+    }
+    return warnings
   }
 
   /// Returns the tool that manages an object, by the annotations and labels that it leaves there.

@@ -230,7 +230,7 @@ package struct ManifestImport {
 
     case .manifest(var manifest, let warnings):
       guard ImportPass(of: manifest) == pass else { return }
-      queue.add(warnings: warnings)
+      queue.add(warnings: warnings + ApplyRule.mistakes(in: manifest.object).map(manifest.warning))
       if options.isOffline || options.membership != nil, applied.contains(manifest.key) {
         let notice = [manifest.errorMessage("it occurs more than once in the input")]
         guard options.isOffline else { return queue.add(.rejected(notice)) }
