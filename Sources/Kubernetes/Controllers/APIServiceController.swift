@@ -18,6 +18,10 @@ struct APIServiceController: ObjectController {
     "v1.": 1, "v2.autoscaling": 30, "v1.resource.k8s.io": 21, "v1.flowcontrol.apiserver.k8s.io": 21,
   ]
 
+  /// The built-in groups that an older kube-apiserver on the same store does not serve. It removes an
+  /// APIService with the label "onstart" only once, and one that returns then breaks its discovery.
+  private static let recentGroups: Set<ByteString> = ["storagemigration.k8s.io"]
+
   /// The versions that have an APIService, by group.
   private var stored: [ByteString: Set<ByteString>] = [:]
 
@@ -92,7 +96,7 @@ struct APIServiceController: ObjectController {
     let isBuiltIn = !ResourceTable.kubernetes.served(group: group, version: version).isEmpty
     return APIService {
       ($0.apiVersion, $0.kind, $0.metadata.name) = (type.storageVersion, type.kind, name)
-      $0.metadata.labels = [label: isBuiltIn ? "onstart" : "true"]
+      $0.metadata.labels = [label: isBuiltIn && !recentGroups.contains(group) ? "onstart" : "true"]
       ($0.spec.group, $0.spec.version) = (group, version)
       $0.spec.groupPriorityMinimum =
         isBuiltIn ? ResourceTable.groupPriorities[group] ?? 1_000 : 1_000
