@@ -401,7 +401,7 @@ let package = Package(
         "APIMachinery", "Authorization", "Certificates", "Documents", "Encoding", "Encryption",
         "Environment", "HTTPTransport", "Identity", "KubernetesCaches", "KubernetesMetrics",
         "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member", "Primitives", "ReplicaCore",
-        "Requests", "Serialization",
+        "Requests", "Serialization", "URLs",
       ]),
     module(
       "Edges/KubernetesKeyAccess",

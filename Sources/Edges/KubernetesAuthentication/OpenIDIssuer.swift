@@ -9,6 +9,7 @@ internal import LinuxEnvironment
 internal import Member
 public import Primitives
 internal import Synchronization
+internal import URLs
 
 public struct OpenIDConfiguration: Sendable {
   /// Maps a token's claims to a user.
@@ -19,6 +20,8 @@ public struct OpenIDConfiguration: Sendable {
   public var trust: ServerTrust
   /// Replaces the URL of the discovery document below the issuer.
   package var discoveryURL: ByteString?
+  /// The variables that select a proxy.
+  package var environment: [String: String] = [:]
 
   public static let methods =
     ["RS", "PS", "ES"].flatMap { family in [256, 384, 512].map { "\(family)\($0)" } }
@@ -193,6 +196,10 @@ final class OpenIDIssuer: Sendable {
     var request = HTTP1Request("GET", String(address.path))
     request.host = String(address.authority)
     request.headers = [("accept", "application/json")]
+    do { request.proxy = try HTTPAddress(String(url))?.proxy(in: configuration.environment) } catch
+    {
+      return end(nil, "\(url): \(error.message)")
+    }
     request.send(
       to: .tcp(host: String(address.host), port: address.port), trusting: configuration.trust,
       seconds: Self.fetchSeconds, limit: KubernetesLimits.issuerDocumentBytes

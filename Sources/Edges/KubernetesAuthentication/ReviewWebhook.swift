@@ -18,6 +18,8 @@ package struct ReviewWebhookOptions: Sendable {
   package var version = "v1beta1"
   package var allowedLifetime = Duration.zero
   package var otherLifetime = Duration.zero
+  /// The time for a review with its retries.
+  package var timeout = Duration.seconds(30)
 
   package init(_ request: HTTP1Request, to endpoint: Endpoint, trust: ServerTrust?) {
     (self.request, self.endpoint, self.trust) = (request, endpoint, trust)
@@ -44,9 +46,8 @@ package final class ReviewWebhook: Sendable {
     var waitingCount = 0
   }
 
-  /// kube-apiserver's backoff and timeout.
+  /// kube-apiserver's backoff.
   private static let retrySeconds = [0.5, 0.75, 1.125, 1.7]
-  private static let timeout = Duration.seconds(30)
 
   package let options: ReviewWebhookOptions
   private let envelope: Value
@@ -90,7 +91,7 @@ package final class ReviewWebhook: Sendable {
     var request = options.request
     request.headers.append([("content-type", "application/json"), ("accept", "application/json")])
     request.body = envelope.with("spec", spec).json
-    send(request, key, retries: Self.retrySeconds[...], deadline: .now + Self.timeout)
+    send(request, key, retries: Self.retrySeconds[...], deadline: .now + options.timeout)
   }
 
   private func send(
@@ -99,7 +100,7 @@ package final class ReviewWebhook: Sendable {
   ) {
     request.send(
       to: options.endpoint, trusting: options.trust,
-      seconds: max(1, (deadline - .now) / .seconds(1)),
+      seconds: max(0, (deadline - .now) / .seconds(1)),
       limit: KubernetesLimits.webhookReviewBytes, over: connections
     ) { [self] result in
       let problem: ByteString

@@ -40,7 +40,9 @@ package struct HTTPAddress: Hashable, Sendable {
 
   /// Returns the proxy that `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` select, by the rules of Go programs.
   package func proxy(in environment: [String: String]) throws(TransportError) -> HTTPProxy? {
-    func variable(_ name: String) -> String? { environment[name] ?? environment[name.lowercased()] }
+    func variable(_ name: String) -> String? {
+      [name, name.lowercased()].compactMap { environment[$0] }.first { !$0.isEmpty }
+    }
     let name = isSecure ? "HTTPS_PROXY" : "HTTP_PROXY"
     guard let text = variable(name), !isLoopback else { return nil }
     let exceptions = (variable("NO_PROXY") ?? "").lowercased().split { $0 == "," || $0 == " " }

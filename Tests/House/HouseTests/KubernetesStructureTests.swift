@@ -125,7 +125,7 @@ struct KubernetesStructureTests {
     "types outside the schema":
       "AuditRecord HPAConversion ServiceAccountClaims StorageVersion WebhookCall WebhookVerdict",
     "configuration files":
-      "AuditPolicy AuditRule AuthenticationConfiguration ConfigurationField Kubeconfig",
+      "AuditPolicy AuditRule AuthenticationConfiguration AuthorizationConfiguration AuthorizationWebhookRules ConfigurationField Kubeconfig PodSecurityConfiguration",
     "Keelson's own records": "IssuedCertificate ServerRecord StoredCA",
   ]
 

@@ -111,7 +111,7 @@ struct APIServerFlagTests {
   @Test(
     "what is invalid or not supported is refused by name",
     arguments: [
-      ("--authorization-config=a.yaml", "--authorization-config"),
+      ("--tracing-config-file=a.yaml", "--tracing-config-file"),
       ("--event-ttl=0s", "--event-ttl"),
       ("--feature-gates=CBORServingAndStorage=true", "CBORServingAndStorage"),
       ("--max-requests-inflight=5", "--max-requests-inflight"),

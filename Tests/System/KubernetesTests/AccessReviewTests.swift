@@ -19,7 +19,8 @@ struct AccessReviewTests {
   }
 
   @Test(
-    "on a member of its own", arguments: ["reports", "escalation", "history", "sign_in", "formats"])
+    "on a member of its own",
+    arguments: ["reports", "escalation", "history", "sign_in", "hardening", "formats"])
   func script(_ name: String) async throws { try await runPythonTests("review/" + name) }
 
   @Test("the tutorial's controller needs exactly its suggested role", .release)
@@ -30,6 +31,7 @@ struct AccessReviewTests {
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func sameSignIn() async throws {
     try await runPythonTests("review/sign_in", environment: ["COMPARE": "1"])
+    try await runPythonTests("review/hardening", environment: ["COMPARE": "1"])
   }
 
   @Test(

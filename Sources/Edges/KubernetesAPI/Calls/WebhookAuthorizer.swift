@@ -9,15 +9,26 @@ internal import Primitives
 internal import Requests
 internal import Synchronization
 
-/// The authorizers of `--authorization-mode` with a webhook among them, for one request.
+/// A chain of authorizers with webhooks among them, for one request.
 ///
 /// An `Authorizer` must not block. So a review that is not cached counts as denied, and is noted.
 /// Before the request would fail, the noted reviews are sent and it runs again (ADR 29). Responses
 /// then hold until the request ends.
 final class WebhookAuthorizer: Authorizer {
+  private struct Review: Hashable {
+    let webhook: ReviewWebhook
+    let spec: Value
+
+    static func == (one: Self, other: Self) -> Bool {
+      one.webhook === other.webhook && one.spec == other.spec
+    }
+
+    func hash(into hasher: inout Hasher) { hasher.combine(spec) }
+  }
+
   private struct State {
-    var responses: [Value: Result<Value, APIError>] = [:]
-    var missing: Set<Value> = []
+    var responses: [Review: Result<Value, APIError>] = [:]
+    var missing: Set<Review> = []
     var failure: APIError?
     /// From then on, further reviews count as denied without being sent.
     var deadline: ContinuousClock.Instant?
@@ -40,10 +51,10 @@ final class WebhookAuthorizer: Authorizer {
     (self.chain, attributes, query) = (chain, call.attributes, call.query)
   }
 
-  /// Why the webhook gave no decision, if it failed.
+  /// Why a webhook gave no decision, if it failed.
   var failure: APIError? { state.withLock { $0.failure } }
 
-  /// Whether the webhook has responded to every review so far.
+  /// Whether the webhooks have responded to every review so far.
   var hasAllResponses: Bool { state.withLock { $0.missing.isEmpty && $0.failure == nil } }
 
   /// Makes decisions wait for the webhook, for a request that has a thread of its own.
@@ -51,22 +62,22 @@ final class WebhookAuthorizer: Authorizer {
 
   /// Sends the noted reviews, and then calls `completion`. Returns false if there are none.
   func sendMissing(then completion: @escaping @Sendable () -> Void) -> Bool {
-    let specs = state.withLock { state -> [Value] in
+    let reviews = state.withLock { state -> [Review] in
       defer { (state.missing, state.rounds) = ([], state.rounds + 1) }
       return state.rounds < Self.roundsMax ? Array(state.missing) : []
     }
-    if specs.isEmpty { return false }
-    send(specs).notify(queue: .global(), execute: completion)
+    if reviews.isEmpty { return false }
+    send(reviews).notify(queue: .global(), execute: completion)
     return true
   }
 
-  private func send(_ specs: [Value]) -> DispatchGroup {
+  private func send(_ reviews: [Review]) -> DispatchGroup {
     let group = DispatchGroup()
-    for spec in specs {
+    for review in reviews {
       group.enter()
-      chain.webhook.review(spec) { result in
+      review.webhook.review(review.spec) { result in
         self.state.withLock { state in
-          state.responses[spec] = result
+          state.responses[review] = result
           guard case .failure(let error) = result else { return }
           state.failure = error
           state.deadline = state.deadline ?? .now + Self.timeAfterFailure
@@ -77,52 +88,78 @@ final class WebhookAuthorizer: Authorizer {
     return group
   }
 
-  private func response(to spec: Value) -> Result<Value, APIError>? {
+  private func response(to review: Review) -> Result<Value, APIError>? {
     let (known, mayBlock) = state.withLock { state -> (Result<Value, APIError>?, Bool) in
-      if state.responses[spec] == nil, let cached = chain.webhook.cached(spec), cached.isFresh {
-        state.responses[spec] = .success(cached.status)
+      if state.responses[review] == nil, let cached = review.webhook.cached(review.spec),
+        cached.isFresh
+      {
+        state.responses[review] = .success(cached.status)
       }
       // One failed review says nothing about the others, which the webhook may deny.
-      let known = state.responses[spec]
+      let known = state.responses[review]
       if let deadline = state.deadline, deadline < .now { return (known, false) }
       if known == nil, !state.mayBlock, state.missing.count < Self.reviewsPerRound {
-        state.missing.insert(spec)
+        state.missing.insert(review)
       }
       return (known, state.mayBlock)
     }
     guard known == nil, mayBlock else { return known }
-    send([spec]).wait()
-    return state.withLock { $0.responses[spec] }
+    send([review]).wait()
+    return state.withLock { $0.responses[review] }
   }
 
   // MARK: Decisions
 
   func status(of request: AuthorizationAttributes, by user: UserInfo) -> Value {
-    func allowed(by authorizers: [any Authorizer]) -> Value? {
-      authorizers.first { $0.allows(request, to: user) }?.status(of: request, by: user)
-    }
     if user.isAdministrator { return .object(["allowed": true]) }
-    if let status = allowed(by: chain.before) { return status }
+    var status = Value.object(["allowed": false])
+    for link in chain.links {
+      switch link {
+      case .builtIn(let authorizer):
+        if authorizer.allows(request, to: user) { return authorizer.status(of: request, by: user) }
+      case .webhook(let webhook, let rules):
+        if ask(webhook, rules, about: spec(request, user), updating: &status) { return status }
+      }
+    }
+    return status
+  }
 
-    let undecided = Value.object(["allowed": false])
-    switch response(to: spec(request, user)) {
-    case nil: return undecided
-    // Overloading this member must not be a way past a webhook that would deny.
-    case .failure(let error) where error == .tooManyRequests:
-      return undecided.with("evaluationError", .string(error.message))
-    case .failure(let error):
-      return allowed(by: chain.after) ?? undecided.with("evaluationError", .string(error.message))
-    case .success(let response):
-      let status = undecided.with("reason", response["reason"]?.string.map(Value.string))
-      if response["denied"] == true { return status.with("denied", true) }
-      return response["allowed"] == true
-        ? status.with("allowed", true) : allowed(by: chain.after) ?? status
+  /// Adds a webhook's opinion to the status. Returns true if later authorizers must not be asked.
+  private func ask(
+    _ webhook: ReviewWebhook, _ rules: AuthorizationWebhookRules, about spec: Value,
+    updating status: inout Value
+  ) -> Bool {
+    do throws(APIError) {
+      guard try rules.matches(spec) else { return false }
+      let sent =
+        webhook.options.version == "v1"
+        ? spec : spec.with("groups", nil).with("group", spec["groups"])
+      guard let response = try response(to: Review(webhook: webhook, spec: sent))?.get() else {
+        return true
+      }
+
+      if let reason = response["reason"]?.string { status = status.with("reason", .string(reason)) }
+      guard let decision = ["denied", "allowed"].first(where: { response[$0] == true }) else {
+        return false
+      }
+      status = status.with(decision, true).with("evaluationError", nil)
+      return true
+    } catch {
+      state.withLock { $0.failure = $0.failure ?? error }
+      status = status.with("evaluationError", .string(error.message))
+      if rules.deniesOnFailure { status = status.with("denied", true) }
+      // Overloading this member must not be a way past a webhook that would deny.
+      return rules.deniesOnFailure || error == .tooManyRequests
     }
   }
 
   func allows(_ request: AuthorizationAttributes, to user: UserInfo) -> Bool {
-    chain.before.contains { $0.allows(request, to: user) }
-      || status(of: request, by: user)["allowed"] == true
+    // Most requests are allowed before the first webhook, and need no status.
+    for link in chain.links {
+      guard case .builtIn(let authorizer) = link else { break }
+      if authorizer.allows(request, to: user) { return true }
+    }
+    return status(of: request, by: user)["allowed"] == true
   }
 
   func reason(for request: AuthorizationAttributes, of user: UserInfo) -> ByteString {
@@ -145,10 +182,10 @@ final class WebhookAuthorizer: Authorizer {
 
   // MARK: The SubjectAccessReview
 
+  /// Returns the spec in version v1.
   private func spec(_ request: AuthorizationAttributes, _ user: UserInfo) -> Value {
     let identity = user.value
-    let spec = identity.with("username", nil).with("groups", nil).with("user", identity["username"])
-      .with(chain.webhook.options.version == "v1" ? "groups" : "group", identity["groups"])
+    let spec = identity.with("username", nil).with("user", identity["username"])
     if let path = request.path {
       return spec.with(
         "nonResourceAttributes", .object(["path": .string(path), "verb": .string(request.verb)]))

@@ -3,7 +3,6 @@ public import Admission
 package import Archive
 public import Controllers
 package import Documents
-package import KubernetesAuthentication
 public import Primitives
 package import Proxy
 public import Registry
@@ -22,7 +21,8 @@ public struct KubernetesOptions: Sendable {
   package var health: @Sendable () -> Value = { .emptyObject }
   /// Opens the backup target with its keys, if the member has one.
   package var archive: @Sendable () throws -> Archive? = { nil }
-  package var authorizationWebhook: (options: ReviewWebhookOptions, order: [AuthorizerName])?
+  /// Empty if the authorization mode alone decides.
+  package var authorizers: [AuthorizerEntry] = []
   /// Returns whether the member has been asked to stop. It may still serve for a while.
   package var isShuttingDown: @Sendable () -> Bool = { false }
 

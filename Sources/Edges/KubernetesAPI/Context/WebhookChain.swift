@@ -1,40 +1,43 @@
-internal import Authorization
-internal import KubernetesAuthentication
+package import Authorization
+package import KubernetesAuthentication
 internal import KubernetesCaches
 internal import Member
-package import Primitives
+internal import Primitives
 
-/// An entry of an `--authorization-mode` that has a webhook.
-package enum AuthorizerName: ByteString, Sendable {
-  case node = "Node"
-  case rbac = "RBAC"
-  case webhook = "Webhook"
-}
+/// An entry of `--authorization-config`, or of an `--authorization-mode` that has a webhook.
+package typealias AuthorizerEntry = AuthorizationConfiguration.Entry<
+  (options: ReviewWebhookOptions, rules: AuthorizationWebhookRules)
+>
 
-/// The authorization webhook, and the authorizers before and after it.
+/// The authorization webhooks and the built-in authorizers, in the order in which they are asked.
 final class WebhookChain: Sendable {
-  let webhook: ReviewWebhook
-  let before: [any Authorizer]
-  let after: [any Authorizer]
+  enum Link {
+    case builtIn(any Authorizer)
+    case webhook(ReviewWebhook, AuthorizationWebhookRules)
+  }
+
+  let links: [Link]
   /// Escalation checks use the stored roles, even if RBAC authorizes nothing.
   let roles: StoredRBACIndex
 
   init?(
-    _ options: KubernetesOptions, _ roles: StoredRBACIndex?, _ nodes: StoredNodeIndex?,
+    _ entries: [AuthorizerEntry], _ roles: StoredRBACIndex?, _ nodes: StoredNodeIndex?,
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
-    guard let (settings, order) = options.authorizationWebhook, let roles, let nodes else {
-      return nil
-    }
-    func authorizer(_ name: AuthorizerName) -> any Authorizer {
-      if name == .node { return NodeAuthorizer(RBACIndex(), nodes) }
+    guard !entries.isEmpty, let roles, let nodes else { return nil }
+    let hasNode = entries.contains { if case .node = $0 { true } else { false } }
+    links = entries.map { entry in
+      switch entry {
+      case .node: .builtIn(NodeAuthorizer(RBACIndex(), nodes))
       // As without a webhook, RBAC implies the Node authorizer.
-      return order.contains(.node) ? roles : NodeAuthorizer(roles, nodes)
+      case .rbac: hasNode ? .builtIn(roles) : .builtIn(NodeAuthorizer(roles, nodes))
+      case .webhook(let webhook):
+        .webhook(
+          ReviewWebhook(
+            webhook.options, kind: "SubjectAccessReview", group: "authorization.k8s.io", log: log),
+          webhook.rules)
+      }
     }
-    webhook = ReviewWebhook(
-      settings, kind: "SubjectAccessReview", group: "authorization.k8s.io", log: log)
-    before = order.prefix { $0 != .webhook }.map(authorizer)
-    after = order.drop { $0 != .webhook }.dropFirst().map(authorizer)
     self.roles = roles
   }
 }

@@ -36,6 +36,7 @@ public struct AdmissionSettings: Hashable, Sendable {
   public var disabledPlugins: Set<AdmissionPluginName> = []
   /// Whether OwnerReferencesPermissionEnforcement runs, the only plugin that is off by default.
   package var enforcesOwnerPermissions = false
+  package var podSecurity = PodSecurityConfiguration()
   public var allowsPrivileged = true
   /// The release whose feature gates apply.
   public var release = KubernetesRelease.newest

@@ -24,19 +24,28 @@ struct PodSecurityPlugin: AdmissionPlugin {
     if chain.target.type.isA(.namespaces) {
       return try validate(namespace: object, replacing: nil, chain)
     }
-    guard let labels = chain.namespaceLabels,
-      labels.object?.members.contains(where: { $0.name.hasPrefix(PodSecurityStandard.prefix) })
-        == true,
+    let (labels, configuration) = (chain.namespaceLabels, chain.settings.podSecurity)
+    let hasLabels =
+      labels?.object?.members.contains { $0.name.hasPrefix(PodSecurityStandard.prefix) } == true
+    guard hasLabels || !configuration.defaults.isEmpty,
       let pod = PodTemplates.pod(in: object)?.pod ?? PodTemplate(object)[\.template]
     else { return [] }
+
+    let subjects: [(kind: PodSecurityConfiguration.Exemption, name: ByteString)] = [
+      (.namespace, chain.target.namespace ?? ""), (.user, chain.target.options.requester.name),
+      (.runtimeClass, Pod(pod).spec.text(\.runtimeClassName)),
+    ]
+    if let exempt = subjects.first(where: { configuration.exempts($0.kind, $0.name) }) {
+      chain.auditAnnotations?.add(PodSecurityStandard.prefix + "exempt", exempt.kind.rawValue)
+      return []
+    }
+
     if let annotations = chain.auditAnnotations,
-      let text = PodSecurityStandard(.audit, labels: labels).violation(by: pod)
+      let text = standard(.audit, labels, chain).violation(by: pod)
     {
       annotations.add(PodSecurityStandard.prefix + "audit-violations", "would violate \(text)")
     }
-    let (enforced, warned) = (
-      PodSecurityStandard(.enforce, labels: labels), PodSecurityStandard(.warn, labels: labels)
-    )
+    let (enforced, warned) = (standard(.enforce, labels, chain), standard(.warn, labels, chain))
     if chain.target.type.isA(.pods) {
       if let text = enforced.violation(by: pod) { throw chain.forbidden("violates \(text)") }
       if warned == enforced { return [] }
@@ -62,6 +71,26 @@ struct PodSecurityPlugin: AdmissionPlugin {
       ? [] : try validate(object, chain)
   }
 
+  private func standard(_ mode: PodSecurityStandard.Mode, _ labels: Value?, _ chain: AdmissionChain)
+    -> PodSecurityStandard
+  {
+    PodSecurityStandard(mode, labels: labels, defaults: chain.settings.podSecurity.defaults)
+  }
+
+  private func warnings(ofExemptNamespace labels: Value?, _ chain: AdmissionChain) -> [ByteString] {
+    let restricting = PodSecurityStandard.Mode.allCases.filter {
+      standard($0, labels, chain).level != .privileged
+    }
+    guard restricting.contains(where: { standard($0, labels, chain) != standard($0, nil, chain) })
+    else { return [] }
+    let policy = restricting.filter { mode in
+      ["", "-version"].contains { labels?[PodSecurityStandard.prefix + mode.rawValue + $0] != nil }
+    }.map { "\($0.rawValue)=\(standard($0, labels, chain))" }.joined(separator: ", ")
+    return [
+      "namespace \"\(chain.target.name)\" is exempt from Pod Security, and the policy (\(policy)) will be ignored"
+    ]
+  }
+
   private func validate(namespace: Value, replacing old: Value?, _ chain: AdmissionChain)
     throws(APIError) -> [ByteString]
   {
@@ -73,16 +102,22 @@ struct PodSecurityPlugin: AdmissionPlugin {
       throw chain.target.invalid(errors, namespace)
     }
     let (standard, former) = (
-      PodSecurityStandard(.enforce, labels: labels),
-      PodSecurityStandard(.enforce, labels: oldLabels)
+      standard(.enforce, labels, chain), standard(.enforce, oldLabels, chain)
     )
-    guard old != nil, standard.level != .privileged,
-      standard.level.rawValue > former.level.rawValue || standard.version != former.version,
+    let isStricter =
+      standard.level != .privileged
+      && (standard.level.rawValue > former.level.rawValue || standard.version != former.version)
+    let configuration = chain.settings.podSecurity
+    if configuration.exempts(.namespace, chain.target.name) {
+      return old == nil || isStricter ? warnings(ofExemptNamespace: labels, chain) : []
+    }
+    guard old != nil, isStricter,
       let page = try chain.lookUp?(
         ResourceType.pods.prefix(namespace: chain.target.name), Self.podsMax)
     else { return [] }
     var violators: [ByteString: [ByteString]] = [:]
-    for pod in page.records.lazy.compactMap({ StoredValue($0.value).object }) {
+    for pod in page.records.lazy.compactMap({ StoredValue($0.value).object })
+    where !configuration.exempts(.runtimeClass, Pod(pod).spec.text(\.runtimeClassName)) {
       let controls = PodSecurityControls.findings(in: pod, standard).map(\.control).joined(
         separator: ", ")
       if !controls.isEmpty {

@@ -1,10 +1,11 @@
 internal import APITypes
 internal import APIMachinery
+internal import Authorization
 internal import Documents
 internal import Primitives
 
 /// A level of the Pod Security Standards in one Kubernetes version, as a namespace's labels select it.
-struct PodSecurityStandard: Equatable, ByteStringConvertible {
+struct PodSecurityStandard: Hashable, ByteStringConvertible {
   enum Level: Int, CaseIterable { case privileged, baseline, restricted }
   enum Mode: ByteString, CaseIterable { case enforce, audit, warn }
 
@@ -15,15 +16,33 @@ struct PodSecurityStandard: Equatable, ByteStringConvertible {
   /// The minor version.
   private(set) var version = Self.latest
 
-  /// An invalid level enforces `restricted`, and neither audits nor warns. Without a label of its own, `warn` follows `enforce`.
-  init(_ mode: Mode, labels: Value?) {
+  init() {}
+
+  /// Reads a default. An empty field means `privileged` or `latest`.
+  init(level: ConfigurationField, version: ConfigurationField) throws {
+    let (name, versionText) = try (level.string(), version.string())
+    guard let parsedLevel = name.isEmpty ? .privileged : Self.level(name) else {
+      throw level.failure("must be privileged, baseline or restricted")
+    }
+    guard let parsedVersion = versionText.isEmpty ? Self.latest : Self.version(versionText) else {
+      throw version.failure(#"must be "latest" or "v1.x""#)
+    }
+    (self.level, self.version) = (parsedLevel, parsedVersion)
+  }
+
+  /// An invalid level enforces `restricted`, and neither audits nor warns. Without a label of its own, `warn` follows a
+  /// stricter `enforce` label.
+  init(_ mode: Mode, labels: Value?, defaults: [Mode: Self] = [:]) {
     let (name, versionText) = (
       labels?[Self.prefix + mode.rawValue]?.string, labels?[Self.versionLabel(mode)]?.string
     )
+    self = defaults[mode] ?? Self()
     if let name { level = Self.level(name) ?? (mode == .enforce ? .restricted : .privileged) }
-    if mode == .warn, name == nil, Self.level(labels?.string(Self.prefix + "enforce") ?? "") != nil
+    if mode == .warn, name == nil,
+      let enforced = Self.level(labels?.string(Self.prefix + "enforce") ?? ""),
+      enforced.rawValue > level.rawValue
     {
-      self = PodSecurityStandard(.enforce, labels: labels)
+      self = PodSecurityStandard(.enforce, labels: labels, defaults: defaults)
     }
     if let versionText { version = Self.version(versionText) ?? Self.latest }
   }

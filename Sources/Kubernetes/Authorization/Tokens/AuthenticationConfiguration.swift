@@ -7,9 +7,7 @@ package import Primitives
 ///
 /// Source: https://kubernetes.io/docs/reference/config-api/apiserver-config.v1.
 package struct AuthenticationConfiguration: Sendable {
-  package struct Failure: Error, ByteStringConvertible {
-    package let description: ByteString
-  }
+  package typealias Failure = ConfigurationField.Failure
 
   package struct Issuer: Sendable {
     package var rules: OpenIDRules
@@ -31,15 +29,8 @@ package struct AuthenticationConfiguration: Sendable {
 
   /// - Parameter reserved: the issuers of service account tokens.
   package init(_ text: Bytes, besides reserved: [ByteString]) throws(Failure) {
-    var reader = DocumentReader(text)
-    let root: ConfigurationField
-    do { root = ConfigurationField(value: try reader.next()?.value) } catch {
-      throw Failure(description: "\(error.position): \(error.message)")
-    }
-    let versions = ["v1", "v1beta1", "v1alpha1"].map { "apiserver.config.k8s.io/" + $0 }
-    guard try root["kind"].string() == "AuthenticationConfiguration",
-      versions.contains(try root["apiVersion"].string())
-    else { throw root.failure("is no AuthenticationConfiguration of \(versions[0])") }
+    let root = try ConfigurationField(document: text)
+    try root.requireKind("AuthenticationConfiguration")
     try root.allow("apiVersion", "kind", "jwt", "anonymous")
 
     for entry in try root["jwt"].elements() {
@@ -82,9 +73,7 @@ package struct AuthenticationConfiguration: Sendable {
 
   private static func anonymous(_ field: ConfigurationField) throws(Failure) -> Anonymous {
     try field.allow("enabled", "conditions")
-    guard let isEnabled = (field["enabled"].value ?? false).boolValue else {
-      throw field["enabled"].failure("must be true or false")
-    }
+    let isEnabled = try field["enabled"].boolean(or: false)
     let paths = try field["conditions"].elements().map { condition throws(Failure) in
       try condition.allow("path")
       return try condition["path"].required()
@@ -178,5 +167,26 @@ extension ClaimExpression {
     return zip(words, words.dropFirst()).contains {
       $0.elementsEqual("claims".utf8) && $1.elementsEqual(claim.utf8)
     }
+  }
+}
+
+extension ConfigurationField {
+  fileprivate func url() throws(Failure) -> ByteString {
+    let url = try required()
+    guard OpenIDRules.isIssuerURL(url) else {
+      throw failure("must be an https URL without user, query or fragment")
+    }
+    return url
+  }
+
+  fileprivate func expression() throws(Failure) -> ClaimExpression {
+    ClaimExpression(code: try code(over: ClaimExpression.claims), field: path)
+  }
+
+  /// Reads a validation rule with its message.
+  fileprivate func rule(over variable: ExpressionVariable) throws(Failure) -> ClaimExpression {
+    try ClaimExpression(
+      code: self["expression"].condition(over: variable), field: self["expression"].path,
+      message: self["message"].string())
   }
 }

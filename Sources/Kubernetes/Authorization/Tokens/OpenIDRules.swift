@@ -27,7 +27,7 @@ public struct OpenIDRules: Sendable {
   var userRules: [ClaimExpression] = []
 
   /// The clock skew that kube-apiserver tolerates for these tokens.
-  private static let leewaySeconds: Int64 = 300
+  private static let leewaySeconds: Int64 = 60
 
   public init(issuer: ByteString, client: ByteString) {
     self.issuer = issuer
@@ -61,10 +61,13 @@ public struct OpenIDRules: Sendable {
       let expected = audiences.map(GoText.quoted).joined(separator: " or ")
       throw ValidationError("verify token: expected audience \(expected)")
     }
-    guard let end = claims["exp"]?.numericDate, end >= seconds else {
+    guard let end = try Self.time("exp", in: claims), end >= seconds else {
       throw ValidationError("verify token: token is expired")
     }
-    if let start = claims["nbf"]?.numericDate, start > seconds + Self.leewaySeconds {
+    _ = try Self.time("iat", in: claims)
+    if claims["nbf"] != .null, let start = try Self.time("nbf", in: claims),
+      start > seconds + Self.leewaySeconds
+    {
       throw ValidationError("verify token: token is not valid yet")
     }
     for (name, value) in requiredClaims where claims[name] != .string(value) {
@@ -83,6 +86,16 @@ public struct OpenIDRules: Sendable {
     var requester = UserInfo(name, uid: uid, groups: groups)
     requester.setExtra(extra)
     return (requester, end)
+  }
+
+  /// Reads a number of seconds, which kube-apiserver also accepts as a string.
+  private static func time(_ name: ByteString, in claims: Value) throws(ValidationError) -> Int64? {
+    guard let claim = claims[name] else { return nil }
+    let number = claim.string.flatMap { try? Value(json: Bytes($0.utf8)) } ?? claim
+    guard let seconds = number.numericDate else {
+      throw ValidationError("verify token: the claim \(name) is not a time")
+    }
+    return seconds
   }
 
   private func uid(_ claims: Value) throws(ValidationError) -> ByteString {

@@ -27,7 +27,6 @@ enum APIServerFlagHints {
     ("use --kube-controllers", ["enable-garbage-collector"]),
     ("use --service-account-signing-key-file", ["service-account-signing-endpoint"]),
     ("use RBAC", ["authorization-policy-file"]),
-    ("use --authorization-mode", ["authorization-config"]),
     (
       "audit events are only written to --audit-log-path, as JSON lines",
       [
@@ -50,7 +49,7 @@ enum APIServerFlagHints {
     (
       "remove it, because Keelson has no such setting",
       [
-        "admission-control-config-file", "aggregator-reject-forwarding-redirect",
+        "aggregator-reject-forwarding-redirect",
         "allow-metric-labels*", "contention-profiling", "coordinated-leadership-*",
         "cors-allowed-origins", "debug-socket-path", "default-not-ready-toleration-seconds",
         "default-unreachable-toleration-seconds", "disable-http2-serving", "disabled-metrics",

@@ -40,6 +40,7 @@ struct AuthenticationFile: Sendable {
           issuer.rules, methods: OpenIDConfiguration.methods,
           trust: try ServerTrust(authorities: issuer.authorities))
         result.discoveryURL = issuer.discoveryURL
+        result.environment = Keelson.environment()
         return result
       }
     } catch { throw FlagError(description: "--\(Self.flag) \(path): \(error)") }

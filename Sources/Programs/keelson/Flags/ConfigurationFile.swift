@@ -145,6 +145,22 @@ struct ConfigurationFile: Sendable {
     FlagError(description: "--config-file \(path):\(position): \(message)")
   }
 
+  /// Parses the file that a flag refers to. An error names both.
+  static func parse<Content>(_ path: String, flag: String, _ parse: (Bytes) throws -> Content)
+    throws(FlagError) -> Content
+  {
+    let text = try bytes(of: path, flag: flag)
+    do { return try parse(text) } catch {
+      throw FlagError(description: "--\(flag) \(path): \(error)")
+    }
+  }
+
+  /// Resolves a path that is written in the file `other`.
+  static func path(_ path: String, besides other: String) -> String {
+    guard !path.hasPrefix("/"), let slash = other.lastIndex(of: "/") else { return path }
+    return other[...slash] + path
+  }
+
   /// Reads the file that a flag refers to.
   static func bytes(of path: String, flag: String) throws(FlagError) -> Bytes {
     if let bytes = Descriptor.contents(of: path, bytesMax: bytesMax) { return bytes }

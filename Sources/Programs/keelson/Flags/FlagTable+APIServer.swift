@@ -10,6 +10,9 @@ extension FlagDefinition {
       "Directory with apiserver.crt and apiserver.key, used without --tls-cert-file. If both are missing, they are generated."
     ),
     works(
+      "admission-control-config-file", .text, "", .apiServer,
+      "AdmissionConfiguration file with the defaults and exemptions of Pod Security."),
+    works(
       "advertise-address", .text, "", .apiServer,
       "IP address of this member in the Service kubernetes. Defaults to that of --listen-kube-urls, or for 0.0.0.0 to"
         + " that of the default route."),

@@ -14,6 +14,10 @@ extension FlagDefinition {
       "authentication-token-webhook-cache-ttl", .duration, "2m", .apiServer,
       "How long its responses are cached."),
     works(
+      "authorization-config", .text, "", .apiServer,
+      "AuthorizationConfiguration file with a chain of authorizers, instead of the other --authorization flags."
+    ),
+    works(
       "authorization-webhook-config-file", .text, "", .apiServer,
       "Kubeconfig of the Webhook in --authorization-mode."),
     works(

@@ -72,9 +72,6 @@ struct KubernetesAccessFlags: Sendable {
     crlFile = revoked.isEmpty ? nil : revoked
     let path = values.text("token-auth-file")
     if path.isEmpty { return }
-    let text = try ConfigurationFile.bytes(of: path, flag: "token-auth-file")
-    do throws(IdentityError) { tokens = try StaticTokens(text) } catch {
-      throw FlagError(description: "--token-auth-file \(path): \(error)")
-    }
+    tokens = try ConfigurationFile.parse(path, flag: "token-auth-file") { try StaticTokens($0) }
   }
 }

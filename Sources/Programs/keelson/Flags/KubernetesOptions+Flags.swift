@@ -12,7 +12,8 @@ extension KubernetesOptions {
   init(_ values: FlagValues) throws(FlagError) {
     self.init()
     proxy = try ProxyOptions(values)
-    authorizationWebhook = try WebhookFlags.authorization(values)
+    authorizers = try WebhookFlags.authorizers(values)
+    admission.podSecurity = try Self.podSecurity(values)
     admission.allowsPrivileged = values.flag("allow-privileged")
     admission.disabledPlugins = try Self.disabledPlugins(values)
     admission.enforcesOwnerPermissions = values.list("enable-admission-plugins")
@@ -41,6 +42,20 @@ extension KubernetesOptions {
     "NamespaceAutoProvision", "NamespaceExists",
     "PodNodeSelector", "PodTolerationRestriction",
   ]
+
+  private static func podSecurity(_ values: FlagValues) throws(FlagError)
+    -> PodSecurityConfiguration
+  {
+    let flag = "admission-control-config-file"
+    let path = values.text(flag)
+    if path.isEmpty { return PodSecurityConfiguration() }
+    return try ConfigurationFile.parse(path, flag: flag) { text in
+      try PodSecurityConfiguration(admissionConfiguration: text) { file in
+        try ConfigurationFile.bytes(
+          of: ConfigurationFile.path(String(file), besides: path), flag: flag)
+      }
+    }
+  }
 
   private static func disabledPlugins(_ values: FlagValues) throws(FlagError) -> Set<
     AdmissionPluginName

@@ -41,12 +41,10 @@ enum TokenFlags {
     func add(_ path: String, _ flag: String, _ parse: (Bytes) throws -> [TokenKey])
       throws(FlagError)
     {
-      let pem = try ConfigurationFile.bytes(of: path, flag: flag)
-      do {
-        for key in try parse(pem) where !keys.contains(where: { $0.id == key.id }) {
-          keys.append(key)
-        }
-      } catch { throw FlagError(description: "--\(flag) \(path): \(error)") }
+      for key in try ConfigurationFile.parse(path, flag: flag, parse)
+      where !keys.contains(where: { $0.id == key.id }) {
+        keys.append(key)
+      }
     }
     let signing = values.text("service-account-signing-key-file")
     if !signing.isEmpty {
@@ -98,9 +96,11 @@ enum TokenFlags {
     let authorities =
       path.isEmpty ? [] : try ConfigurationFile.bytes(of: path, flag: "oidc-ca-file")
     do throws(TransportError) {
-      return OpenIDConfiguration(
+      var configuration = OpenIDConfiguration(
         rules, methods: methods.map(ByteString.init),
         trust: try ServerTrust(authorities: authorities))
+      configuration.environment = Keelson.environment()
+      return configuration
     } catch { throw FlagError(description: "--oidc-ca-file \(path): \(error.message)") }
   }
 

@@ -1,3 +1,4 @@
+internal import Authorization
 internal import Documents
 internal import HTTPTransport
 internal import KubernetesAPI
@@ -14,25 +15,54 @@ struct WebhookFlags {
     try options("authentication-token-webhook", lifetimes: ("cache-ttl", "cache-ttl"), values)
   }
 
-  static func authorization(_ values: FlagValues) throws(FlagError) -> (
-    options: ReviewWebhookOptions, order: [AuthorizerName]
-  )? {
+  /// Returns the chain of authorizers, or nothing if the built-in ones decide as usual.
+  static func authorizers(_ values: FlagValues) throws(FlagError) -> [AuthorizerEntry] {
+    if !values.text("authorization-config").isEmpty { return try configuredAuthorizers(values) }
     let modes = values.list("authorization-mode")
-    let order = modes.compactMap { AuthorizerName(rawValue: ByteString($0)) }
     let options = try options(
       "authorization-webhook", lifetimes: ("cache-authorized-ttl", "cache-unauthorized-ttl"), values
     )
-    guard order.contains(.webhook) == (options != nil) else {
+    guard modes.contains("Webhook") == (options != nil) else {
       throw FlagError(
         description:
           "Webhook in --authorization-mode and --authorization-webhook-config-file need each other")
     }
-    guard let options else { return nil }
-    guard Set(order).count == modes.count else {
+    guard let options else { return [] }
+    let known: [String: AuthorizerEntry] = [
+      "Node": .node, "RBAC": .rbac, "Webhook": .webhook((options, AuthorizationWebhookRules())),
+    ]
+    guard Set(modes).intersection(known.keys).count == modes.count else {
       throw FlagError(
         description: "--authorization-mode can combine Webhook only with Node and RBAC, each once")
     }
-    return (options, order)
+    return modes.compactMap { known[$0] }
+  }
+
+  private static func configuredAuthorizers(_ values: FlagValues) throws(FlagError)
+    -> [AuthorizerEntry]
+  {
+    let flag = "authorization-config"
+    let excluded = FlagDefinition.all.map(\.name).filter {
+      $0.hasPrefix("authorization-") && $0 != flag
+    }
+    if let other = excluded.first(where: values.isGiven) {
+      throw FlagError(description: "--\(other) cannot be combined with --\(flag)")
+    }
+    let entries = try ConfigurationFile.parse(
+      values.text(flag), flag: flag, AuthorizationConfiguration.init
+    ).entries
+    if entries.count == 2, case (.node, .rbac) = (entries[0], entries[1]) { return [] }
+
+    return try entries.map { entry throws(FlagError) in
+      try entry.mapWebhook { webhook throws(FlagError) in
+        var options = try WebhookFlags(flag: flag, path: String(webhook.kubeconfig)).read()
+        (options.version, options.timeout) = (webhook.version, webhook.timeout)
+        (options.allowedLifetime, options.otherLifetime) = (
+          webhook.allowedLifetime, webhook.otherLifetime
+        )
+        return (options: options, rules: webhook.rules)
+      }
+    }
   }
 
   private static func options(
@@ -79,6 +109,9 @@ struct WebhookFlags {
     (request.host, request.serverName) = (
       server.authority, cluster["tls-server-name"]?.string.map(String.init)
     )
+    do { request.proxy = try server.proxy(in: Keelson.environment()) } catch {
+      throw failure(error.message)
+    }
     guard server.isSecure else {
       return ReviewWebhookOptions(request, to: server.endpoint, trust: nil)
     }
@@ -103,11 +136,10 @@ struct WebhookFlags {
   private func data(_ field: String, in entry: Value) throws(FlagError) -> Bytes? {
     let (inline, file) = (entry.string("\(field)-data"), entry.string(ByteString(field)))
     if inline.isEmpty, file.isEmpty { return nil }
-    let folder =
-      file.hasPrefix("/") ? "" : path.lastIndex(of: "/").map { String(path[...$0]) } ?? ""
     let bytes =
       inline.isEmpty
-      ? try ConfigurationFile.bytes(of: folder + String(file), flag: flag)
+      ? try ConfigurationFile.bytes(
+        of: ConfigurationFile.path(String(file), besides: path), flag: flag)
       : Base64.decoded(Base64.unbroken(inline))
     // An empty CA must not select the system's CAs.
     guard let bytes, !bytes.isEmpty else { throw failure("\(field) is empty, or not base64") }

@@ -94,9 +94,12 @@ struct APIServerCommandLine {
         "tls-min-version", ["": "TLS1.2", "VersionTLS12": "TLS1.2", "VersionTLS13": "TLS1.3"]),
     ]
     for name in APIServerFlags.shared where !text(name).isEmpty { flags[name] = text(name) }
-    // The default must not count as given, because it would exclude the file's setting.
+    // Defaults must not count as given, because they would exclude the files' settings.
     if given["anonymous-auth"] == nil, given["authentication-config"] != nil {
       flags["anonymous-auth"] = nil
+    }
+    if given["authorization-mode"] == nil, flags["authorization-config"] != nil {
+      flags["authorization-mode"] = nil
     }
     (flags["enable-admission-plugins"], flags["disable-admission-plugins"]) = try admissionPlugins()
     return flags.sorted(by: <).map { "--\($0)=\($1)" }

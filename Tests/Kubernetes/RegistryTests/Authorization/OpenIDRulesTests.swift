@@ -49,9 +49,9 @@ struct OpenIDRulesTests {
     }
     _ = try Self.user(#", "hd": "b.c""#) { $0.requiredClaims = [("hd", "b.c")] }
     #expect(throws: OpenIDRules.ValidationError.self) { try Self.user(at: 2_001) }
-    #expect(throws: OpenIDRules.ValidationError.self) { try Self.user(#", "nbf": 1900"#) }
-    // The issuer's clock may be some minutes ahead.
-    _ = try Self.user(#", "nbf": 1290"#)
+    #expect(throws: OpenIDRules.ValidationError.self) { try Self.user(#", "nbf": 1061"#) }
+    // The issuer's clock may be a minute ahead.
+    _ = try Self.user(#", "nbf": 1060"#)
     #expect(throws: OpenIDRules.ValidationError.self) {
       try Self.user(#", "email_verified": false"#) { $0.userClaim = "email" }
     }

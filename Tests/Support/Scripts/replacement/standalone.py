@@ -118,7 +118,7 @@ class Standalone(Case):
             self.assertEqual(list(self.temporary.iterdir()), [])
             return result.stderr
 
-        self.assertIn("--authorization-config is not supported", refusal("--authorization-config=a.yaml"))
+        self.assertIn("--tracing-config-file is not supported", refusal("--tracing-config-file=a.yaml"))
         self.assertIn("missing", refusal(f"--client-ca-file={self.folder}/missing"))
         etcd = self.start_etcd(PEERS / "bin/etcd")[1]
         must_run(PROGRAMS / "keelsonctl", "--endpoints", etcd, "put", "/other/namespaces/default", "x")

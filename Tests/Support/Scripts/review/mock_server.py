@@ -1,7 +1,11 @@
 """An HTTPS server on loopback that stands in for an issuer, a webhook or a kubelet."""
 
+import contextlib
 import http.server
 import json
+import select
+import socket
+import socketserver
 import ssl
 import threading
 
@@ -17,7 +21,7 @@ class MockServer(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", next(PORTS)), Handler)
         self.respond, self.url = respond, f"https://127.0.0.1:{self.server_port}"
         authority = Pair(case.folder / f"mock-ca-{self.server_port}")
-        pair = Pair(case.folder / f"mock-{self.server_port}", authority, "serverAuth")
+        pair = Pair(case.folder / f"mock-{self.server_port}", authority, "serverAuth", hosts="IP:127.0.0.1,DNS:mock.test")
         self.ca = authority.certificate
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(pair.certificate, pair.key)
@@ -25,6 +29,31 @@ class MockServer(http.server.ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, args=[0.05], daemon=True).start()
         case.addCleanup(self.server_close)
         case.addCleanup(self.shutdown)
+
+
+class MockProxy(socketserver.ThreadingTCPServer):
+    """An HTTP proxy that leads every tunnel to one mock server. `requests` holds the request lines."""
+
+    allow_reuse_address = daemon_threads = True
+
+    def __init__(self, case, server):
+        super().__init__(("127.0.0.1", next(PORTS)), Tunnel)
+        self.target, self.requests, self.url = server.server_address, [], f"http://127.0.0.1:{self.server_address[1]}"
+        threading.Thread(target=self.serve_forever, args=[0.05], daemon=True).start()
+        case.addCleanup(self.server_close)
+        case.addCleanup(self.shutdown)
+
+
+class Tunnel(socketserver.StreamRequestHandler):
+    def handle(self):
+        self.server.requests.append(self.rfile.readline().decode().strip())
+        while self.rfile.readline().strip():
+            pass
+        with socket.create_connection(self.server.target) as target, contextlib.suppress(ConnectionError):
+            self.wfile.write(b"HTTP/1.1 200 OK\r\n\r\n")
+            other = {self.request: target, target: self.request}
+            while data := (side := select.select(list(other), [], [])[0][0]).recv(65536):
+                other[side].sendall(data)
 
 
 class Handler(http.server.BaseHTTPRequestHandler):

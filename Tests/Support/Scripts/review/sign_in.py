@@ -12,7 +12,7 @@ from pathlib import Path
 
 import yaml
 from harness import PEERS, PORTS, PROGRAMS, Case, Client, EnvtestFiles, Member, must_run, named, run, until
-from mock_server import MockServer
+from mock_server import MockProxy, MockServer
 from support import binding, core, manifest, rbac, rule, write_kubeconfig
 
 WHOAMI = "/apis/authentication.k8s.io/v1/selfsubjectreviews"
@@ -29,12 +29,18 @@ TOKENS = [
     ("robots", ROBOTS | {"ci.test/name": "other", "ci.test/teams": ["c"], "run-id": "4", "namespace": ["n"]}, "shop:other"),
     # These are not the claims that the rules name.
     ("robots", ROBOTS | {"is__dash__blocked": True, "a__b__c": True, "x__if__": True, "xif": True}, "shop:build"),
+    ("staff", STAFF | {"nbf": "1.5", "iat": "1", "exp": str(2**33)}, "ann@example.test"),
+    ("staff", STAFF | {"nbf": None}, "ann@example.test"),
     *(
         ("staff", STAFF | change, None)
         for change in [
             {"aud": "ci"},
             {"exp": 1},
             {"nbf": 2**33},
+            {"nbf": str(2**33)},
+            {"nbf": "soon"},
+            {"nbf": True},
+            {"iat": []},
             {"hd": "other"},
             {"email_verified": False},
             {"email_verified": "true"},
@@ -328,6 +334,17 @@ class SignIn(Case):
         self.assertEqual(
             client.get(core("configmaps?watch=true&timeoutSeconds=3&fieldSelector=metadata.name%3Dnew", "kube-public"))["type"], "ADDED"
         )
+
+    def test_proxy(self):
+        proxy, self.mock.url = MockProxy(self, self.mock), "https://mock.test"
+        self.make_keys()
+        self.configure(self.issuers()[:1])
+        member = Member(self, f"--authentication-config={self.config}", *self.webhook_flags("RBAC,Webhook"))
+        member.wrapper = ["env", f"HTTPS_PROXY={proxy.url}", "NO_PROXY=other.test"]
+        member.start()
+        until(lambda: self.user(member, self.token("staff", STAFF)), "the issuer", 0.5)
+        self.assertEqual(Client(member.port, "good").status(core("configmaps/allowed")), 404)
+        self.assertEqual(set(proxy.requests), {"CONNECT mock.test:443 HTTP/1.1"})
 
     def test_mistakes_stop_the_start(self):
         staff = self.issuers()[0]
