@@ -20,6 +20,8 @@ public struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
   public static let batches = FeatureLevel(rawValue: 4)
   /// Adds the kinds and fields of Kubernetes 1.37 to stored objects.
   public static let kubernetes1dot37 = FeatureLevel(rawValue: 5)
+  /// Adds the authors of changes to log entries, the store and backups.
+  public static let authors = kubernetes1dot37
   public static let newest = kubernetes1dot37
 
   public static func < (left: FeatureLevel, right: FeatureLevel) -> Bool {

@@ -3,6 +3,8 @@ public enum StoreLimits {
   public static let leaseSeconds: Int64 = 9_000_000_000
   /// The size of the cache of recent records that all watches share. Slower watches read history from the engine.
   public static let recentRecordBytes = 32 * 1024 * 1024
+  /// The number of revisions whose authors stay in memory, where backups find them even after a compaction.
+  public static let recentAuthors = 16_384
   /// The maximum number of watches on one stream. Further ones are canceled with a reason.
   public static let watchesPerStream = 100_000
   /// The maximum size of the events in one response, for watches that requested fragmentation.

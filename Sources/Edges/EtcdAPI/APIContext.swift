@@ -137,6 +137,15 @@ final class APIContext: Sendable {
     _ command: Command, by author: CommandAuthor, for call: ServerCall,
     _ completion: @escaping @Sendable (CommandResult) -> Void
   ) {
+    var author = author
+    if command.changesObjects(in: member.store) {
+      let user =
+        author.caller.map { ByteString(decoding: $0.user.bytes) } ?? access.identity(of: call)?.user
+        ?? ""
+      author = member.attribute(
+        author,
+        to: ChangeAuthor(user: user.isEmpty ? "system:anonymous" : user, manager: "etcd-api"))
+    }
     member.propose(command, by: author, allowsInline: call.isAlone) { result, steps in
       call.execute {
         if let steps { self.noteDuration(of: call, steps) }

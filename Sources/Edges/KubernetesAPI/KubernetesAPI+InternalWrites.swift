@@ -45,7 +45,7 @@ extension KubernetesAPI {
         try request(.patch, name, subresource, patch: ObjectPatch(.merge, patch))
       case .delete(let name): try request(.delete, name)
       }
-    write.isInternal = true
+    (write.isInternal, write.builtInAuthor) = (true, "apiserver")
     let failure = Mutex<APIError?>(nil)
     let done = DispatchSemaphore(value: 0)
     ObjectTransaction(write, of: type, in: context, on: .init(context)).run { outcome in

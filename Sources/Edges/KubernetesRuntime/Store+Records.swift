@@ -41,4 +41,9 @@ extension Member {
     guard access.isEnabled else { return .unknown }
     return .user(Caller(user: "root", revision: access.revision))
   }
+
+  /// Returns `administrator`, with the author of a change.
+  package func administrator(for author: ChangeAuthor?) -> CommandAuthor {
+    attribute(administrator, to: author)
+  }
 }

@@ -9,7 +9,8 @@ internal import SwiftProtobuf
 
 /// The history in a snapshot file or an archive. Each call reads all records, and holds only the wanted ones.
 package struct BackupHistory: RecordHistory {
-  private let records: SnapshotHash.Records
+  /// Passes each record to a closure, with the time of its write if that is known, until it returns false.
+  private let records: ((SnapshotRecord, WallTime?) throws -> Bool) throws -> Void
   /// Returns the compacted revision, and the users and roles.
   package let state: () throws -> SnapshotState
   private let compacted: () throws -> Revision
@@ -23,7 +24,7 @@ package struct BackupHistory: RecordHistory {
       }
     }
     let reader = try naming { try SnapshotReader(FileAccess(path: path)) }
-    records = { body in try naming { try reader.forEachRecord(body) } }
+    records = { body in try naming { try reader.forEachRecord { try body($0, nil) } } }
     state = { try naming(reader.state) }
     compacted = { try naming(reader.state).compacted }
   }
@@ -31,7 +32,10 @@ package struct BackupHistory: RecordHistory {
   package init(_ plan: RestorePlan, in archive: Archive) {
     records = { body in
       let reader = ArchiveReader(plan, in: archive)
-      while let record = try reader.next(), try body(record) {}
+      while let record = try reader.next(),
+        // A full backup has only its own time.
+        try body(record, record.revision.main > plan.base.position.revision ? reader.time : nil)
+      {}
     }
     state = {
       let reader = ArchiveReader(plan, in: archive)
@@ -49,17 +53,15 @@ package struct BackupHistory: RecordHistory {
     -> Revision
   {
     let compacted = try compacted()
-    try scan(keys, through: nil) {
-      try body(RecordVersion($0, number: $1, isCompacted: $0.modRevision <= compacted))
-    }
+    try scan(keys, through: nil, compacted: compacted, body)
     return compacted
   }
 
   package func forEachChange(
     below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void
   ) throws {
-    try scan([prefix], through: revisions.upperBound) { record, _ in
-      if revisions.contains(record.modRevision) { body(record) }
+    try scan([prefix], through: revisions.upperBound) {
+      if revisions.contains($0.record.modRevision) { body($0.record) }
     }
   }
 
@@ -69,7 +71,8 @@ package struct BackupHistory: RecordHistory {
     throws -> [StoredRecord]
   {
     var newest: [Bytes: StoredRecord] = [:]
-    try scan(keys, through: revision) { record, _ in
+    try scan(keys, through: revision) {
+      let record = $0.record
       newest[record.key] = !record.value.isEmpty && isWanted(record) ? record : nil
     }
     return Array(newest.values)
@@ -81,8 +84,8 @@ package struct BackupHistory: RecordHistory {
     }
     var newest = try compacted()
     if revision < newest { return nil }
-    try records {
-      newest = max(newest, $0.revision.main)
+    try records { record, _ in
+      newest = max(newest, record.revision.main)
       return newest < revision
     }
     guard revision <= newest else {
@@ -92,12 +95,12 @@ package struct BackupHistory: RecordHistory {
   }
 
   private func scan(
-    _ keys: [Bytes], through last: Revision?,
-    _ body: (StoredRecord, _ number: Int64) throws -> Void
+    _ keys: [Bytes], through last: Revision?, compacted: Revision = .zero,
+    _ body: (RecordVersion) throws -> Void
   ) throws {
     let wanted = Set(keys.map { $0[...] })
     let lengths = Array(Set(keys.filter { $0.last == Self.slash }.map(\.count)))
-    try records { record in
+    try records { record, time in
       if let last, record.revision.main > last { return false }
       let pair = try Mvccpb_KeyValue(serializedBytes: record.stored)
       let key = Bytes(pair.key)
@@ -107,7 +110,10 @@ package struct BackupHistory: RecordHistory {
       if isBelowPrefix || wanted.contains(key[...]) {
         let found = StoredRecord(
           key: key, value: Bytes(pair.value), modRevision: record.revision.main)
-        try body(found, pair.version)
+        try body(
+          RecordVersion(
+            found, number: pair.version, isCompacted: found.modRevision <= compacted,
+            seconds: time?.seconds, author: record.author))
       }
       return true
     }

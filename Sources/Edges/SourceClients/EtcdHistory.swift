@@ -24,9 +24,12 @@ package struct EtcdHistory: RecordHistory {
     var compacted = Revision.zero
     func pass(_ record: KeyValue, isCompacted: Bool = false) async throws {
       let seconds = try await seconds(of: record.modRevision)
+      // A prefix can have very many objects that nobody has changed since the compaction.
+      let author = isCompacted && !keys.contains(record.key) ? nil : try await author(of: record)
       try body(
         RecordVersion(
-          StoredRecord(record), number: record.version, isCompacted: isCompacted, seconds: seconds))
+          StoredRecord(record), number: record.version, isCompacted: isCompacted, seconds: seconds,
+          author: author))
     }
     for key in keys {
       let now = try await client.range(RangeRequest(.key(key)))
@@ -90,6 +93,13 @@ package struct EtcdHistory: RecordHistory {
   private func seconds(of revision: Revision) async throws(KeelsonError) -> Int64? {
     guard readsTimes else { return nil }
     do { return try await client.time(of: revision)?.components.seconds } catch {
+      if error.code == .unimplemented { return nil }
+      throw error
+    }
+  }
+
+  private func author(of record: KeyValue) async throws(KeelsonError) -> ChangeAuthor? {
+    do { return try await client.author(of: record.key, at: record.modRevision) } catch {
       if error.code == .unimplemented { return nil }
       throw error
     }

@@ -34,9 +34,13 @@ package struct RecordVersion {
   package var isCompacted: Bool
   /// The Unix time of the write, if it is known.
   package var seconds: Int64?
+  package var author: ChangeAuthor?
 
-  package init(_ record: StoredRecord, number: Int64, isCompacted: Bool, seconds: Int64? = nil) {
-    (self.record, self.number) = (record, number)
+  package init(
+    _ record: StoredRecord, number: Int64, isCompacted: Bool, seconds: Int64? = nil,
+    author: ChangeAuthor?
+  ) {
+    (self.record, self.number, self.author) = (record, number, author)
     (self.isCompacted, self.seconds) = (isCompacted, seconds)
   }
 }

@@ -100,6 +100,7 @@ struct ObjectUpdate: Sendable {
       }
     var written = plan(isDryRun || bytes == current.value ? .none : .write(bytes))
     written.isPartial = partial != nil
+    written.isStatusUpdate = subresource == "status" && hasSameMetadata(new, old)
     if target.type.isCustom || written.isPartial { written.stored = bytes }
     written.related = allocator?.related(to: new, replacing: old, at: target.stamp) ?? []
     if !quotas.isEmpty { written.related += quotas }

@@ -20,6 +20,8 @@ public struct WritePlan: Sendable {
   public var warnings: [ByteString] = []
   /// Whether the object is removed, or would be without dry run.
   public var removesObject = false
+  /// Whether the write is to the subresource `status`, and leaves the metadata as it is.
+  package internal(set) var isStatusUpdate = false
   /// Other records that the plan depends on, as preconditions or as writes in the same transaction.
   public var related: [RelatedRecord] = []
   /// The webhook calls to make first. The plan has no other content then.

@@ -55,6 +55,8 @@ public struct WriteRequest: Sendable {
   /// Whether this is the API server's own cleanup, which bypasses admission policies and webhooks.
   public var isInternal = false
   public var isByController = false
+  /// The controller, or other part of the server, that makes the write on its own.
+  package var builtInAuthor: ByteString?
   /// The authorizer for privilege escalation checks; nil skips them.
   public var authorizer: (any Authorizer)?
   /// Decodes a record. Callers may cache the result, because most writes read the same few records.
@@ -111,6 +113,10 @@ public struct WriteRequest: Sendable {
   public var name: ByteString { target.name }
 
   public var key: Bytes { target.key }
+
+  package var author: ChangeAuthor {
+    builtInAuthor.map(ChangeAuthor.init(builtIn:)) ?? target.options.author
+  }
 
   /// The keys of the other records that planning reads, such as the Namespace. A key that ends with a slash is a
   /// prefix.

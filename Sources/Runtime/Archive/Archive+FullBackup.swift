@@ -19,7 +19,7 @@ extension Archive {
       time: time,
       origin: origin, keyID: keys.writingKeyID)
     var writer = try ArchiveObjectWriter(
-      manifest.dataName, keys: keys, to: target.upload(manifest.dataName))
+      manifest.dataName, in: self, to: target.upload(manifest.dataName))
     try writer.append(.begin(revision, index, compacted: state.compacted))
     for change in ArchivedState.changes(creating: state) {
       try writer.append(

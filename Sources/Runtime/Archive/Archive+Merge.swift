@@ -1,7 +1,7 @@
-internal import Environment
+package import Environment
 package import Primitives
 internal import ReplicaCore
-internal import SnapshotFile
+package import SnapshotFile
 
 extension Archive {
   /// The uncompressed size after which a merged segment takes no further source.
@@ -20,7 +20,7 @@ extension Archive {
       time: run.map(\.time).max() ?? run[0].time, level: isFinal ? ArchiveSegment.finalLevel : level
     ).name(in: timeline)
 
-    var writer = try ArchiveObjectWriter(name, keys: keys, to: target.upload(name))
+    var writer = try ArchiveObjectWriter(name, in: self, to: target.upload(name))
     var (sources, count) = (SegmentQueue(run, of: timeline, in: self), 0)
     while let (segment, object) = try sources.next() {
       try checkCancelled()
@@ -52,6 +52,19 @@ extension Archive {
         }
       } catch let error as BackupFailure { failure = error }
       try body(segment, failure)
+    }
+  }
+
+  /// Passes a segment's records to `body` in order, each with the time by which it was written.
+  package func forEachRecord(
+    in segment: ArchiveSegment, of timeline: TimelineID,
+    _ body: (SnapshotRecord, WallTime) throws -> Void
+  ) throws {
+    var (queue, time) = (SegmentQueue([segment], of: timeline, in: self), segment.time)
+    guard let object = try queue.next()?.object else { return }
+    try Self.scan(object, from: segment.start, to: segment.end) { entry in
+      if case .time(let next) = entry { time = next }
+      if case .record(let record) = entry { try body(record, time) }
     }
   }
 

@@ -10,6 +10,8 @@ public struct Archive: Sendable {
   package var cache: DownloadCache?
   /// The number of concurrent requests for small objects.
   package var parallelism = 8
+  /// Whether new objects get format 2, which the leaders of earlier releases cannot read.
+  package var storesAuthors = false
   /// A planted bug: a point that is in no range gives the last state of the oldest timeline.
   package var hasFallbackBug = false
 
@@ -89,7 +91,7 @@ public struct Archive: Sendable {
       func complete() {}
     }
     let buffer = Buffer()
-    var writer = try ArchiveObjectWriter(segment.name(in: timeline), keys: keys, to: buffer)
+    var writer = try ArchiveObjectWriter(segment.name(in: timeline), in: self, to: buffer)
     try writer.finish(appending: entries)
     return buffer.bytes
   }

@@ -105,7 +105,7 @@ public final class ArchiveReader {
       }
     case .journal: break
     case .record(let record) where record.revision.main <= position.revision:
-      if let last, last.revision == record.revision, last != record {
+      if let last, last.revision == record.revision, last.stored != record.stored {
         throw damaged("it belongs to another history")
       }
     case .record(let record):

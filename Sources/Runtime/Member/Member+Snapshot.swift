@@ -24,13 +24,14 @@ public struct PinnedState {
   /// Returns a function that returns the next record in revision order at each call, and nil at the end.
   public func records() -> () throws -> SnapshotRecord? {
     let pages = RecordPages(view)
-    return { try pages.next().map(SnapshotRecord.init) }
+    return { try pages.next().map { SnapshotRecord($0, by: try pages.author(of: $0)) } }
   }
 }
 
 extension SnapshotRecord {
-  public init(_ record: Record) {
+  public init(_ record: Record, by author: ChangeAuthor? = nil) {
     self.init(revision: record.revision, isTombstone: record.isTombstone, stored: record.stored)
+    self.author = author
   }
 }
 
@@ -100,6 +101,8 @@ extension Member {
 private final class RecordPages {
   private let view: StoreSnapshot
   private var page: [Record] = []
+  /// The authors of the page's revisions. Nil until one is needed.
+  private var authors: [AuthoredRevision]?
   private var index = 0
   private var from = Revision.zero
   private var isAtEnd = false
@@ -121,7 +124,15 @@ private final class RecordPages {
     return page[index]
   }
 
+  /// Returns the author of the record that `next` has just returned.
+  func author(of record: Record) throws -> ChangeAuthor? {
+    let revision = record.revision.main
+    if authors == nil { authors = try view.authors(in: revision...Revision(from.rawValue - 1)) }
+    return authors?.author(of: revision)
+  }
+
   private func readPage() throws {
+    authors = nil
     page.removeAll(keepingCapacity: true)
     index = 0
     var bytes = 0

@@ -153,22 +153,30 @@ public final class Member: Sendable {
       to: shared, here: inlineRunner, completion)
   }
 
+  /// Adds the author of a change to its proposer, once all members can record it.
+  public func attribute(_ proposer: CommandAuthor, to author: ChangeAuthor?) -> CommandAuthor {
+    guard let author, level >= .authors else { return proposer }
+    return .attributed(proposer, to: author)
+  }
+
   static func submit(
     _ command: Command, by author: CommandAuthor, at now: MonotonicTime, within timeout: Duration,
     to shared: SharedMemberState, here inlineRunner: InlineIterationRunner? = nil,
     _ completion: @escaping Submission.ProposalCompletion
   ) {
     let payload = command.encoded(by: author)
+    // The author must not make a write too large that fits without one.
+    let bytes = payload.count - author.attributionBytes
     let bytesMax = shared.configuration.commandBytes
     if let batch = command.batch {
       // The level never falls, so the leader need not check it again.
       guard shared.cluster.withLock({ $0.level }) >= .batches else {
         return completion(.failure(.batchesUnsupported), nil)
       }
-      guard payload.count <= BatchLimits.bytesMax, batch.fitsInBatch(putBytesMax: bytesMax) else {
+      guard bytes <= BatchLimits.bytesMax, batch.fitsInBatch(putBytesMax: bytesMax) else {
         return completion(.failure(.requestTooLarge), nil)
       }
-    } else if payload.count > bytesMax {
+    } else if bytes > bytesMax {
       return completion(.failure(.requestTooLarge), nil)
     }
     let submission = Submission(

@@ -104,6 +104,10 @@ struct CommandGenerator {
   }
 
   func author() -> CommandAuthor {
+    flag() ? proposer() : .attributed(proposer(), to: ChangeAuthor(encoded: name().bytes))
+  }
+
+  private func proposer() -> CommandAuthor {
     switch below(3) {
     case 0: .unknown
     case 1: .member
@@ -228,6 +232,14 @@ struct CommandCodecTests {
     #expect(Command.store(.put(put)).encoded() == old)
     let decoded = try Command.decodeAuthored(old)
     #expect(decoded.command == .store(.put(put)) && decoded.author == .unknown)
+  }
+
+  @Test("an entry with the author of a change has format 4")
+  func formatWithAuthor() {
+    let author = ChangeAuthor(user: "u", impersonator: "i", manager: "m")
+    let encoded = Command.store(.revokeLease(LeaseID(3))).encoded(
+      by: .attributed(.unknown, to: author))
+    #expect(encoded == [4, 9, 0x0a, 1, 0x75, 0x12, 1, 0x69, 0x1a, 1, 0x6d, 1, 6, 3])
   }
 
   @Test("refuses transactions that are nested deeper than requests may be")

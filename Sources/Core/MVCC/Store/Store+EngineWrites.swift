@@ -110,6 +110,7 @@ extension Store {
           state.engineRevision = applied.revision
         }
       }
+      state.trimRecentAuthors()
       return state.engineRevision
     }
     recent.setWritten(revision) { configuration.canReleaseMore(heldBytes) }

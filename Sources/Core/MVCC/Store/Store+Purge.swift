@@ -67,6 +67,7 @@ extension Store {
         batch.removeAll()
       }
       try engine.apply(batch)
+      if first <= last { try purgeAuthors(of: share, in: first.main...last.main) }
       try engine.flush()
       try engine.reclaimSoon(
         .records, from: StoreLayout.recordKey(first), to: StoreLayout.recordKey(last))

@@ -176,8 +176,10 @@ public final class Store: Sendable {
   /// members may have applied the command.
   ///
   /// - Parameter user: the owner of a lease that the command grants, or empty for none.
+  /// - Parameter author: recorded with each revision that the command creates.
   public func apply(
-    _ command: StoreCommand, at index: LogIndex, for user: Bytes = []
+    _ command: StoreCommand, at index: LogIndex, for user: Bytes = [],
+    by author: ChangeAuthor? = nil
   ) -> Result<StoreResult, StoreError> {
     do throws(StoreError) {
       let fetched = try fetch(for: command)
@@ -188,6 +190,7 @@ public final class Store: Sendable {
             "entry \(index) after entry \(state.lastCommand), batch \(state.appliedIndex)")
           state.lastCommand = index
           state.fetched = fetched
+          state.author = author
           defer {
             state.fetched = [:]
             state.commit(to: recent)

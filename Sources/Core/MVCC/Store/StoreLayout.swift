@@ -5,7 +5,7 @@ public import Primitives
 /// - `records`: the key is the revision (8 bytes, big-endian) and the sub-revision (4 bytes, omitted if 0), so keys
 ///   sort by revision. The value is an encoded `mvccpb.KeyValue`, which has no version in a tombstone.
 /// - `leases`: the key is the lease ID (8 bytes, big-endian). The value is an encoded `leasepb.Lease`.
-/// - `meta`: the keys below. Other keys belong to the store's owner.
+/// - `meta`: the keys below, and `authorKey` with a `ChangeAuthor`. Other keys belong to the store's owner.
 public enum StoreLayout {
   public static let formatVersion: UInt64 = 1
   /// The `meta` key of the layout's version, a big-endian u64.

@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Engine
 internal import Primitives
 
@@ -73,6 +74,10 @@ struct StoreState: ~Copyable {
   var started: [(position: Int, deletion: LazyRangeDeletion)] = []
   /// The records prefetched from the engine for the current command.
   var fetched: FetchedRecords = [:]
+  /// The author of the current command.
+  var author: ChangeAuthor?
+  /// The newest revisions with an author, in order. They include all that the engine lacks.
+  var recentAuthors = Deque<AuthoredRevision>()
   /// The number of changes in the current transaction, including deleted keys whose tombstones are written later.
   var changeCount: Int64 = 0
   var logicalBytes: Int64 = 0
@@ -162,6 +167,7 @@ struct StoreState: ~Copyable {
     if changeCount == 0 { return }
     changeCount = 0
     revision = revision.next
+    if let author { recordAuthor(author) }
     for event in events {
       open.records.append(event.record)
       let bytes = event.record.byteCount

@@ -1,4 +1,4 @@
-internal import Primitives
+package import Primitives
 
 /// The parts of a key that name its groups.
 ///
@@ -58,7 +58,7 @@ struct KeyGroups: Equatable {
 }
 
 extension UnsafeRawBufferPointer {
-  func begins(with prefix: Bytes) -> Bool {
+  package func begins(with prefix: Bytes) -> Bool {
     unsafe prefix.withUnsafeBytes { unsafe KeyIndex.Node.shared($0, self) == $0.count }
   }
 }

@@ -6,12 +6,15 @@ internal import Raft
 
 /// The encoding of a log entry's payload: a version byte, the author, a kind byte, and the kind's fields in a fixed
 /// order. Integers are varints, and byte strings are length-prefixed. Version 1 has no author. Version 3 is an
-/// envelope: the forwarding member, its request number, and a payload of one of the other versions.
+/// envelope: the forwarding member, its request number, and a payload of one of the other versions. Version 4 is a
+/// length-prefixed `ChangeAuthor`, and a payload of version 1 or 2.
 extension Command {
   /// The format version of an entry that does not record who proposed it.
   static let codecVersion: UInt8 = 1
   /// The format version of an entry that records the user or member that proposed it.
   static let authoredVersion: UInt8 = 2
+  /// The format version of an entry that records the author of a change.
+  static let attributedVersion: UInt8 = 4
 
   private enum Kind: UInt8 {
     case put = 1
@@ -50,8 +53,19 @@ extension Command {
 
   /// Encodes the command with the user or member that proposed it. Cost: one allocation, and a copy of keys and values.
   public func encoded(by author: CommandAuthor = .unknown) -> Bytes {
-    var writer = ByteWriter(capacity: sizeHint + (author.caller?.sizeHint ?? 0))
+    var writer = ByteWriter(
+      capacity: sizeHint + (author.caller?.sizeHint ?? 0) + author.attributionBytes)
+    Self.append(author, to: &writer)
+    append(to: &writer)
+    return writer.bytes
+  }
+
+  private static func append(_ author: CommandAuthor, to writer: inout ByteWriter) {
     switch author {
+    case .attributed(let proposer, let author):
+      writer.append(Self.attributedVersion)
+      writer.append(counted: author.encoded)
+      append(proposer, to: &writer)
     case .unknown: writer.append(Self.codecVersion)
     case .member:
       writer.append(Self.authoredVersion)
@@ -64,8 +78,6 @@ extension Command {
       writer.appendVarint(caller.revision.rawValue)
       if let keys = caller.preauthorizedKeys { writer.append(keys) }
     }
-    append(to: &writer)
-    return writer.bytes
   }
 
   private func append(to writer: inout ByteWriter) {
@@ -177,17 +189,23 @@ extension Command {
     _ payload: Bytes
   ) throws(DecodingError) -> (command: Command, author: CommandAuthor) {
     var reader = ByteReader(payload)
-    let author: CommandAuthor
     var version = try reader.readByte()
     if version == Envelope.version {
       _ = try Envelope(from: &reader)
       version = try reader.readByte()
     }
+    var changeAuthor: ChangeAuthor?
+    if version == attributedVersion {
+      changeAuthor = ChangeAuthor(encoded: try reader.readCounted())
+      version = try reader.readByte()
+    }
+    var author: CommandAuthor
     switch version {
     case codecVersion: author = .unknown
     case authoredVersion: author = try decodeAuthor(from: &reader)
     default: throw .malformed
     }
+    if let changeAuthor { author = .attributed(author, to: changeAuthor) }
     guard let kind = Kind(rawValue: try reader.readByte()) else { throw .malformed }
     let command = try decode(kind, from: &reader)
     guard reader.isAtEnd else { throw .malformed }
@@ -275,6 +293,14 @@ extension ByteReader {
     var batch = try readTransaction(depth: 0)
     batch.isBatch = true
     return batch
+  }
+}
+
+extension CommandAuthor {
+  /// The size that the author of the change adds to an entry.
+  package var attributionBytes: Int {
+    guard let count = changeAuthor?.encoded.count else { return 0 }
+    return 1 + ByteWriter.varintLength(UInt64(count)) + count
   }
 }
 

@@ -1,4 +1,5 @@
 public import Access
+public import Primitives
 
 /// The user or member that proposed a command.
 public enum CommandAuthor: Hashable, Sendable {
@@ -8,9 +9,18 @@ public enum CommandAuthor: Hashable, Sendable {
   case member
   /// An authenticated user.
   case user(Caller)
+  /// One of the above, and the author to record with the command's revisions. Requires feature level `authors`.
+  indirect case attributed(CommandAuthor, to: ChangeAuthor)
 
   public var caller: Caller? {
-    if case .user(let caller) = self { return caller }
-    return nil
+    switch self {
+    case .user(let caller): caller
+    case .attributed(let proposer, _): proposer.caller
+    case .unknown, .member: nil
+    }
+  }
+
+  public var changeAuthor: ChangeAuthor? {
+    if case .attributed(_, let author) = self { author } else { nil }
   }
 }

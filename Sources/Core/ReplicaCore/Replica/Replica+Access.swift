@@ -11,6 +11,7 @@ extension Replica {
     case .member: return nil
     case .unknown: if !command.needsAuthor { return nil }
     case .user: break
+    case .attributed(let proposer, _): return refusal(of: command, by: proposer)
     }
     do throws(AccessError) {
       try access.subject(author.caller).check(command, in: store)

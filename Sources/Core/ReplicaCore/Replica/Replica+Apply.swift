@@ -9,6 +9,8 @@ internal import WriteAheadLog
 extension Replica {
   /// The maximum size of the entries that the startup replay reads at once.
   private static let replayBytes = 4 * 1024 * 1024
+  private static let leaseExpiry = CommandAuthor.attributed(
+    .unknown, to: ChangeAuthor(builtIn: "lease-expiry"))
 
   /// Applies the unapplied entries up to `through`. This leader's own proposals are already decoded. Other entries come
   /// from Raft's cache or are read from the log in batches. A step applies only one such batch, and none if the engine
@@ -207,7 +209,8 @@ extension Replica {
         leases.withClock { $0.reinstate(lease) }
         return .success(.leaseExpired)
       }
-      if case .success = applyToStore(.revokeLease(lease), at: index, into: &effects) {
+      let author = cluster.level >= .authors ? Self.leaseExpiry : .unknown
+      if case .success = applyToStore(.revokeLease(lease), by: author, at: index, into: &effects) {
         expiredLeases += 1
       }
       return .success(.leaseExpired)
@@ -215,13 +218,13 @@ extension Replica {
   }
 
   private func applyToStore(
-    _ change: StoreCommand, by author: CommandAuthor = .unknown, at index: LogIndex,
+    _ change: StoreCommand, by author: CommandAuthor, at index: LogIndex,
     into effects: inout [ReplicaEffect]
   ) -> Result<StoreResult, StoreError> {
     // Record the lease's owner only if all members support that: earlier releases do not.
     let user = cluster.level >= .instances ? author.caller?.user.bytes ?? [] : []
     let leaseChange = configuration.keepsJournal ? leaseChange(change) : nil
-    let result = store.apply(change, at: index, for: user)
+    let result = store.apply(change, at: index, for: user, by: author.changeAuthor)
     if let leaseChange, case .success = result {
       journal([leaseChange.change], at: index, after: leaseChange.before)
     }

@@ -58,6 +58,7 @@ enum MethodPermissions {
     "/keelson.v1.History/Timeline": .demand(.login),
     "/keelson.v1.History/RevisionAt": .demand(.login),
     "/keelson.v1.History/TimeOf": .demand(.login),
+    "/keelson.v1.History/AuthorOf": .content,
     // The report names the prefixes and namespaces of all users.
     UsageService.path: .demand(.root),
     // Lock and Election call the KV, Watch and Lease methods, which authorize the keys.

@@ -1,11 +1,14 @@
+internal import Access
 internal import Environment
+internal import EtcdProtocol
 internal import HTTPTransport
+internal import MVCC
 internal import Member
 internal import Primitives
 internal import ReplicaCore
 internal import SwiftProtobuf
 
-/// `keelson.v1.History`: reports the store's timeline ID, and maps between revisions and wall-clock times.
+/// `keelson.v1.History`: reports the store's timeline ID, the authors of changes, and maps between revisions and times.
 struct HistoryService: Sendable {
   let context: APIContext
 
@@ -13,6 +16,7 @@ struct HistoryService: Sendable {
     router.unary("/keelson.v1.History/Timeline", timeline)
     router.unary("/keelson.v1.History/RevisionAt", revision)
     router.unary("/keelson.v1.History/TimeOf", time)
+    router.unary("/keelson.v1.History/AuthorOf", author)
   }
 
   private func timeline(_ request: Google_Protobuf_Empty, _ call: ServerCall) {
@@ -26,6 +30,25 @@ struct HistoryService: Sendable {
       call.execute {
         if case .failure(let error) = result { return call.finish(CallStatus(error)) }
         call.respond(Google_Protobuf_Int64Value(context.member.revision(at: time)?.rawValue ?? 0))
+      }
+    }
+  }
+
+  private func author(_ request: Mvccpb_KeyValue, _ call: ServerCall) {
+    let (key, revision) = (Bytes(request.key), Revision(request.modRevision))
+    if let refusal = context.access.refusal(of: .read(KeyRange(key)), for: call) {
+      return call.finish(refusal)
+    }
+    context.afterReadBarrier(for: call) {
+      context.onReaderThread(for: call) {
+        let store = context.member.store
+        do throws(StoreError) {
+          // The right to read one key must not reveal who has changed the others.
+          let author =
+            store.hasVersion(of: key, at: revision) ? try store.author(of: revision) : nil
+          let response = Google_Protobuf_BytesValue(.init(copying: author?.encoded ?? []))
+          call.execute { call.respond(response) }
+        } catch { call.execute { call.finish(CallStatus(error)) } }
       }
     }
   }

@@ -46,5 +46,6 @@ enum Method {
   static let revisionAt = "/keelson.v1.History/RevisionAt"
   static let usage = "/keelson.v1.Usage/Report"
   static let timeOf = "/keelson.v1.History/TimeOf"
+  static let authorOf = "/keelson.v1.History/AuthorOf"
   static let health = "/grpc.health.v1.Health/Check"
 }

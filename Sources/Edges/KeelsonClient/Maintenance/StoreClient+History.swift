@@ -1,3 +1,5 @@
+internal import EtcdProtocol
+internal import FoundationEssentials
 public import Primitives
 internal import SwiftProtobuf
 
@@ -32,5 +34,16 @@ extension StoreClient {
       Method.timeOf, Google_Protobuf_Int64Value(revision.rawValue), repeating: .always,
       timeout: timeout)
     return response.seconds == 0 ? nil : .seconds(response.seconds) + .nanoseconds(response.nanos)
+  }
+
+  /// Returns who wrote or deleted the key of a Kubernetes object at a revision; nil if that is not recorded.
+  package func author(of key: Bytes, at revision: Revision) async throws(KeelsonError)
+    -> ChangeAuthor?
+  {
+    var request = Mvccpb_KeyValue()
+    (request.key, request.modRevision) = (.init(key), revision.rawValue)
+    let response: Google_Protobuf_BytesValue = try await call(
+      Method.authorOf, request, repeating: .always, timeout: .standard)
+    return response.value.isEmpty ? nil : ChangeAuthor(encoded: Bytes(response.value))
   }
 }

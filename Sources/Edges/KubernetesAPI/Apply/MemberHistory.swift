@@ -19,7 +19,9 @@ struct MemberHistory: RecordHistory {
     func pass(_ record: Record) throws {
       let isCompacted = record.revision.main <= compacted
       try body(
-        RecordVersion(StoredRecord(record), number: record.version, isCompacted: isCompacted))
+        RecordVersion(
+          StoredRecord(record), number: record.version, isCompacted: isCompacted,
+          author: member.author(of: record.revision.main)))
     }
     if compacted != .zero { try forEach(at: keys, revision: compacted, pass) }
     try follow(keys, from: compacted.next, to: member.store.completeRevision, pass)
@@ -93,6 +95,11 @@ extension Member {
       throw .badRequest("revision \(found) is in the future")
     }
     return found
+  }
+
+  /// May block.
+  func author(of revision: Revision) throws(APIError) -> ChangeAuthor? {
+    do { return try store.author(of: revision) } catch { throw APIError(reading: error) }
   }
 
   /// Returns the next few transactions of a range of revisions. May block.

@@ -16,8 +16,12 @@ final class MemberObjectStore: WritableObjectStore {
   private let deadline = ContinuousClock.now + .seconds(KubernetesLimits.applySeconds)
   /// The error that has ended the apply.
   private let error = Mutex<APIError?>(nil)
+  private let author: ChangeAuthor?
 
-  init(_ context: KubernetesContext) { self.context = context }
+  /// - Parameter author: that of the commits; nil for a store that changes no objects.
+  init(_ context: KubernetesContext, author: ChangeAuthor? = nil) {
+    (self.context, self.author) = (context, author)
+  }
 
   var transactionBytes: Int { context.member.configuration.commandBytes }
 
@@ -78,7 +82,9 @@ final class MemberObjectStore: WritableObjectStore {
       transaction.isBatch = changes.writesSiblings
     }
     let result = await withCheckedContinuation { [transaction] continuation in
-      context.member.propose(.store(.transaction(transaction)), by: context.member.administrator) {
+      context.member.propose(
+        .store(.transaction(transaction)), by: context.member.administrator(for: author)
+      ) {
         result, _ in continuation.resume(returning: result)
       }
     }

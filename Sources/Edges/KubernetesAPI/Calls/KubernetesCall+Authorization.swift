@@ -35,6 +35,9 @@ extension KubernetesCall {
   /// The effective user: the impersonated one, or else the authenticated one.
   var requester: UserInfo { authorization.impersonated ?? identity.sender }
 
+  /// The sender's name if they impersonate another user, and otherwise empty.
+  var impersonator: ByteString { authorization.impersonated == nil ? "" : sender.name }
+
   var bypassesAuthorization: Bool { identity.isBypassed }
 
   var authorizer: any Authorizer { webhookAuthorizer ?? context.authorizer }

@@ -294,7 +294,9 @@ final class ControllerThread: Sendable {
         self.perform(body)
         return true
       })
-    ObjectTransaction(write.write, of: write.type, in: context, on: threads).run { outcome in
+    var request = write.write
+    request.builtInAuthor = write.controller
+    ObjectTransaction(request, of: write.type, in: context, on: threads).run { outcome in
       if case .failure(let error) = outcome { self.report(error, write) }
       completion()
     }

@@ -48,6 +48,7 @@ package struct ManifestSync: Sendable {
   private static let setName = "keelson-manifests"
   private static let namespace = "kube-system"
   private static let user = UserInfo.administrator("system:keelson:manifests")
+  private static let author = ChangeAuthor(user: user.name, manager: AtomicRequest.fieldManager)
   private static let pollInterval = Duration.seconds(1)
   /// Members do not notice a change at the same moment.
   private static let pollsToAgree = 4
@@ -90,7 +91,8 @@ package struct ManifestSync: Sendable {
     Task(executorPreference: ApplyExecutor.shared) {
       while !api.context.streams.isClosed {
         // What fails now is found again by the next sweep.
-        try? await sweep(MemberObjectStore(api.context), hasFolder: folder != nil)
+        try? await sweep(
+          MemberObjectStore(api.context, author: Self.author), hasFolder: folder != nil)
         try await Task.sleep(for: sweepInterval)
       }
     }
@@ -127,7 +129,7 @@ package struct ManifestSync: Sendable {
 
   private mutating func follow(_ contents: ManifestFolder.Contents, of folder: ManifestFolder) async
   {
-    let store = MemberObjectStore(context)
+    let store = MemberObjectStore(context, author: Self.author)
     do {
       var votes = try FolderVotes(in: store)
       try await votes.publish(contents.digest)
@@ -194,7 +196,7 @@ package struct ManifestSync: Sendable {
   /// Applies the set's last version again, if it has one, and prunes nothing.
   private func repairDrift() async throws {
     var request = try Self.request()
-    let store = MemberObjectStore(context)
+    let store = MemberObjectStore(context, author: Self.author)
     guard let set = request.applySet,
       let last = try await ServerApply(store: store, user: Self.user, audit: nil).versions(of: set)
         .last

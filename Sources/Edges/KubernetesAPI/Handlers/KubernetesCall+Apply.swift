@@ -16,8 +16,10 @@ extension KubernetesCall {
       throw APIError(405, "MethodNotAllowed", "use POST to apply, and GET to list versions")
     }
     let parsed = try AtomicRequest(query.all)
+    let author = ChangeAuthor(
+      user: requester.name, impersonator: impersonator, manager: AtomicRequest.fieldManager)
     let apply = ServerApply(
-      store: MemberObjectStore(context), user: requester,
+      store: MemberObjectStore(context, author: author), user: requester,
       audit: objectAudit(isDryRun: parsed.options.isDryRun), check: check, authorizer: authorizer)
     try enqueue(on: apply.store) { () async throws(APIError) in
       try await self.execute(parsed, apply)
@@ -37,7 +39,8 @@ extension KubernetesCall {
     }
     let parsed = try RecoveryRequest(body)
     let recovery = ServerRecovery(
-      store: MemberObjectStore(context), audit: objectAudit(isDryRun: false))
+      store: MemberObjectStore(context, author: try writeOptions(.create).author),
+      audit: objectAudit(isDryRun: false))
     try enqueue(on: recovery.store) { () async throws(APIError) in
       self.respond(200, try await recovery.run(parsed).value.json)
     }

@@ -119,7 +119,7 @@ extension KubernetesCall {
       }
     var options = try WriteOptions(query.all, kind: kind)
     options.userAgent = header("user-agent")
-    options.requester = requester
+    (options.requester, options.impersonator) = (requester, impersonator)
     return options
   }
 
@@ -129,6 +129,7 @@ extension KubernetesCall {
     var written = try WriteOptions(deletion: request.body, contentType: header("content-type"))
     audit?.noteDeletion()
     (written.requester, written.userAgent) = (options.requester, options.userAgent)
+    written.impersonator = options.impersonator
     return written
   }
 }

@@ -8,6 +8,7 @@ internal import KubernetesRuntime
 internal import KubernetesWebhooks
 internal import MVCC
 internal import Member
+internal import ObjectPrinting
 internal import Primitives
 internal import Registry
 internal import ReplicaCore
@@ -264,11 +265,13 @@ final class ObjectTransaction: @unchecked Sendable {
     transaction.isBatch = changes.writesSiblings && context.member.level >= .batches
     transaction.failure = [.range(RangeOperation(KeyRange(changes.conditions[0].key)))]
 
+    // A healthy cluster makes these writes all the time, so they get no author.
+    let isRoutine = ObjectChange.isRoutine(type) || machine.plan?.isStatusUpdate == true
     let isAllocating = exchange(&holdsAllocatorLock, with: false)
     let reservation = isAllocating ? machine.plan.flatMap(context.services.begin) : nil
     context.member.propose(
       isCleanup ? .cleanup(transaction) : .store(.transaction(transaction)),
-      by: context.member.administrator
+      by: context.member.administrator(for: isRoutine ? nil : machine.request.author)
     ) { result, timings in
       self.threads.execute {
         if let timings { self.times?.add(timings) }

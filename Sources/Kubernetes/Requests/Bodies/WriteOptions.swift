@@ -37,6 +37,11 @@ public struct WriteOptions: Sendable {
   /// Whether a deletion removes an object that cannot be decoded, which bypasses its finalizers and admission.
   public private(set) var ignoresReadError = false
   public var requester = UserInfo()
+  /// The authenticated user if they impersonate `requester`, and otherwise empty.
+  package var impersonator = ""
+  package var author: ChangeAuthor {
+    ChangeAuthor(user: requester.name, impersonator: impersonator, manager: manager)
+  }
 
   public static let ignoreReadError = "ignoreStoreReadErrorWithClusterBreakingPotential"
   private static let managerBytesMax = 128

@@ -7,6 +7,7 @@ public import SnapshotFile
 public enum ArchiveEntry: Hashable, Sendable {
   /// The first entry of a full backup.
   case begin(Revision, LogIndex, compacted: Revision)
+  /// Only format 2 has records with an author.
   case record(SnapshotRecord)
   /// Changes of leases, users and roles. They precede the records of their revision.
   case journal(JournalEntry)
@@ -28,9 +29,12 @@ public enum ArchiveEntry: Hashable, Sendable {
     case .begin(let revision, let index, let compacted):
       append(1, revision.rawValue, Int64(bitPattern: index.rawValue), compacted.rawValue)
     case .record(let record):
+      let (main, sub) = (record.revision.main.rawValue, record.revision.sub)
+      guard let author = record.author?.encoded else {
+        return append(record.isTombstone ? 3 : 2, main, sub, rest: record.stored)
+      }
       append(
-        record.isTombstone ? 3 : 2, record.revision.main.rawValue, record.revision.sub,
-        rest: record.stored)
+        record.isTombstone ? 7 : 6, main, sub, Int64(author.count), rest: author + record.stored)
     case .journal(let entry): append(4, rest: entry.encoded)
     case .time(let time): append(5, time.nanoseconds)
     }
@@ -48,10 +52,14 @@ public enum ArchiveEntry: Hashable, Sendable {
     case 1:
       self = .begin(
         Revision(try number()), LogIndex(UInt64(try number())), compacted: Revision(try number()))
-    case 2, 3:
+    case 2, 3, 6, 7:
       let revision = SubRevision(main: Revision(try number()), sub: try number())
-      let stored = try reader.readBytes(reader.remaining)
-      self = .record(SnapshotRecord(revision: revision, isTombstone: tag == 3, stored: stored))
+      let author = tag >= 6 ? Bytes(bytes[try reader.readLengthDelimited()]) : nil
+      var record = SnapshotRecord(
+        revision: revision, isTombstone: tag == 3 || tag == 7,
+        stored: try reader.readBytes(reader.remaining))
+      record.author = author.map(ChangeAuthor.init(encoded:))
+      self = .record(record)
     case 4: self = .journal(try JournalEntry(decoding: reader.readBytes(reader.remaining)))
     case 5: self = .time(WallTime(nanoseconds: try number()))
     default: throw .malformed

@@ -2,7 +2,7 @@ internal import Ciphers
 internal import CZstd
 internal import Primitives
 
-/// Compresses and protects the frames of one object (format 1).
+/// Compresses and protects the frames of one object (formats 1 and 2, which differ only in their entries).
 ///
 /// An object is a header and frames. The header has `KLSA`, the format, whether it is encrypted, the key's ID (8 bytes),
 /// a random salt (32), and the object's name after its length (2). A frame has its length (4 bytes, with the highest bit
@@ -12,7 +12,7 @@ internal import Primitives
 /// (8 bytes) and the last-frame bit (4), and the header is the associated data. Without a key, a CRC-32C of header,
 /// nonce and zstd frame follows. Either way, a frame is valid only at its place in an object of its name.
 struct FrameCodec {
-  static let format: UInt8 = 1
+  static let format: UInt8 = 2
   static let fixedHeaderBytes = 48
   static let lastFrameBit: UInt32 = 1 << 31
   static let storedBytesMax = ZSTD_compressBound(ArchiveLimits.frameBytes) + AESGCM.tagBytes
@@ -25,9 +25,9 @@ struct FrameCodec {
   private var number: UInt64 = 0
 
   /// Creates the codec of a new object.
-  init(writing name: String, keys: ArchiveKeys) {
+  init(writing name: String, keys: ArchiveKeys, format: UInt8 = Self.format) {
     let salt = (0..<32).map { _ in UInt8.random(in: .min ... .max) }
-    var writer = ByteWriter(appendingTo: Self.magic + [Self.format, keys.all.isEmpty ? 0 : 1])
+    var writer = ByteWriter(appendingTo: Self.magic + [format, keys.all.isEmpty ? 0 : 1])
     writer.append(keys.all.first?.id ?? Bytes(repeating: 0, count: ArchiveKeys.idBytes))
     writer.append(salt)
     writer.appendBigEndian(UInt16(name.utf8.count))

@@ -133,6 +133,7 @@ public final class ArchiveJob: Sendable {
 
   func archive(with keys: ArchiveKeys) -> Archive {
     var archive = Archive(target, keys: keys)
+    archive.storesAuthors = member.level >= .authors
     if environment.isSingleThreaded { archive.parallelism = 1 }
     return archive
   }

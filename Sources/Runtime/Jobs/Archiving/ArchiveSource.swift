@@ -17,6 +17,7 @@ protocol ArchiveSource: Sendable {
   var otherMembers: [MemberID] { get }
   var store: Store { get }
   var timeline: TimelineID? { get }
+  var level: FeatureLevel { get }
   var isReady: Bool { get }
   /// The term in which the member is a leader with trustworthy data, or nil.
   var leadingTerm: Term? { get }

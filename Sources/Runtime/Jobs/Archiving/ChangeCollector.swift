@@ -60,7 +60,9 @@ struct ChangeCollector {
       guard
         let events = store.events(
           from: end.revision.next, through: last, maxEvents: Self.eventsAtOnce),
-        events.first?.revision.main == end.revision.next
+        events.first?.revision.main == end.revision.next,
+        let authors = try? store.authors(
+          in: end.revision.next...events[events.count - 1].revision.main)
       else {
         let kept = Bytes(entries.bytes[..<count])
         entries = ByteWriter()
@@ -75,7 +77,8 @@ struct ChangeCollector {
           if time != recordTime { ArchiveEntry.time(time).append(to: &entries) }
           (end.revision, recordTime) = (revision, time)
         }
-        ArchiveEntry.record(SnapshotRecord(event.record)).append(to: &entries)
+        let record = SnapshotRecord(event.record, by: authors.author(of: revision))
+        ArchiveEntry.record(record).append(to: &entries)
       }
       end.digest = ArchivePosition.digest(of: events[events.count - 1].record.stored)
     }

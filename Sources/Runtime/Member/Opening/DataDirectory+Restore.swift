@@ -277,6 +277,9 @@ private struct RecordCopy {
       throw MemberError.damaged(reason: "the snapshot's record at revision \(revision) is damaged")
     }
     batch.put(.records, key: StoreLayout.recordKey(revision), value: record.stored)
+    if let author = record.author {
+      batch.put(.meta, key: StoreLayout.authorKey(revision.main), value: author.encoded)
+    }
     last = revision
     count += 1
     if batch.byteCount >= Self.batchBytes { try write() }

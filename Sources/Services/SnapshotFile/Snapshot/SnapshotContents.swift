@@ -6,6 +6,8 @@ public struct SnapshotRecord: Hashable, Sendable {
   public var isTombstone: Bool
   /// The encoded `mvccpb.KeyValue`. For a tombstone, it has only the key.
   public var stored: Bytes
+  /// The author of the revision. Backups store it, and snapshot files do not.
+  public var author: ChangeAuthor?
 
   public init(revision: SubRevision, isTombstone: Bool, stored: Bytes) {
     self.revision = revision

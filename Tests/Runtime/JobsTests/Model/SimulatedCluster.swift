@@ -227,6 +227,8 @@ final class SimulatedMember: ArchiveSource, @unchecked Sendable {
 
   // MARK: ArchiveSource
 
+  var level: FeatureLevel { .newest }
+
   var id: MemberID { MemberID(UInt64(number + 1)) }
   var otherMembers: [MemberID] { cluster.members.map(\.id).filter { $0 != id } }
   var store: Store { cluster.store }
