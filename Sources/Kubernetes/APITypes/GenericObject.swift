@@ -2,27 +2,12 @@ public import Documents
 public import Primitives
 
 /// An object of any kind, with the fields that all kinds have by convention.
-public struct GenericObject: ObjectView {
+public struct GenericObject: KindFields, MetadataFields {
   public static var schemaName: StaticString { "" }
 
   public var raw: Value
 
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @inlinable public var apiVersion: ByteString {
-    get { Pod(raw).apiVersion }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-
-  @inlinable public var kind: ByteString {
-    get { Pod(raw).kind }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-
-  @inlinable public var metadata: ObjectMeta {
-    get { Pod(raw).metadata }
-    set { raw.setField("metadata", newValue.raw) }
-  }
 
   @inlinable public var spec: Value? {
     get { Value(ifPresent: Pod(raw).spec.raw) }

@@ -98,46 +98,22 @@ public struct MatchResources: ObjectView {
   }
 }
 
-public struct MutatingAdmissionPolicy: ObjectView {
+public struct MutatingAdmissionPolicy: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: MutatingAdmissionPolicySpec {
     get { MutatingAdmissionPolicySpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
 }
 
-public struct MutatingAdmissionPolicyBinding: ObjectView {
+public struct MutatingAdmissionPolicyBinding: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBinding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: MutatingAdmissionPolicyBindingSpec {
     get { MutatingAdmissionPolicyBindingSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -198,78 +174,22 @@ public struct MutatingAdmissionPolicySpec: ObjectView {
   }
 }
 
-public struct MutatingWebhook: ObjectView {
+public struct MutatingWebhook: WebhookFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingWebhook" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var admissionReviewVersions: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x61646d697373696f, 0x6e526576696577ff, "admissionReviewVersions")) }
-    set { raw.setField("admissionReviewVersions", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var clientConfig: WebhookClientConfig {
-    get { WebhookClientConfig(raw: raw.field(0x636c69656e74436f, 0x6e6669670000000c, "clientConfig")) }
-    set { raw.setField("clientConfig", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var failurePolicy: FailurePolicy? {
-    get { FailurePolicy(ifPresent: raw.field(0x6661696c75726550, 0x6f6c69637900000d, "failurePolicy")) }
-    set { raw.setField("failurePolicy", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var matchConditions: ListView<MatchCondition> {
-    get { ListView<MatchCondition>(raw: raw.field(0x6d61746368436f6e, 0x646974696f6e730f, "matchConditions")) }
-    set { raw.setField("matchConditions", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var matchPolicy: MatchPolicy? {
-    get { MatchPolicy(ifPresent: raw.field(0x6d61746368506f6c, 0x696379000000000b, "matchPolicy")) }
-    set { raw.setField("matchPolicy", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var namespaceSelector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x6e616d6573706163, 0x6553656c656374ff, "namespaceSelector")) }
-    set { raw.setField("namespaceSelector", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var objectSelector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x6f626a6563745365, 0x6c6563746f72000e, "objectSelector")) }
-    set { raw.setField("objectSelector", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var reinvocationPolicy: ReinvocationPolicy? {
     get { ReinvocationPolicy(ifPresent: raw.field(0x7265696e766f6361, 0x74696f6e506f6cff, "reinvocationPolicy")) }
     set { raw.setField("reinvocationPolicy", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var rules: ListView<RuleWithOperations> {
-    get { ListView<RuleWithOperations>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
-    set { raw.setField("rules", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var sideEffects: SideEffectClass? {
-    get { SideEffectClass(ifPresent: raw.field(0x7369646545666665, 0x637473000000000b, "sideEffects")) }
-    set { raw.setField("sideEffects", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var timeoutSeconds: Int64? {
-    get { Int64(ifPresent: raw.field(0x74696d656f757453, 0x65636f6e6473000e, "timeoutSeconds")) }
-    set { raw.setField("timeoutSeconds", newValue?.raw) }
-  }
 }
 
-public struct MutatingWebhookConfiguration: ObjectView {
+public struct MutatingWebhookConfiguration: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingWebhookConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var webhooks: ListView<MutatingWebhook> {
     get { ListView<MutatingWebhook>(raw: raw.field(0x776562686f6f6b73, 0x0000000000000008, "webhooks")) }
     set { raw.setField("webhooks", unlessEmpty: newValue.raw) }
@@ -326,19 +246,10 @@ public struct NamedRuleWithOperations: ObjectView {
   }
 }
 
-public struct ParamKind: ObjectView {
+public struct ParamKind: KindFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ParamKind" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
 }
 
 public struct ParamRef: ObjectView {
@@ -425,23 +336,11 @@ public struct TypeChecking: ObjectView {
   }
 }
 
-public struct ValidatingAdmissionPolicy: ObjectView {
+public struct ValidatingAdmissionPolicy: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: ValidatingAdmissionPolicySpec {
     get { ValidatingAdmissionPolicySpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -452,23 +351,11 @@ public struct ValidatingAdmissionPolicy: ObjectView {
   }
 }
 
-public struct ValidatingAdmissionPolicyBinding: ObjectView {
+public struct ValidatingAdmissionPolicyBinding: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBinding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: ValidatingAdmissionPolicyBindingSpec {
     get { ValidatingAdmissionPolicyBindingSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -552,74 +439,17 @@ public struct ValidatingAdmissionPolicyStatus: ObjectView {
   }
 }
 
-public struct ValidatingWebhook: ObjectView {
+public struct ValidatingWebhook: WebhookFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingWebhook" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var admissionReviewVersions: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x61646d697373696f, 0x6e526576696577ff, "admissionReviewVersions")) }
-    set { raw.setField("admissionReviewVersions", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var clientConfig: WebhookClientConfig {
-    get { WebhookClientConfig(raw: raw.field(0x636c69656e74436f, 0x6e6669670000000c, "clientConfig")) }
-    set { raw.setField("clientConfig", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var failurePolicy: FailurePolicy? {
-    get { FailurePolicy(ifPresent: raw.field(0x6661696c75726550, 0x6f6c69637900000d, "failurePolicy")) }
-    set { raw.setField("failurePolicy", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var matchConditions: ListView<MatchCondition> {
-    get { ListView<MatchCondition>(raw: raw.field(0x6d61746368436f6e, 0x646974696f6e730f, "matchConditions")) }
-    set { raw.setField("matchConditions", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var matchPolicy: MatchPolicy? {
-    get { MatchPolicy(ifPresent: raw.field(0x6d61746368506f6c, 0x696379000000000b, "matchPolicy")) }
-    set { raw.setField("matchPolicy", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var namespaceSelector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x6e616d6573706163, 0x6553656c656374ff, "namespaceSelector")) }
-    set { raw.setField("namespaceSelector", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var objectSelector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x6f626a6563745365, 0x6c6563746f72000e, "objectSelector")) }
-    set { raw.setField("objectSelector", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var rules: ListView<RuleWithOperations> {
-    get { ListView<RuleWithOperations>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
-    set { raw.setField("rules", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var sideEffects: SideEffectClass? {
-    get { SideEffectClass(ifPresent: raw.field(0x7369646545666665, 0x637473000000000b, "sideEffects")) }
-    set { raw.setField("sideEffects", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var timeoutSeconds: Int64? {
-    get { Int64(ifPresent: raw.field(0x74696d656f757453, 0x65636f6e6473000e, "timeoutSeconds")) }
-    set { raw.setField("timeoutSeconds", newValue?.raw) }
-  }
 }
 
-public struct ValidatingWebhookConfiguration: ObjectView {
+public struct ValidatingWebhookConfiguration: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingWebhookConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var webhooks: ListView<ValidatingWebhook> {
     get { ListView<ValidatingWebhook>(raw: raw.field(0x776562686f6f6b73, 0x0000000000000008, "webhooks")) }
     set { raw.setField("webhooks", unlessEmpty: newValue.raw) }

@@ -4,26 +4,14 @@
 public import Documents
 public import Primitives
 
-public struct ControllerRevision: ObjectView {
+public struct ControllerRevision: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.ControllerRevision" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var data: Value? {
     get { Value(ifPresent: raw.field(0x6461746100000000, 0x0000000000000004, "data")) }
     set { raw.setField("data", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var revision: Int64 {
     get { Int64(raw: raw.field(0x7265766973696f6e, 0x0000000000000008, "revision")) }
@@ -31,23 +19,11 @@ public struct ControllerRevision: ObjectView {
   }
 }
 
-public struct DaemonSet: ObjectView {
+public struct DaemonSet: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DaemonSet" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: DaemonSetSpec {
     get { DaemonSetSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -58,31 +34,10 @@ public struct DaemonSet: ObjectView {
   }
 }
 
-public struct DaemonSetCondition: ObjectView {
+public struct DaemonSetCondition: ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DaemonSetCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var status: ByteString {
-    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
-    set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
-  }
 }
 
 public struct DaemonSetSpec: ObjectView {
@@ -174,23 +129,11 @@ public struct DaemonSetUpdateStrategy: ObjectView {
   }
 }
 
-public struct Deployment: ObjectView {
+public struct Deployment: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.Deployment" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: DeploymentSpec {
     get { DeploymentSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -201,34 +144,14 @@ public struct Deployment: ObjectView {
   }
 }
 
-public struct DeploymentCondition: ObjectView {
+public struct DeploymentCondition: ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DeploymentCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var lastUpdateTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737455706461, 0x746554696d65000e, "lastUpdateTime")) }
     set { raw.setField("lastUpdateTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var status: ByteString {
-    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
-    set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -329,23 +252,11 @@ public struct AppsV1DeploymentStrategy: ObjectView {
   }
 }
 
-public struct ReplicaSet: ObjectView {
+public struct ReplicaSet: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.ReplicaSet" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: ReplicaSetSpec {
     get { ReplicaSetSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -356,31 +267,10 @@ public struct ReplicaSet: ObjectView {
   }
 }
 
-public struct ReplicaSetCondition: ObjectView {
+public struct ReplicaSetCondition: ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.ReplicaSetCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var status: ByteString {
-    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
-    set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
-  }
 }
 
 public struct ReplicaSetSpec: ObjectView {
@@ -486,23 +376,11 @@ public struct RollingUpdateStatefulSetStrategy: ObjectView {
   }
 }
 
-public struct StatefulSet: ObjectView {
+public struct StatefulSet: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.StatefulSet" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: StatefulSetSpec {
     get { StatefulSetSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -513,31 +391,10 @@ public struct StatefulSet: ObjectView {
   }
 }
 
-public struct StatefulSetCondition: ObjectView {
+public struct StatefulSetCondition: ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.StatefulSetCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var status: ByteString {
-    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
-    set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
-  }
 }
 
 public struct StatefulSetOrdinals: ObjectView {

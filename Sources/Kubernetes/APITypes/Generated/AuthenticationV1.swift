@@ -4,19 +4,11 @@
 public import Documents
 public import Primitives
 
-public struct BoundObjectReference: ObjectView {
+public struct BoundObjectReference: KindFields {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.BoundObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
@@ -27,23 +19,11 @@ public struct BoundObjectReference: ObjectView {
   }
 }
 
-public struct AuthenticationV1TokenRequest: ObjectView {
+public struct AuthenticationV1TokenRequest: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: TokenRequestSpec {
     get { TokenRequestSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -92,23 +72,11 @@ public struct TokenRequestStatus: ObjectView {
   }
 }
 
-public struct SelfSubjectReview: ObjectView {
+public struct SelfSubjectReview: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.SelfSubjectReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var status: SelfSubjectReviewStatus {
     get { SelfSubjectReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
@@ -126,23 +94,11 @@ public struct SelfSubjectReviewStatus: ObjectView {
   }
 }
 
-public struct TokenReview: ObjectView {
+public struct TokenReview: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: TokenReviewSpec {
     get { TokenReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }

@@ -4,23 +4,11 @@
 public import Documents
 public import Primitives
 
-public struct CronJob: ObjectView {
+public struct CronJob: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.CronJob" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: CronJobSpec {
     get { CronJobSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -89,23 +77,11 @@ public struct CronJobStatus: ObjectView {
   }
 }
 
-public struct Job: ObjectView {
+public struct Job: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.Job" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: JobSpec {
     get { JobSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -116,7 +92,7 @@ public struct Job: ObjectView {
   }
 }
 
-public struct JobCondition: ObjectView {
+public struct JobCondition: ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.JobCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -124,26 +100,6 @@ public struct JobCondition: ObjectView {
   @_alwaysEmitIntoClient public var lastProbeTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737450726f62, 0x6554696d6500000d, "lastProbeTime")) }
     set { raw.setField("lastProbeTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var status: ByteString {
-    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
-    set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -273,15 +229,11 @@ public struct JobStatus: ObjectView {
   }
 }
 
-public struct JobTemplateSpec: ObjectView {
+public struct JobTemplateSpec: MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.JobTemplateSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: JobSpec {
     get { JobSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }

@@ -4,23 +4,11 @@
 public import Documents
 public import Primitives
 
-public struct CertificateSigningRequest: ObjectView {
+public struct CertificateSigningRequest: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.CertificateSigningRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: CertificateSigningRequestSpec {
     get { CertificateSigningRequestSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -31,34 +19,14 @@ public struct CertificateSigningRequest: ObjectView {
   }
 }
 
-public struct CertificateSigningRequestCondition: ObjectView {
+public struct CertificateSigningRequestCondition: ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.CertificateSigningRequestCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var lastUpdateTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737455706461, 0x746554696d65000e, "lastUpdateTime")) }
     set { raw.setField("lastUpdateTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var status: ByteString {
-    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
-    set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -116,23 +84,11 @@ public struct CertificateSigningRequestStatus: ObjectView {
   }
 }
 
-public struct ClusterTrustBundle: ObjectView {
+public struct ClusterTrustBundle: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.ClusterTrustBundle" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: ClusterTrustBundleSpec {
     get { ClusterTrustBundleSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -154,23 +110,11 @@ public struct ClusterTrustBundleSpec: ObjectView {
   }
 }
 
-public struct PodCertificateRequest: ObjectView {
+public struct PodCertificateRequest: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.PodCertificateRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: PodCertificateRequestSpec {
     get { PodCertificateRequestSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }

@@ -4,22 +4,14 @@
 public import Documents
 public import Primitives
 
-public struct AWSElasticBlockStoreVolumeSource: ObjectView {
+public struct AWSElasticBlockStoreVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.AWSElasticBlockStoreVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var partition: Int64 {
     get { Int64(raw: raw.field(0x706172746974696f, 0x6e00000000000009, "partition")) }
     set { raw.setField("partition", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var volumeID: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654944, 0x0000000000000008, "volumeID")) }
@@ -149,30 +141,18 @@ public struct AzureFileVolumeSource: ObjectView {
   }
 }
 
-public struct Binding: ObjectView {
+public struct Binding: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Binding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var target: ObjectReference {
     get { ObjectReference(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
     set { raw.setField("target", newValue.raw) }
   }
 }
 
-public struct CSIPersistentVolumeSource: ObjectView {
+public struct CSIPersistentVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CSIPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -189,10 +169,6 @@ public struct CSIPersistentVolumeSource: ObjectView {
     get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
     set { raw.setField("driver", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var nodeExpandSecretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x6e6f646545787061, 0x6e645365637265ff, "nodeExpandSecretRef")) }
     set { raw.setField("nodeExpandSecretRef", newValue?.raw) }
@@ -204,10 +180,6 @@ public struct CSIPersistentVolumeSource: ObjectView {
   @_alwaysEmitIntoClient public var nodeStageSecretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x6e6f646553746167, 0x65536563726574ff, "nodeStageSecretRef")) }
     set { raw.setField("nodeStageSecretRef", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var volumeAttributes: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x766f6c756d654174, 0x74726962757465ff, "volumeAttributes")) }
@@ -323,19 +295,11 @@ public struct CephFSVolumeSource: ObjectView {
   }
 }
 
-public struct CinderPersistentVolumeSource: ObjectView {
+public struct CinderPersistentVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CinderPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
@@ -346,19 +310,11 @@ public struct CinderPersistentVolumeSource: ObjectView {
   }
 }
 
-public struct CinderVolumeSource: ObjectView {
+public struct CinderVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CinderVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
@@ -434,38 +390,22 @@ public struct ComponentCondition: ObjectView {
   }
 }
 
-public struct ComponentStatus: ObjectView {
+public struct ComponentStatus: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ComponentStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var conditions: ListView<ComponentCondition> {
     get { ListView<ComponentCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
 }
 
-public struct ConfigMap: ObjectView {
+public struct ConfigMap: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMap" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var binaryData: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x62696e6172794461, 0x746100000000000a, "binaryData")) }
     set { raw.setField("binaryData", unlessEmpty: newValue.raw) }
@@ -477,14 +417,6 @@ public struct ConfigMap: ObjectView {
   @_alwaysEmitIntoClient public var immutable: Bool? {
     get { Bool(ifPresent: raw.field(0x696d6d757461626c, 0x6500000000000009, "immutable")) }
     set { raw.setField("immutable", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
 }
 
@@ -595,111 +527,10 @@ public struct ConfigMapVolumeSource: ObjectView {
   }
 }
 
-public struct Container: ObjectView {
+public struct Container: ContainerFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Container" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var args: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x6172677300000000, 0x0000000000000004, "args")) }
-    set { raw.setField("args", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var command: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x636f6d6d616e6400, 0x0000000000000007, "command")) }
-    set { raw.setField("command", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var env: ListView<EnvVar> {
-    get { ListView<EnvVar>(raw: raw.field(0x656e760000000000, 0x0000000000000003, "env")) }
-    set { raw.setField("env", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var envFrom: ListView<EnvFromSource> {
-    get { ListView<EnvFromSource>(raw: raw.field(0x656e7646726f6d00, 0x0000000000000007, "envFrom")) }
-    set { raw.setField("envFrom", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var image: ByteString {
-    get { ByteString(raw: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
-    set { raw.setField("image", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var imagePullPolicy: PullPolicy {
-    get { PullPolicy(raw: raw.field(0x696d61676550756c, 0x6c506f6c6963790f, "imagePullPolicy")) }
-    set { raw.setField("imagePullPolicy", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var lifecycle: Lifecycle? {
-    get { Lifecycle(ifPresent: raw.field(0x6c6966656379636c, 0x6500000000000009, "lifecycle")) }
-    set { raw.setField("lifecycle", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var livenessProbe: Probe? {
-    get { Probe(ifPresent: raw.field(0x6c6976656e657373, 0x50726f626500000d, "livenessProbe")) }
-    set { raw.setField("livenessProbe", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var ports: ListView<ContainerPort> {
-    get { ListView<ContainerPort>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
-    set { raw.setField("ports", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readinessProbe: Probe? {
-    get { Probe(ifPresent: raw.field(0x72656164696e6573, 0x7350726f6265000e, "readinessProbe")) }
-    set { raw.setField("readinessProbe", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var resizePolicy: ListView<ContainerResizePolicy> {
-    get { ListView<ContainerResizePolicy>(raw: raw.field(0x726573697a65506f, 0x6c6963790000000c, "resizePolicy")) }
-    set { raw.setField("resizePolicy", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var resources: ResourceRequirements {
-    get { ResourceRequirements(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
-    set { raw.setField("resources", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var restartPolicy: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x7265737461727450, 0x6f6c69637900000d, "restartPolicy")) }
-    set { raw.setField("restartPolicy", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var restartPolicyRules: ListView<ContainerRestartRule> {
-    get { ListView<ContainerRestartRule>(raw: raw.field(0x7265737461727450, 0x6f6c6963795275ff, "restartPolicyRules")) }
-    set { raw.setField("restartPolicyRules", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var securityContext: SecurityContext? {
-    get { SecurityContext(ifPresent: raw.field(0x7365637572697479, 0x436f6e746578740f, "securityContext")) }
-    set { raw.setField("securityContext", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var startupProbe: Probe? {
-    get { Probe(ifPresent: raw.field(0x7374617274757050, 0x726f62650000000c, "startupProbe")) }
-    set { raw.setField("startupProbe", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var stdin: Bool {
-    get { Bool(raw: raw.field(0x737464696e000000, 0x0000000000000005, "stdin")) }
-    set { raw.setField("stdin", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var stdinOnce: Bool {
-    get { Bool(raw: raw.field(0x737464696e4f6e63, 0x6500000000000009, "stdinOnce")) }
-    set { raw.setField("stdinOnce", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var terminationMessagePath: ByteString {
-    get { ByteString(raw: raw.field(0x7465726d696e6174, 0x696f6e4d657373ff, "terminationMessagePath")) }
-    set { raw.setField("terminationMessagePath", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var terminationMessagePolicy: ContainerTerminationMessagePolicy {
-    get { ContainerTerminationMessagePolicy(raw: raw.field(0x7465726d696e6174, 0x696f6e4d657373ff, "terminationMessagePolicy")) }
-    set { raw.setField("terminationMessagePolicy", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var tty: Bool {
-    get { Bool(raw: raw.field(0x7474790000000000, 0x0000000000000003, "tty")) }
-    set { raw.setField("tty", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var volumeDevices: ListView<VolumeDevice> {
-    get { ListView<VolumeDevice>(raw: raw.field(0x766f6c756d654465, 0x766963657300000d, "volumeDevices")) }
-    set { raw.setField("volumeDevices", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var volumeMounts: ListView<VolumeMount> {
-    get { ListView<VolumeMount>(raw: raw.field(0x766f6c756d654d6f, 0x756e74730000000c, "volumeMounts")) }
-    set { raw.setField("volumeMounts", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var workingDir: ByteString {
-    get { ByteString(raw: raw.field(0x776f726b696e6744, 0x697200000000000a, "workingDir")) }
-    set { raw.setField("workingDir", unlessEmpty: newValue.raw) }
-  }
 }
 
 public struct ContainerExtendedResourceRequest: ObjectView {
@@ -1118,23 +949,11 @@ public struct EndpointSubset: ObjectView {
   }
 }
 
-public struct Endpoints: ObjectView {
+public struct Endpoints: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Endpoints" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var subsets: ListView<EndpointSubset> {
     get { ListView<EndpointSubset>(raw: raw.field(0x7375627365747300, 0x0000000000000007, "subsets")) }
     set { raw.setField("subsets", unlessEmpty: newValue.raw) }
@@ -1206,114 +1025,14 @@ public struct EnvVarSource: ObjectView {
   }
 }
 
-public struct EphemeralContainer: ObjectView {
+public struct EphemeralContainer: ContainerFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EphemeralContainer" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var args: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x6172677300000000, 0x0000000000000004, "args")) }
-    set { raw.setField("args", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var command: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x636f6d6d616e6400, 0x0000000000000007, "command")) }
-    set { raw.setField("command", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var env: ListView<EnvVar> {
-    get { ListView<EnvVar>(raw: raw.field(0x656e760000000000, 0x0000000000000003, "env")) }
-    set { raw.setField("env", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var envFrom: ListView<EnvFromSource> {
-    get { ListView<EnvFromSource>(raw: raw.field(0x656e7646726f6d00, 0x0000000000000007, "envFrom")) }
-    set { raw.setField("envFrom", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var image: ByteString {
-    get { ByteString(raw: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
-    set { raw.setField("image", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var imagePullPolicy: PullPolicy {
-    get { PullPolicy(raw: raw.field(0x696d61676550756c, 0x6c506f6c6963790f, "imagePullPolicy")) }
-    set { raw.setField("imagePullPolicy", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var lifecycle: Lifecycle? {
-    get { Lifecycle(ifPresent: raw.field(0x6c6966656379636c, 0x6500000000000009, "lifecycle")) }
-    set { raw.setField("lifecycle", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var livenessProbe: Probe? {
-    get { Probe(ifPresent: raw.field(0x6c6976656e657373, 0x50726f626500000d, "livenessProbe")) }
-    set { raw.setField("livenessProbe", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var ports: ListView<ContainerPort> {
-    get { ListView<ContainerPort>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
-    set { raw.setField("ports", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readinessProbe: Probe? {
-    get { Probe(ifPresent: raw.field(0x72656164696e6573, 0x7350726f6265000e, "readinessProbe")) }
-    set { raw.setField("readinessProbe", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var resizePolicy: ListView<ContainerResizePolicy> {
-    get { ListView<ContainerResizePolicy>(raw: raw.field(0x726573697a65506f, 0x6c6963790000000c, "resizePolicy")) }
-    set { raw.setField("resizePolicy", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var resources: ResourceRequirements {
-    get { ResourceRequirements(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
-    set { raw.setField("resources", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var restartPolicy: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x7265737461727450, 0x6f6c69637900000d, "restartPolicy")) }
-    set { raw.setField("restartPolicy", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var restartPolicyRules: ListView<ContainerRestartRule> {
-    get { ListView<ContainerRestartRule>(raw: raw.field(0x7265737461727450, 0x6f6c6963795275ff, "restartPolicyRules")) }
-    set { raw.setField("restartPolicyRules", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var securityContext: SecurityContext? {
-    get { SecurityContext(ifPresent: raw.field(0x7365637572697479, 0x436f6e746578740f, "securityContext")) }
-    set { raw.setField("securityContext", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var startupProbe: Probe? {
-    get { Probe(ifPresent: raw.field(0x7374617274757050, 0x726f62650000000c, "startupProbe")) }
-    set { raw.setField("startupProbe", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var stdin: Bool {
-    get { Bool(raw: raw.field(0x737464696e000000, 0x0000000000000005, "stdin")) }
-    set { raw.setField("stdin", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var stdinOnce: Bool {
-    get { Bool(raw: raw.field(0x737464696e4f6e63, 0x6500000000000009, "stdinOnce")) }
-    set { raw.setField("stdinOnce", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var targetContainerName: ByteString {
     get { ByteString(raw: raw.field(0x746172676574436f, 0x6e7461696e6572ff, "targetContainerName")) }
     set { raw.setField("targetContainerName", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var terminationMessagePath: ByteString {
-    get { ByteString(raw: raw.field(0x7465726d696e6174, 0x696f6e4d657373ff, "terminationMessagePath")) }
-    set { raw.setField("terminationMessagePath", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var terminationMessagePolicy: ContainerTerminationMessagePolicy {
-    get { ContainerTerminationMessagePolicy(raw: raw.field(0x7465726d696e6174, 0x696f6e4d657373ff, "terminationMessagePolicy")) }
-    set { raw.setField("terminationMessagePolicy", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var tty: Bool {
-    get { Bool(raw: raw.field(0x7474790000000000, 0x0000000000000003, "tty")) }
-    set { raw.setField("tty", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var volumeDevices: ListView<VolumeDevice> {
-    get { ListView<VolumeDevice>(raw: raw.field(0x766f6c756d654465, 0x766963657300000d, "volumeDevices")) }
-    set { raw.setField("volumeDevices", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var volumeMounts: ListView<VolumeMount> {
-    get { ListView<VolumeMount>(raw: raw.field(0x766f6c756d654d6f, 0x756e74730000000c, "volumeMounts")) }
-    set { raw.setField("volumeMounts", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var workingDir: ByteString {
-    get { ByteString(raw: raw.field(0x776f726b696e6744, 0x697200000000000a, "workingDir")) }
-    set { raw.setField("workingDir", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -1328,7 +1047,7 @@ public struct EphemeralVolumeSource: ObjectView {
   }
 }
 
-public struct Event: ObjectView {
+public struct Event: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Event" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1336,10 +1055,6 @@ public struct Event: ObjectView {
   @_alwaysEmitIntoClient public var action: ByteString {
     get { ByteString(raw: raw.field(0x616374696f6e0000, 0x0000000000000006, "action")) }
     set { raw.setField("action", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var count: Int64 {
     get { Int64(raw: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
@@ -1357,10 +1072,6 @@ public struct Event: ObjectView {
     get { ObjectReference(raw: raw.field(0x696e766f6c766564, 0x4f626a656374000e, "involvedObject")) }
     set { raw.setField("involvedObject", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var lastTimestamp: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737454696d65, 0x7374616d7000000d, "lastTimestamp")) }
     set { raw.setField("lastTimestamp", newValue?.raw) }
@@ -1368,10 +1079,6 @@ public struct Event: ObjectView {
   @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
@@ -1444,22 +1151,14 @@ public struct ExecAction: ObjectView {
   }
 }
 
-public struct FCVolumeSource: ObjectView {
+public struct FCVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.FCVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var lun: Int64? {
     get { Int64(ifPresent: raw.field(0x6c756e0000000000, 0x0000000000000003, "lun")) }
     set { raw.setField("lun", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var targetWWNs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7461726765745757, 0x4e7300000000000a, "targetWWNs")) }
@@ -1494,7 +1193,7 @@ public struct FileKeySelector: ObjectView {
   }
 }
 
-public struct FlexPersistentVolumeSource: ObjectView {
+public struct FlexPersistentVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.FlexPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1503,17 +1202,9 @@ public struct FlexPersistentVolumeSource: ObjectView {
     get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
     set { raw.setField("driver", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var options: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6f7074696f6e7300, 0x0000000000000007, "options")) }
     set { raw.setField("options", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
@@ -1521,7 +1212,7 @@ public struct FlexPersistentVolumeSource: ObjectView {
   }
 }
 
-public struct FlexVolumeSource: ObjectView {
+public struct FlexVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.FlexVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1530,17 +1221,9 @@ public struct FlexVolumeSource: ObjectView {
     get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
     set { raw.setField("driver", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var options: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6f7074696f6e7300, 0x0000000000000007, "options")) }
     set { raw.setField("options", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
@@ -1563,15 +1246,11 @@ public struct FlockerVolumeSource: ObjectView {
   }
 }
 
-public struct GCEPersistentDiskVolumeSource: ObjectView {
+public struct GCEPersistentDiskVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.GCEPersistentDiskVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var partition: Int64 {
     get { Int64(raw: raw.field(0x706172746974696f, 0x6e00000000000009, "partition")) }
     set { raw.setField("partition", unlessEmpty: newValue.raw) }
@@ -1579,10 +1258,6 @@ public struct GCEPersistentDiskVolumeSource: ObjectView {
   @_alwaysEmitIntoClient public var pdName: ByteString {
     get { ByteString(raw: raw.field(0x70644e616d650000, 0x0000000000000006, "pdName")) }
     set { raw.setField("pdName", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -1753,7 +1428,7 @@ public struct HostPathVolumeSource: ObjectView {
   }
 }
 
-public struct ISCSIPersistentVolumeSource: ObjectView {
+public struct ISCSIPersistentVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ISCSIPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1766,10 +1441,6 @@ public struct ISCSIPersistentVolumeSource: ObjectView {
     get { Bool(raw: raw.field(0x6368617041757468, 0x53657373696f6e0f, "chapAuthSession")) }
     set { raw.setField("chapAuthSession", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var initiatorName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x696e69746961746f, 0x724e616d6500000d, "initiatorName")) }
     set { raw.setField("initiatorName", newValue?.raw) }
@@ -1790,10 +1461,6 @@ public struct ISCSIPersistentVolumeSource: ObjectView {
     get { ListView<ByteString>(raw: raw.field(0x706f7274616c7300, 0x0000000000000007, "portals")) }
     set { raw.setField("portals", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
@@ -1804,7 +1471,7 @@ public struct ISCSIPersistentVolumeSource: ObjectView {
   }
 }
 
-public struct ISCSIVolumeSource: ObjectView {
+public struct ISCSIVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ISCSIVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1817,10 +1484,6 @@ public struct ISCSIVolumeSource: ObjectView {
     get { Bool(raw: raw.field(0x6368617041757468, 0x53657373696f6e0f, "chapAuthSession")) }
     set { raw.setField("chapAuthSession", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var initiatorName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x696e69746961746f, 0x724e616d6500000d, "initiatorName")) }
     set { raw.setField("initiatorName", newValue?.raw) }
@@ -1840,10 +1503,6 @@ public struct ISCSIVolumeSource: ObjectView {
   @_alwaysEmitIntoClient public var portals: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x706f7274616c7300, 0x0000000000000007, "portals")) }
     set { raw.setField("portals", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
@@ -1946,23 +1605,11 @@ public struct LifecycleHandler: ObjectView {
   }
 }
 
-public struct LimitRange: ObjectView {
+public struct LimitRange: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LimitRange" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: LimitRangeSpec {
     get { LimitRangeSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -2124,23 +1771,11 @@ public struct NFSVolumeSource: ObjectView {
   }
 }
 
-public struct Namespace: ObjectView {
+public struct Namespace: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Namespace" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: NamespaceSpec {
     get { NamespaceSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -2151,31 +1786,10 @@ public struct Namespace: ObjectView {
   }
 }
 
-public struct NamespaceCondition: ObjectView {
+public struct NamespaceCondition: ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NamespaceCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var status: ByteString {
-    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
-    set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
-  }
 }
 
 public struct NamespaceSpec: ObjectView {
@@ -2204,23 +1818,11 @@ public struct NamespaceStatus: ObjectView {
   }
 }
 
-public struct Node: ObjectView {
+public struct Node: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Node" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: NodeSpec {
     get { NodeSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -2288,7 +1890,7 @@ public struct NodeAllocatableResourceClaimStatus: ObjectView {
   }
 }
 
-public struct NodeCondition: ObjectView {
+public struct NodeCondition: ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2296,26 +1898,6 @@ public struct NodeCondition: ObjectView {
   @_alwaysEmitIntoClient public var lastHeartbeatTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737448656172, 0x74626561745469ff, "lastHeartbeatTime")) }
     set { raw.setField("lastHeartbeatTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var status: ByteString {
-    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
-    set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -2633,22 +2215,14 @@ public struct ObjectFieldSelector: ObjectView {
   }
 }
 
-public struct ObjectReference: ObjectView {
+public struct ObjectReference: KindFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var fieldPath: ByteString {
     get { ByteString(raw: raw.field(0x6669656c64506174, 0x6800000000000009, "fieldPath")) }
     set { raw.setField("fieldPath", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
@@ -2668,23 +2242,11 @@ public struct ObjectReference: ObjectView {
   }
 }
 
-public struct PersistentVolume: ObjectView {
+public struct PersistentVolume: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolume" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: PersistentVolumeSpec {
     get { PersistentVolumeSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -2695,23 +2257,11 @@ public struct PersistentVolume: ObjectView {
   }
 }
 
-public struct PersistentVolumeClaim: ObjectView {
+public struct PersistentVolumeClaim: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: PersistentVolumeClaimSpec {
     get { PersistentVolumeClaimSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -2722,7 +2272,7 @@ public struct PersistentVolumeClaim: ObjectView {
   }
 }
 
-public struct PersistentVolumeClaimCondition: ObjectView {
+public struct PersistentVolumeClaimCondition: ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeClaimCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2730,26 +2280,6 @@ public struct PersistentVolumeClaimCondition: ObjectView {
   @_alwaysEmitIntoClient public var lastProbeTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737450726f62, 0x6554696d6500000d, "lastProbeTime")) }
     set { raw.setField("lastProbeTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var status: ByteString {
-    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
-    set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -2839,15 +2369,11 @@ public struct PersistentVolumeClaimStatus: ObjectView {
   }
 }
 
-public struct PersistentVolumeClaimTemplate: ObjectView {
+public struct PersistentVolumeClaimTemplate: MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeClaimTemplate" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: PersistentVolumeClaimSpec {
     get { PersistentVolumeClaimSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -2869,7 +2395,7 @@ public struct PersistentVolumeClaimVolumeSource: ObjectView {
   }
 }
 
-public struct PersistentVolumeSpec: ObjectView {
+public struct PersistentVolumeSpec: VolumeSourceFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2877,14 +2403,6 @@ public struct PersistentVolumeSpec: ObjectView {
   @_alwaysEmitIntoClient public var accessModes: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6163636573734d6f, 0x646573000000000b, "accessModes")) }
     set { raw.setField("accessModes", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var awsElasticBlockStore: AWSElasticBlockStoreVolumeSource? {
-    get { AWSElasticBlockStoreVolumeSource(ifPresent: raw.field(0x617773456c617374, 0x6963426c6f636bff, "awsElasticBlockStore")) }
-    set { raw.setField("awsElasticBlockStore", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var azureDisk: AzureDiskVolumeSource? {
-    get { AzureDiskVolumeSource(ifPresent: raw.field(0x617a757265446973, 0x6b00000000000009, "azureDisk")) }
-    set { raw.setField("azureDisk", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var azureFile: AzureFilePersistentVolumeSource? {
     get { AzureFilePersistentVolumeSource(ifPresent: raw.field(0x617a75726546696c, 0x6500000000000009, "azureFile")) }
@@ -2910,29 +2428,13 @@ public struct PersistentVolumeSpec: ObjectView {
     get { CSIPersistentVolumeSource(ifPresent: raw.field(0x6373690000000000, 0x0000000000000003, "csi")) }
     set { raw.setField("csi", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var fc: FCVolumeSource? {
-    get { FCVolumeSource(ifPresent: raw.field(0x6663000000000000, 0x0000000000000002, "fc")) }
-    set { raw.setField("fc", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var flexVolume: FlexPersistentVolumeSource? {
     get { FlexPersistentVolumeSource(ifPresent: raw.field(0x666c6578566f6c75, 0x6d6500000000000a, "flexVolume")) }
     set { raw.setField("flexVolume", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var flocker: FlockerVolumeSource? {
-    get { FlockerVolumeSource(ifPresent: raw.field(0x666c6f636b657200, 0x0000000000000007, "flocker")) }
-    set { raw.setField("flocker", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var gcePersistentDisk: GCEPersistentDiskVolumeSource? {
-    get { GCEPersistentDiskVolumeSource(ifPresent: raw.field(0x6763655065727369, 0x7374656e744469ff, "gcePersistentDisk")) }
-    set { raw.setField("gcePersistentDisk", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var glusterfs: GlusterfsPersistentVolumeSource? {
     get { GlusterfsPersistentVolumeSource(ifPresent: raw.field(0x676c757374657266, 0x7300000000000009, "glusterfs")) }
     set { raw.setField("glusterfs", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var hostPath: HostPathVolumeSource? {
-    get { HostPathVolumeSource(ifPresent: raw.field(0x686f737450617468, 0x0000000000000008, "hostPath")) }
-    set { raw.setField("hostPath", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var iscsi: ISCSIPersistentVolumeSource? {
     get { ISCSIPersistentVolumeSource(ifPresent: raw.field(0x6973637369000000, 0x0000000000000005, "iscsi")) }
@@ -2946,10 +2448,6 @@ public struct PersistentVolumeSpec: ObjectView {
     get { ListView<ByteString>(raw: raw.field(0x6d6f756e744f7074, 0x696f6e730000000c, "mountOptions")) }
     set { raw.setField("mountOptions", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var nfs: NFSVolumeSource? {
-    get { NFSVolumeSource(ifPresent: raw.field(0x6e66730000000000, 0x0000000000000003, "nfs")) }
-    set { raw.setField("nfs", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var nodeAffinity: VolumeNodeAffinity? {
     get { VolumeNodeAffinity(ifPresent: raw.field(0x6e6f646541666669, 0x6e6974790000000c, "nodeAffinity")) }
     set { raw.setField("nodeAffinity", newValue?.raw) }
@@ -2957,18 +2455,6 @@ public struct PersistentVolumeSpec: ObjectView {
   @_alwaysEmitIntoClient public var persistentVolumeReclaimPolicy: ReclaimPolicy {
     get { ReclaimPolicy(raw: raw.field(0x7065727369737465, 0x6e74566f6c756dff, "persistentVolumeReclaimPolicy")) }
     set { raw.setField("persistentVolumeReclaimPolicy", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var photonPersistentDisk: PhotonPersistentDiskVolumeSource? {
-    get { PhotonPersistentDiskVolumeSource(ifPresent: raw.field(0x70686f746f6e5065, 0x7273697374656eff, "photonPersistentDisk")) }
-    set { raw.setField("photonPersistentDisk", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var portworxVolume: PortworxVolumeSource? {
-    get { PortworxVolumeSource(ifPresent: raw.field(0x706f7274776f7278, 0x566f6c756d65000e, "portworxVolume")) }
-    set { raw.setField("portworxVolume", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var quobyte: QuobyteVolumeSource? {
-    get { QuobyteVolumeSource(ifPresent: raw.field(0x71756f6279746500, 0x0000000000000007, "quobyte")) }
-    set { raw.setField("quobyte", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var rbd: RBDPersistentVolumeSource? {
     get { RBDPersistentVolumeSource(ifPresent: raw.field(0x7262640000000000, 0x0000000000000003, "rbd")) }
@@ -2993,10 +2479,6 @@ public struct PersistentVolumeSpec: ObjectView {
   @_alwaysEmitIntoClient public var volumeMode: VolumeMode? {
     get { VolumeMode(ifPresent: raw.field(0x766f6c756d654d6f, 0x646500000000000a, "volumeMode")) }
     set { raw.setField("volumeMode", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var vsphereVolume: VsphereVirtualDiskVolumeSource? {
-    get { VsphereVirtualDiskVolumeSource(ifPresent: raw.field(0x7673706865726556, 0x6f6c756d6500000d, "vsphereVolume")) }
-    set { raw.setField("vsphereVolume", newValue?.raw) }
   }
 }
 
@@ -3038,23 +2520,11 @@ public struct PhotonPersistentDiskVolumeSource: ObjectView {
   }
 }
 
-public struct Pod: ObjectView {
+public struct Pod: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Pod" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: PodSpec {
     get { PodSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -3165,7 +2635,7 @@ public struct PodCertificateProjection: ObjectView {
   }
 }
 
-public struct PodCondition: ObjectView {
+public struct PodCondition: ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3174,29 +2644,9 @@ public struct PodCondition: ObjectView {
     get { ByteString(ifPresent: raw.field(0x6c61737450726f62, 0x6554696d6500000d, "lastProbeTime")) }
     set { raw.setField("lastProbeTime", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var observedGeneration: Int64 {
     get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
     set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var status: ByteString {
-    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
-    set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -3671,38 +3121,22 @@ public struct PodStatus: ObjectView {
   }
 }
 
-public struct PodTemplate: ObjectView {
+public struct PodTemplate: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodTemplate" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var template: PodTemplateSpec {
     get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
     set { raw.setField("template", newValue.raw) }
   }
 }
 
-public struct PodTemplateSpec: ObjectView {
+public struct PodTemplateSpec: MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodTemplateSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: PodSpec {
     get { PodSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -3728,19 +3162,11 @@ public struct PortStatus: ObjectView {
   }
 }
 
-public struct PortworxVolumeSource: ObjectView {
+public struct PortworxVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PortworxVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var volumeID: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654944, 0x0000000000000008, "volumeID")) }
     set { raw.setField("volumeID", newValue.raw) }
@@ -3859,15 +3285,11 @@ public struct QuobyteVolumeSource: ObjectView {
   }
 }
 
-public struct RBDPersistentVolumeSource: ObjectView {
+public struct RBDPersistentVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.RBDPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var image: ByteString {
     get { ByteString(raw: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
     set { raw.setField("image", newValue.raw) }
@@ -3883,10 +3305,6 @@ public struct RBDPersistentVolumeSource: ObjectView {
   @_alwaysEmitIntoClient public var pool: ByteString {
     get { ByteString(raw: raw.field(0x706f6f6c00000000, 0x0000000000000004, "pool")) }
     set { raw.setField("pool", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
@@ -3898,15 +3316,11 @@ public struct RBDPersistentVolumeSource: ObjectView {
   }
 }
 
-public struct RBDVolumeSource: ObjectView {
+public struct RBDVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.RBDVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var image: ByteString {
     get { ByteString(raw: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
     set { raw.setField("image", newValue.raw) }
@@ -3923,10 +3337,6 @@ public struct RBDVolumeSource: ObjectView {
     get { ByteString(raw: raw.field(0x706f6f6c00000000, 0x0000000000000004, "pool")) }
     set { raw.setField("pool", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
@@ -3937,23 +3347,11 @@ public struct RBDVolumeSource: ObjectView {
   }
 }
 
-public struct ReplicationController: ObjectView {
+public struct ReplicationController: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ReplicationController" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: ReplicationControllerSpec {
     get { ReplicationControllerSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -3964,31 +3362,10 @@ public struct ReplicationController: ObjectView {
   }
 }
 
-public struct ReplicationControllerCondition: ObjectView {
+public struct ReplicationControllerCondition: ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ReplicationControllerCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var status: ByteString {
-    get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
-    set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
-  }
 }
 
 public struct ReplicationControllerSpec: ObjectView {
@@ -4098,23 +3475,11 @@ public struct ResourceHealth: ObjectView {
   }
 }
 
-public struct ResourceQuota: ObjectView {
+public struct ResourceQuota: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceQuota" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: ResourceQuotaSpec {
     get { ResourceQuotaSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -4355,15 +3720,11 @@ public struct SeccompProfile: ObjectView {
   }
 }
 
-public struct Secret: ObjectView {
+public struct Secret: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Secret" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var data: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6461746100000000, 0x0000000000000004, "data")) }
     set { raw.setField("data", unlessEmpty: newValue.raw) }
@@ -4371,14 +3732,6 @@ public struct Secret: ObjectView {
   @_alwaysEmitIntoClient public var immutable: Bool? {
     get { Bool(ifPresent: raw.field(0x696d6d757461626c, 0x6500000000000009, "immutable")) }
     set { raw.setField("immutable", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var stringData: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x737472696e674461, 0x746100000000000a, "stringData")) }
@@ -4540,23 +3893,11 @@ public struct SecurityContext: ObjectView {
   }
 }
 
-public struct Service: ObjectView {
+public struct Service: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Service" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: ServiceSpec {
     get { ServiceSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -4567,15 +3908,11 @@ public struct Service: ObjectView {
   }
 }
 
-public struct ServiceAccount: ObjectView {
+public struct ServiceAccount: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ServiceAccount" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var automountServiceAccountToken: Bool? {
     get { Bool(ifPresent: raw.field(0x6175746f6d6f756e, 0x74536572766963ff, "automountServiceAccountToken")) }
     set { raw.setField("automountServiceAccountToken", newValue?.raw) }
@@ -4583,14 +3920,6 @@ public struct ServiceAccount: ObjectView {
   @_alwaysEmitIntoClient public var imagePullSecrets: ListView<LocalObjectReference> {
     get { ListView<LocalObjectReference>(raw: raw.field(0x696d61676550756c, 0x6c536563726574ff, "imagePullSecrets")) }
     set { raw.setField("imagePullSecrets", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var secrets: ListView<ObjectReference> {
     get { ListView<ObjectReference>(raw: raw.field(0x7365637265747300, 0x0000000000000007, "secrets")) }
@@ -4776,19 +4105,11 @@ public struct SleepAction: ObjectView {
   }
 }
 
-public struct StorageOSPersistentVolumeSource: ObjectView {
+public struct StorageOSPersistentVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.StorageOSPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretRef: ObjectReference? {
     get { ObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
@@ -4803,19 +4124,11 @@ public struct StorageOSPersistentVolumeSource: ObjectView {
   }
 }
 
-public struct StorageOSVolumeSource: ObjectView {
+public struct StorageOSVolumeSource: MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.StorageOSVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
     get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
@@ -4991,19 +4304,11 @@ public struct TypedObjectReference: ObjectView {
   }
 }
 
-public struct Volume: ObjectView {
+public struct Volume: VolumeSourceFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Volume" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var awsElasticBlockStore: AWSElasticBlockStoreVolumeSource? {
-    get { AWSElasticBlockStoreVolumeSource(ifPresent: raw.field(0x617773456c617374, 0x6963426c6f636bff, "awsElasticBlockStore")) }
-    set { raw.setField("awsElasticBlockStore", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var azureDisk: AzureDiskVolumeSource? {
-    get { AzureDiskVolumeSource(ifPresent: raw.field(0x617a757265446973, 0x6b00000000000009, "azureDisk")) }
-    set { raw.setField("azureDisk", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var azureFile: AzureFileVolumeSource? {
     get { AzureFileVolumeSource(ifPresent: raw.field(0x617a75726546696c, 0x6500000000000009, "azureFile")) }
     set { raw.setField("azureFile", newValue?.raw) }
@@ -5036,21 +4341,9 @@ public struct Volume: ObjectView {
     get { EphemeralVolumeSource(ifPresent: raw.field(0x657068656d657261, 0x6c00000000000009, "ephemeral")) }
     set { raw.setField("ephemeral", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var fc: FCVolumeSource? {
-    get { FCVolumeSource(ifPresent: raw.field(0x6663000000000000, 0x0000000000000002, "fc")) }
-    set { raw.setField("fc", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var flexVolume: FlexVolumeSource? {
     get { FlexVolumeSource(ifPresent: raw.field(0x666c6578566f6c75, 0x6d6500000000000a, "flexVolume")) }
     set { raw.setField("flexVolume", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var flocker: FlockerVolumeSource? {
-    get { FlockerVolumeSource(ifPresent: raw.field(0x666c6f636b657200, 0x0000000000000007, "flocker")) }
-    set { raw.setField("flocker", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var gcePersistentDisk: GCEPersistentDiskVolumeSource? {
-    get { GCEPersistentDiskVolumeSource(ifPresent: raw.field(0x6763655065727369, 0x7374656e744469ff, "gcePersistentDisk")) }
-    set { raw.setField("gcePersistentDisk", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var gitRepo: GitRepoVolumeSource? {
     get { GitRepoVolumeSource(ifPresent: raw.field(0x6769745265706f00, 0x0000000000000007, "gitRepo")) }
@@ -5059,10 +4352,6 @@ public struct Volume: ObjectView {
   @_alwaysEmitIntoClient public var glusterfs: GlusterfsVolumeSource? {
     get { GlusterfsVolumeSource(ifPresent: raw.field(0x676c757374657266, 0x7300000000000009, "glusterfs")) }
     set { raw.setField("glusterfs", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var hostPath: HostPathVolumeSource? {
-    get { HostPathVolumeSource(ifPresent: raw.field(0x686f737450617468, 0x0000000000000008, "hostPath")) }
-    set { raw.setField("hostPath", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var image: ImageVolumeSource? {
     get { ImageVolumeSource(ifPresent: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
@@ -5076,29 +4365,13 @@ public struct Volume: ObjectView {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var nfs: NFSVolumeSource? {
-    get { NFSVolumeSource(ifPresent: raw.field(0x6e66730000000000, 0x0000000000000003, "nfs")) }
-    set { raw.setField("nfs", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var persistentVolumeClaim: PersistentVolumeClaimVolumeSource? {
     get { PersistentVolumeClaimVolumeSource(ifPresent: raw.field(0x7065727369737465, 0x6e74566f6c756dff, "persistentVolumeClaim")) }
     set { raw.setField("persistentVolumeClaim", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var photonPersistentDisk: PhotonPersistentDiskVolumeSource? {
-    get { PhotonPersistentDiskVolumeSource(ifPresent: raw.field(0x70686f746f6e5065, 0x7273697374656eff, "photonPersistentDisk")) }
-    set { raw.setField("photonPersistentDisk", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var portworxVolume: PortworxVolumeSource? {
-    get { PortworxVolumeSource(ifPresent: raw.field(0x706f7274776f7278, 0x566f6c756d65000e, "portworxVolume")) }
-    set { raw.setField("portworxVolume", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var projected: ProjectedVolumeSource? {
     get { ProjectedVolumeSource(ifPresent: raw.field(0x70726f6a65637465, 0x6400000000000009, "projected")) }
     set { raw.setField("projected", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var quobyte: QuobyteVolumeSource? {
-    get { QuobyteVolumeSource(ifPresent: raw.field(0x71756f6279746500, 0x0000000000000007, "quobyte")) }
-    set { raw.setField("quobyte", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var rbd: RBDVolumeSource? {
     get { RBDVolumeSource(ifPresent: raw.field(0x7262640000000000, 0x0000000000000003, "rbd")) }
@@ -5115,10 +4388,6 @@ public struct Volume: ObjectView {
   @_alwaysEmitIntoClient public var storageos: StorageOSVolumeSource? {
     get { StorageOSVolumeSource(ifPresent: raw.field(0x73746f726167656f, 0x7300000000000009, "storageos")) }
     set { raw.setField("storageos", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var vsphereVolume: VsphereVirtualDiskVolumeSource? {
-    get { VsphereVirtualDiskVolumeSource(ifPresent: raw.field(0x7673706865726556, 0x6f6c756d6500000d, "vsphereVolume")) }
-    set { raw.setField("vsphereVolume", newValue?.raw) }
   }
 }
 

@@ -100,7 +100,7 @@ public struct DiscoveryV1EndpointPort: ObjectView {
   }
 }
 
-public struct EndpointSlice: ObjectView {
+public struct EndpointSlice: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.EndpointSlice" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -109,21 +109,9 @@ public struct EndpointSlice: ObjectView {
     get { EndpointSliceAddressType(raw: raw.field(0x6164647265737354, 0x797065000000000b, "addressType")) }
     set { raw.setField("addressType", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var endpoints: ListView<Endpoint> {
     get { ListView<Endpoint>(raw: raw.field(0x656e64706f696e74, 0x7300000000000009, "endpoints")) }
     set { raw.setField("endpoints", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var ports: ListView<DiscoveryV1EndpointPort> {
     get { ListView<DiscoveryV1EndpointPort>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct EventsV1Event: ObjectView {
+public struct EventsV1Event: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.events.v1.Event" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -12,10 +12,6 @@ public struct EventsV1Event: ObjectView {
   @_alwaysEmitIntoClient public var action: ByteString {
     get { ByteString(raw: raw.field(0x616374696f6e0000, 0x0000000000000006, "action")) }
     set { raw.setField("action", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var deprecatedCount: Int64 {
     get { Int64(raw: raw.field(0x6465707265636174, 0x6564436f756e740f, "deprecatedCount")) }
@@ -36,14 +32,6 @@ public struct EventsV1Event: ObjectView {
   @_alwaysEmitIntoClient public var eventTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6576656e7454696d, 0x6500000000000009, "eventTime")) }
     set { raw.setField("eventTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var note: ByteString {
     get { ByteString(raw: raw.field(0x6e6f746500000000, 0x0000000000000004, "note")) }

@@ -4,19 +4,11 @@
 public import Documents
 public import Primitives
 
-public struct APIVersions: ObjectView {
+public struct APIVersions: KindFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIVersions" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var serverAddressByClientCIDRs: ListView<ServerAddressByClientCIDR> {
     get { ListView<ServerAddressByClientCIDR>(raw: raw.field(0x7365727665724164, 0x64726573734279ff, "serverAddressByClientCIDRs")) }
     set { raw.setField("serverAddressByClientCIDRs", unlessEmpty: newValue.raw) }
@@ -89,22 +81,14 @@ public struct APIResource: ObjectView {
   }
 }
 
-public struct APIResourceList: ObjectView {
+public struct APIResourceList: KindFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIResourceList" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var groupVersion: ByteString {
     get { ByteString(raw: raw.field(0x67726f7570566572, 0x73696f6e0000000c, "groupVersion")) }
     set { raw.setField("groupVersion", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var resources: ListView<APIResource> {
     get { ListView<APIResource>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
@@ -143,15 +127,11 @@ public struct Condition: ObjectView {
   }
 }
 
-public struct DeleteOptions: ObjectView {
+public struct DeleteOptions: KindFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var dryRun: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x64727952756e0000, 0x0000000000000006, "dryRun")) }
     set { raw.setField("dryRun", unlessEmpty: newValue.raw) }
@@ -163,10 +143,6 @@ public struct DeleteOptions: ObjectView {
   @_alwaysEmitIntoClient public var ignoreStoreReadErrorWithClusterBreakingPotential: Bool? {
     get { Bool(ifPresent: raw.field(0x69676e6f72655374, 0x6f726552656164ff, "ignoreStoreReadErrorWithClusterBreakingPotential")) }
     set { raw.setField("ignoreStoreReadErrorWithClusterBreakingPotential", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var orphanDependents: Bool? {
     get { Bool(ifPresent: raw.field(0x6f727068616e4465, 0x70656e64656e74ff, "orphanDependents")) }
@@ -402,15 +378,11 @@ public struct ShardInfo: ObjectView {
   }
 }
 
-public struct Status: ObjectView {
+public struct Status: KindFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.Status" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var code: Int64 {
     get { Int64(raw: raw.field(0x636f646500000000, 0x0000000000000004, "code")) }
     set { raw.setField("code", unlessEmpty: newValue.raw) }
@@ -418,10 +390,6 @@ public struct Status: ObjectView {
   @_alwaysEmitIntoClient public var details: StatusDetails? {
     get { StatusDetails(ifPresent: raw.field(0x64657461696c7300, 0x0000000000000007, "details")) }
     set { raw.setField("details", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
@@ -506,19 +474,11 @@ public struct WatchEvent: ObjectView {
   }
 }
 
-public struct APIGroup: ObjectView {
+public struct APIGroup: KindFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroup" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue.raw) }
@@ -537,22 +497,14 @@ public struct APIGroup: ObjectView {
   }
 }
 
-public struct APIGroupList: ObjectView {
+public struct APIGroupList: KindFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroupList" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var groups: ListView<APIGroup> {
     get { ListView<APIGroup>(raw: raw.field(0x67726f7570730000, 0x0000000000000006, "groups")) }
     set { raw.setField("groups", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
   }
 }
 

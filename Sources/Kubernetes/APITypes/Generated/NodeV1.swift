@@ -15,26 +15,14 @@ public struct Overhead: ObjectView {
   }
 }
 
-public struct RuntimeClass: ObjectView {
+public struct RuntimeClass: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.node.v1.RuntimeClass" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var handler: ByteString {
     get { ByteString(raw: raw.field(0x68616e646c657200, 0x0000000000000007, "handler")) }
     set { raw.setField("handler", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var overhead: Overhead? {
     get { Overhead(ifPresent: raw.field(0x6f76657268656164, 0x0000000000000008, "overhead")) }

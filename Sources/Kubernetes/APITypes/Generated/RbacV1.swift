@@ -15,7 +15,7 @@ public struct AggregationRule: ObjectView {
   }
 }
 
-public struct ClusterRole: ObjectView {
+public struct ClusterRole: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.ClusterRole" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -24,41 +24,17 @@ public struct ClusterRole: ObjectView {
     get { AggregationRule(ifPresent: raw.field(0x6167677265676174, 0x696f6e52756c650f, "aggregationRule")) }
     set { raw.setField("aggregationRule", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var rules: ListView<RbacV1PolicyRule> {
     get { ListView<RbacV1PolicyRule>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
     set { raw.setField("rules", unlessEmpty: newValue.raw) }
   }
 }
 
-public struct ClusterRoleBinding: ObjectView {
+public struct ClusterRoleBinding: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.ClusterRoleBinding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var roleRef: RoleRef {
     get { RoleRef(raw: raw.field(0x726f6c6552656600, 0x0000000000000007, "roleRef")) }
     set { raw.setField("roleRef", newValue.raw) }
@@ -96,46 +72,22 @@ public struct RbacV1PolicyRule: ObjectView {
   }
 }
 
-public struct Role: ObjectView {
+public struct Role: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.Role" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var rules: ListView<RbacV1PolicyRule> {
     get { ListView<RbacV1PolicyRule>(raw: raw.field(0x72756c6573000000, 0x0000000000000005, "rules")) }
     set { raw.setField("rules", unlessEmpty: newValue.raw) }
   }
 }
 
-public struct RoleBinding: ObjectView {
+public struct RoleBinding: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.RoleBinding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var roleRef: RoleRef {
     get { RoleRef(raw: raw.field(0x726f6c6552656600, 0x0000000000000007, "roleRef")) }
     set { raw.setField("roleRef", newValue.raw) }

@@ -4,15 +4,11 @@
 public import Documents
 public import Primitives
 
-public struct PriorityClass: ObjectView {
+public struct PriorityClass: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1.PriorityClass" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var description: ByteString {
     get { ByteString(raw: raw.field(0x6465736372697074, 0x696f6e000000000b, "description")) }
     set { raw.setField("description", unlessEmpty: newValue.raw) }
@@ -20,14 +16,6 @@ public struct PriorityClass: ObjectView {
   @_alwaysEmitIntoClient public var globalDefault: Bool {
     get { Bool(raw: raw.field(0x676c6f62616c4465, 0x6661756c7400000d, "globalDefault")) }
     set { raw.setField("globalDefault", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var preemptionPolicy: PodPreemptionPolicy? {
     get { PodPreemptionPolicy(ifPresent: raw.field(0x707265656d707469, 0x6f6e506f6c6963ff, "preemptionPolicy")) }

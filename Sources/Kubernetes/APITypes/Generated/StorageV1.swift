@@ -4,23 +4,11 @@
 public import Documents
 public import Primitives
 
-public struct CSIDriver: ObjectView {
+public struct CSIDriver: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSIDriver" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: CSIDriverSpec {
     get { CSIDriverSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -78,23 +66,11 @@ public struct CSIDriverSpec: ObjectView {
   }
 }
 
-public struct CSINode: ObjectView {
+public struct CSINode: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINode" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: CSINodeSpec {
     get { CSINodeSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -139,30 +115,18 @@ public struct CSINodeSpec: ObjectView {
   }
 }
 
-public struct CSIStorageCapacity: ObjectView {
+public struct CSIStorageCapacity: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSIStorageCapacity" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var capacity: Value? {
     get { Value(ifPresent: raw.field(0x6361706163697479, 0x0000000000000008, "capacity")) }
     set { raw.setField("capacity", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var maximumVolumeSize: Value? {
     get { Value(ifPresent: raw.field(0x6d6178696d756d56, 0x6f6c756d655369ff, "maximumVolumeSize")) }
     set { raw.setField("maximumVolumeSize", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var nodeTopology: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6e6f6465546f706f, 0x6c6f67790000000c, "nodeTopology")) }
@@ -174,7 +138,7 @@ public struct CSIStorageCapacity: ObjectView {
   }
 }
 
-public struct StorageClass: ObjectView {
+public struct StorageClass: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageClass" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -186,18 +150,6 @@ public struct StorageClass: ObjectView {
   @_alwaysEmitIntoClient public var allowedTopologies: ListView<TopologySelectorTerm> {
     get { ListView<TopologySelectorTerm>(raw: raw.field(0x616c6c6f77656454, 0x6f706f6c6f6769ff, "allowedTopologies")) }
     set { raw.setField("allowedTopologies", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var mountOptions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6d6f756e744f7074, 0x696f6e730000000c, "mountOptions")) }
@@ -236,23 +188,11 @@ public struct StorageV1TokenRequest: ObjectView {
   }
 }
 
-public struct VolumeAttachment: ObjectView {
+public struct VolumeAttachment: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttachment" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var spec: VolumeAttachmentSpec {
     get { VolumeAttachmentSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
@@ -320,26 +260,14 @@ public struct VolumeAttachmentStatus: ObjectView {
   }
 }
 
-public struct VolumeAttributesClass: ObjectView {
+public struct VolumeAttributesClass: KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttributesClass" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiVersion: ByteString {
-    get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
-    set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var driverName: ByteString {
     get { ByteString(raw: raw.field(0x6472697665724e61, 0x6d6500000000000a, "driverName")) }
     set { raw.setField("driverName", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metadata: ObjectMeta {
-    get { ObjectMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
-    set { raw.setField("metadata", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var parameters: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x706172616d657465, 0x727300000000000a, "parameters")) }
