@@ -65,41 +65,15 @@ package enum ValidationFormat: ByteString, CaseIterable, Sendable {
     ] + cases + ["  </testsuite>", "</testsuites>"]
   }
 
-  /// The Static Analysis Results Interchange Format, version 2.1.0.
   private static func sarif(_ errors: [ManifestError], _ warnings: [ManifestError]) -> Value {
-    func result(_ message: ManifestError, _ level: Value) -> Value {
-      let path = escaped(
-        PercentEncoding.encoded(Bytes(message.file.utf8)), [":": "%3A", "?": "%3F"])
-      let position = message.position ?? .start
-      let location: Value.Object = [
-        "artifactLocation": .object(["uri": .string(path.hasPrefix("/") ? "file://" + path : path)]
-        ),
-        "region": .object([
-          "startColumn": .integer(Int64(position.column)),
-          "startLine": .integer(Int64(position.line)),
-        ]),
-      ]
-      return .object([
-        "level": level, "locations": .array([.object(["physicalLocation": .object(location)])]),
-        "message": .object(["text": .string(message.message)]), "ruleId": "manifest",
-      ])
+    func result(_ error: ManifestError, _ level: Value) -> Value {
+      SARIF.result("manifest", level, error.message, in: error.file, at: error.position ?? .start)
     }
     let rule: Value.Object = [
       "id": "manifest", "shortDescription": .object(["text": "Problem in a Kubernetes manifest"]),
     ]
-    let driver: Value.Object = [
-      "name": "keelsonctl", "rules": .array([.object(rule)]),
-      "version": .string(ByteString(Version.keelson)),
-    ]
-    let run: Value.Object = [
-      "columnKind": "unicodeCodePoints", "tool": .object(["driver": .object(driver)]),
-      "results": .array(
-        errors.map { result($0, "error") } + warnings.map { result($0, "warning") }),
-    ]
-    return .object([
-      "$schema": "https://json.schemastore.org/sarif-2.1.0.json", "runs": .array([.object(run)]),
-      "version": "2.1.0",
-    ])
+    let results = errors.map { result($0, "error") } + warnings.map { result($0, "warning") }
+    return SARIF.log(results, rules: [.object(rule)])
   }
 
   /// An annotation for GitHub Actions. A line break in the text would start another command.
@@ -111,7 +85,7 @@ package enum ValidationFormat: ByteString, CaseIterable, Sendable {
       "::\(level) file=\(file)\(place)::\(escaped(message.message, inText))")
   }
 
-  private static func escaped(_ text: ByteString, _ escapes: [Unicode.Scalar: ByteString])
+  static func escaped(_ text: ByteString, _ escapes: [Unicode.Scalar: ByteString])
     -> ByteString
   {
     text.reduce(into: "") { $0 += escapes[$1] ?? ByteString($1) }

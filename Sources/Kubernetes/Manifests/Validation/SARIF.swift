@@ -1,0 +1,39 @@
+package import Documents
+package import Primitives
+
+/// The Static Analysis Results Interchange Format, version 2.1.0.
+package enum SARIF {
+  package static func result(
+    _ rule: ByteString, _ level: Value, _ message: ByteString, in file: ByteString?,
+    at position: Position = .start
+  ) -> Value {
+    let result = Value.object([
+      "level": level, "message": .object(["text": .string(message)]), "ruleId": .string(rule),
+    ])
+    guard let file else { return result }
+    let path = ValidationFormat.escaped(
+      PercentEncoding.encoded(Bytes(file.utf8)), [":": "%3A", "?": "%3F"])
+    let location: Value.Object = [
+      "artifactLocation": .object(["uri": .string(path.hasPrefix("/") ? "file://" + path : path)]),
+      "region": .object([
+        "startColumn": .integer(Int64(position.column)),
+        "startLine": .integer(Int64(position.line)),
+      ]),
+    ]
+    return result.with("locations", .array([.object(["physicalLocation": .object(location)])]))
+  }
+
+  package static func log(_ results: [Value], rules: [Value]) -> Value {
+    let driver: Value.Object = [
+      "name": "keelsonctl", "rules": .array(rules), "version": .string(ByteString(Version.keelson)),
+    ]
+    let run: Value.Object = [
+      "columnKind": "unicodeCodePoints", "tool": .object(["driver": .object(driver)]),
+      "results": .array(results),
+    ]
+    return .object([
+      "$schema": "https://json.schemastore.org/sarif-2.1.0.json", "runs": .array([.object(run)]),
+      "version": "2.1.0",
+    ])
+  }
+}
