@@ -39,6 +39,8 @@ public struct StaticTokens: Sendable {
     }
   }
 
+  package var isEmpty: Bool { users.isEmpty }
+
   /// Returns a token's user, or nil. The hash table is seeded per process, so the lookup time reveals nothing.
   public func user(of token: ByteString) -> User? { users[Bytes(token.utf8)] }
 

@@ -8,8 +8,10 @@ final class CredentialGauges: Sendable {
   /// The revision of the stored CA that the member's certificate files reflect.
   let caRevision: Atomic<Int64>
 
-  /// - Parameter tokenKeys: the keys from files.
-  init(servesKubernetes: Bool, tokenKeys: [TokenKey], in registry: MetricRegistry) {
+  init(servesKubernetes: Bool, _ access: KubernetesAccessFlags, in registry: MetricRegistry) {
+    let tokenKeys = access.tokenKeys
+    let hasUserTokens =
+      !access.tokens.isEmpty || !access.openID.isEmpty || access.tokenWebhook != nil
     caRevision = Atomic(servesKubernetes ? 0 : -1)
     registry.computed(
       "keelson_kube_ca_revision",
@@ -30,5 +32,9 @@ final class CredentialGauges: Sendable {
     ) {
       tokenKeys.contains(where: \.isPrivate) ? 1 : 0
     }
+    registry.computed(
+      "keelson_kube_user_tokens", help: "1 if a token file, an issuer or a webhook signs users in.",
+      isCounter: false
+    ) { hasUserTokens ? 1 : 0 }
   }
 }

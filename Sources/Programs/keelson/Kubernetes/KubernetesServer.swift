@@ -98,8 +98,7 @@ final class KubernetesServer: Sendable {
       + [advertisedAddress, Self.machine].compactMap { $0 }
     tlsOptions = settings.tlsOptions
     self.logger = logger
-    gauges = CredentialGauges(
-      servesKubernetes: !urls.isEmpty, tokenKeys: access.tokenKeys, in: registry)
+    gauges = CredentialGauges(servesKubernetes: !urls.isEmpty, access, in: registry)
     metrics.register(in: registry)
     registry.collected("apiserver_storage_objects", help: "Stored objects of each resource.") {
       [weak self] in

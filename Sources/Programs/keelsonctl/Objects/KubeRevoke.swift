@@ -73,6 +73,22 @@ struct KubeRevoke: AsyncParsableCommand {
     Output.write(
       "The certificates\(isAdministrator ? " and the token" : "") of \(name) are revoked.\n")
     if replacesToken, let revision { await Self.confirmFiles(of: revision, in: session) }
+    if !isAdministrator { await Self.warnOfTokens(of: name, in: session) }
+  }
+
+  private static func warnOfTokens(of name: String, in session: Session) async {
+    var kinds: [String] = []
+    if AccessSubject(ByteString(name)).account != nil {
+      kinds.append("those of the service account, until you delete it")
+    } else if (try? await session.credentials { _ in true })?.contains(where: {
+      $0.credentials?.acceptsUserTokens == true
+    }) == true {
+      kinds.append("any from the members' token file, issuers or token webhook")
+    }
+    if (try? await session.client.users().names.contains(name)) == true {
+      kinds.append("those of the etcd user, and its password, until you change that")
+    }
+    for kind in kinds { Output.writeError("Warning: the user's tokens stay valid: \(kind)\n") }
   }
 
   /// Waits for the new admin.kubeconfig files. The revocation holds without them.

@@ -10,6 +10,7 @@ struct MemberCredentials: Sendable {
   let caRevision: Int64?
   let hasTokenKeyFiles: Bool
   let signsTokensWithFile: Bool
+  let acceptsUserTokens: Bool
 
   var servesKubernetes: Bool { caRevision != -1 }
 
@@ -24,6 +25,7 @@ struct MemberCredentials: Sendable {
       }
     }
     (member, revision, caRevision) = (header.member, header.revision, gauge("ca_revision"))
+    acceptsUserTokens = gauge("user_tokens") == 1
     (hasTokenKeyFiles, signsTokensWithFile) = (
       gauge("token_file_keys") ?? 0 > 0, gauge("token_file_signs") == 1
     )
