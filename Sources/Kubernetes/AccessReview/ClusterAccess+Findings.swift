@@ -2,86 +2,33 @@ internal import APIMachinery
 internal import Access
 internal import Authorization
 internal import Documents
-internal import ObjectPrinting
-internal import ObjectSources
 internal import Primitives
-
-/// Something in a cluster's RBAC that an administrator should look at.
-struct Finding {
-  var check: ByteString
-  var subject: ByteString
-  var message: ByteString
-  var chain: [EscalationStep] = []
-
-  var value: Value {
-    .object([
-      "chain": .array(chain.map(\.value)), "check": .string(check), "message": .string(message),
-      "subject": .string(subject),
-    ])
-  }
-
-  var text: ByteString {
-    var lines = ["\(check): \(subject) \(message)"]
-    for (number, step) in chain.enumerated() {
-      lines += ["  \(number + 1). \(step.text)"] + step.evidence.map { "       " + $0 }
-    }
-    return lines.map { TerminalText.printable($0) + "\n" }.joined()
-  }
-}
 
 extension ClusterAccess {
   /// Checks everything that differs from the default roles and bindings.
-  package mutating func findings() async throws -> ReviewReport {
+  package func findings() async throws -> Findings {
     let grants = index.allGrants
-    var search = EscalationSearch(index, grants)
-    try await read(.serviceAccounts, in: nil) {
-      guard let (namespace, name) = ResourceType.serviceAccounts.identity(ofKey: $0.key) else {
-        return
-      }
-      search.accounts.insert(AccessSubject(account: name, in: namespace ?? ""))
+    let inventory = try await ClusterInventory(source, grants)
+    var escalations: [Finding] = []
+    var closure = AccessClosure(goals: [.clusterAdmin], StepTable(self, inventory))
+    closure.forEachSubject { _, _, chainTo in
+      let chain = chainTo(0)
+      guard chain.isOwn, !chain.isDirect else { return }
+      escalations.append(
+        Finding(
+          check: .escalation, subject: chain.title, message: "can become cluster-admin",
+          chain: chain.steps))
     }
-    try await read(.secrets, in: nil) {
-      guard let secret = $0.value, secret["type"] == "kubernetes.io/service-account-token" else {
-        return
-      }
-      let name = secret.string("metadata", "annotations", "kubernetes.io/service-account.name")
-      let account = AccessSubject(account: name, in: secret.string("metadata", "namespace"))
-      search.tokenSecrets[account, default: []].append(secret.string("metadata", "name"))
-    }
-    // Every namespace gets the account `default`, and unknown accounts may exist.
-    search.accounts.formUnion(
-      grants.map(\.subject).filter { subject in
-        subject.account.map { $0.name == "default" || unreadTypes.contains(.serviceAccounts) }
-          ?? false
-      })
-    let clusterRoles = roles.keys.compactMap { ResourceType.clusterRoles.identity(ofKey: $0)?.name }
 
-    let all =
-      search.findings(clusterRoles: clusterRoles.sorted()) + etcdWriters
-      + grants.compactMap(publicGrant)
-      + wildcards + danglingBindings(grants, accounts: search.accounts)
-    var report = ReviewReport(
-      all.map(\.value), text: all.isEmpty ? "No findings.\n" : all.map(\.text).joined())
-    report.unseen = unseen
+    var findings = Findings(unseen: unseen + inventory.unseen, isIncomplete: isIncomplete)
+    findings.open =
+      escalations.sorted { $0.subject < $1.subject } + grants.compactMap(publicGrant) + wildcards
+      + danglingBindings(grants, inventory)
     if etcd?.isEnabled == false {
-      report.notes.append(
+      findings.notes.append(
         "the etcd API has no authentication: every client that it accepts can become cluster-admin")
     }
-    return report
-  }
-
-  private var etcdWriters: [Finding] {
-    let prefix = ResourceType.clusterRoleBindings.prefix()
-    return etcdUsers(.write(isThere: nil, value: nil), prefix).filter { !$0.isRoot }.map { user in
-      let step = EscalationStep(
-        technique: "etcd", text: "writes a ClusterRoleBinding through the etcd API",
-        evidence: [
-          "etcd roles: " + user.roles.map { ByteString($0.description) }.joined(separator: ", ")
-        ])
-      return Finding(
-        check: "escalation", subject: "EtcdUser \(user.name)", message: "can become cluster-admin",
-        chain: [step])
-    }
+    return findings
   }
 
   private func publicGrant(_ grant: RoleGrant) -> Finding? {
@@ -100,7 +47,7 @@ extension ClusterAccess {
       })
     else { return nil }
     return Finding(
-      check: "public", subject: grant.bindingTitle,
+      check: .public, subject: grant.bindingTitle,
       message: "gives \(grant.roleTitle) to \(audience): \(rule.summary)")
   }
 
@@ -114,12 +61,11 @@ extension ClusterAccess {
   }
 
   private var wildcards: [Finding] {
-    // An aggregated role only repeats the rules of others.
-    let written = roles.filter { $0.value["aggregationRule"] == nil }
-    return written.sorted { isOrdered($0.key, before: $1.key) }.flatMap { key, role -> [Finding] in
-      let namespace = ResourceType.roles.identity(ofKey: key)?.namespace
-      let name = role.string("metadata", "name")
-      var defaults = Self.defaults.rules(ofRole: name, in: namespace ?? "") ?? []
+    roleNames.flatMap { id -> [Finding] in
+      // An aggregated role only repeats the rules of others.
+      guard let role = roles[id], role["aggregationRule"] == nil else { return [] }
+      let (namespace, name) = (id.namespace, id.name)
+      var defaults = Self.defaults.rules(ofRole: name, in: namespace) ?? []
       if name.hasPrefix("keelson:backup-") {
         defaults.append(
           PolicyRule(verbs: ["get", "list", "watch"], apiGroups: ["keelson.dev"], resources: ["*"]))
@@ -129,14 +75,14 @@ extension ClusterAccess {
           && !Self.isDefault($0, in: defaults)
       }.map {
         Finding(
-          check: "wildcard",
-          subject: namespace.map { "Role \($0)/\(name)" } ?? "ClusterRole \(name)",
+          check: .wildcard,
+          subject: namespace.isEmpty ? id.title : "Role \(namespace)/\(name)",
           message: "allows \($0.summary)")
       }
     }
   }
 
-  private func danglingBindings(_ grants: [RoleGrant], accounts: Set<AccessSubject>) -> [Finding] {
+  private func danglingBindings(_ grants: [RoleGrant], _ inventory: ClusterInventory) -> [Finding] {
     let defaults = Dictionary(grouping: Self.defaults.allGrants, by: \.subject)
     var (findings, seen) = ([Finding](), Set<ByteString>())
     for grant in grants {
@@ -144,14 +90,14 @@ extension ClusterAccess {
       if grant.rules == nil, isRoleKnown, seen.insert(grant.bindingTitle).inserted {
         findings.append(
           Finding(
-            check: "missing-role", subject: grant.bindingTitle,
+            check: .missingRole, subject: grant.bindingTitle,
             message: "refers to \(grant.roleTitle), which does not exist"))
       }
       let isDefault = defaults[grant.subject]?.contains { $0.roleTitle == grant.roleTitle } ?? false
-      if grant.subject.account != nil, !accounts.contains(grant.subject), !isDefault {
+      if !inventory.has(grant.subject), !isDefault {
         findings.append(
           Finding(
-            check: "missing-account", subject: grant.bindingTitle,
+            check: .missingAccount, subject: grant.bindingTitle,
             message: "gives \(grant.roleTitle) to \(grant.subject.title), which does not exist"))
       }
     }

@@ -6,7 +6,7 @@ package import Primitives
 
 extension ClusterAccess {
   /// Returns a matrix with a row for each resource that the user's roles name, by namespace.
-  package func rights(of user: UserInfo) -> ReviewReport {
+  package func rights(of user: UserInfo) async -> ReviewReport {
     var unseen = unseen
     let grants = index.allGrants.filter { $0.subject.includes(user) }
     var rights = Right.all(of: grants, unseen: &unseen)
@@ -21,7 +21,8 @@ extension ClusterAccess {
       rights.formUnion(candidates.filter { index.allows($0.request, to: user) })
     }
 
-    let rows = Right.rows(rights)
+    let kinds = await kinds()
+    let rows = Right.rows(rights.filter { $0.isEffective(kinds) })
     let cells = rows.map { row -> [ByteString] in
       let target = row.target
       let marks = Right.standardVerbs.map { row.verbs.contains($0) ? "yes" : "" }
@@ -49,7 +50,7 @@ extension ClusterAccess {
 
   /// Describes who gains and loses which rights, as comment lines for a diff.
   /// - Parameter changes: those of `ImportEvent.changedAccess`.
-  package func effects(of changes: [Value]) -> ByteString {
+  package func effects(of changes: [Value]) async throws -> ByteString {
     var (before, after, unseen) = (self, self, unseen)
     for change in changes { after.set(Bytes(change.string("key").utf8), change["object"]) }
     before.aggregate()
@@ -57,14 +58,21 @@ extension ClusterAccess {
     let old = Dictionary(grouping: before.index.allGrants, by: \.subject)
     let new = Dictionary(grouping: after.index.allGrants, by: \.subject)
 
-    var lines: [ByteString] = []
+    var inventory = try await ClusterInventory(source, after.index.allGrants)
+    let earlier = StepTable(before, inventory)
+    // An account that the change binds is probably in the same manifests.
+    for subject in new.keys where old[subject] == nil { inventory.assume(subject) }
+    var lines = Self.newPaths(from: earlier, to: StepTable(after, inventory))
+    unseen += inventory.unseen
+
+    let kinds = await kinds()
     for subject in Set(old.keys).union(new.keys).sorted() where old[subject] != new[subject] {
       let user = subject.user()
       for (word, grants, other) in [
         ("gains", new[subject], before.index), ("loses", old[subject], after.index),
       ] {
         let rights = Right.all(of: grants ?? [], unseen: &unseen).filter {
-          !other.allows($0.request, to: user)
+          !other.allows($0.request, to: user) && $0.isEffective(kinds)
         }
         lines += Right.rows(rights).map { "\(subject.title) \(word) \($0.title)" }
       }
@@ -72,6 +80,43 @@ extension ClusterAccess {
     if lines.isEmpty, unseen.isEmpty { lines = ["No subject gains or loses a right."] }
     lines += unseen.map { "Not seen: \($0)" }
     return lines.map { "# \(TerminalText.printable($0))\n" }.joined()
+  }
+
+  /// Describes who becomes cluster-admin, and then who can newly read Secrets.
+  private static func newPaths(from before: StepTable, to after: StepTable) -> [ByteString] {
+    // Wider targets come first, and a subject's narrower ones are left out.
+    let secrets = ([""] + after.namespaces).flatMap { namespace in
+      var table = after
+      table.scope = namespace
+      return table.names(of: "secrets").map {
+        Right.Target(namespace: namespace, group: "", resource: "secrets", name: $0)
+      }
+    }
+    let goals =
+      [.clusterAdmin] + secrets.map { Capability.secrets(named: $0.name, in: $0.namespace) }
+    var known: [Capability: Set<Int>] = [:]
+    var closure = AccessClosure(goals: goals, before)
+    closure.forEachSubject { subject, reached, _ in known[subject] = Set(reached) }
+
+    var (admins, readers) = ([ByteString](), [ByteString]())
+    closure = AccessClosure(goals: goals, after)
+    closure.forEachSubject { subject, reached, chainTo in
+      let old = known[subject] ?? []
+      var shown: [Right.Target] = []
+      for goal in reached where !old.contains(0) && !old.contains(goal) {
+        if goal > 0, shown.contains(where: { $0.covers(secrets[goal - 1]) }) { continue }
+        let chain = chainTo(goal)
+        guard chain.isOwn else { continue }
+        let how = chain.isDirect ? "" : ": " + chain.summary
+        if goal == 0 {
+          return admins.append(
+            "\(chain.title) \(chain.isDirect ? "becomes" : "can become") cluster-admin\(how)")
+        }
+        shown.append(secrets[goal - 1])
+        readers.append("\(chain.title) can newly read \(secrets[goal - 1].title)\(how)")
+      }
+    }
+    return admins.sorted() + readers.sorted()
   }
 
   /// The users that bindings name.

@@ -7,21 +7,35 @@ internal import Primitives
 
 extension ClusterAccess {
   /// Lists every subject that may make a request, at either API.
+  ///
+  /// The verb `read` stands for all verbs that read. Without a namespace, RoleBindings count too.
   /// - Parameter type: the requested resource, if it is a stored one.
-  package mutating func whoCan(_ request: AuthorizationAttributes, type: ResourceType?) async throws
+  /// - Parameter isIndirect: whether to add the subjects that can obtain the right.
+  package mutating func whoCan(
+    _ given: AuthorizationAttributes, type: ResourceType?, isIndirect: Bool
+  ) async throws
     -> ReviewReport
   {
-    var request = request
-    let key = key(of: request, type)
+    var request = given
     // The path of these requests has no name, so rules with resourceNames do not allow them.
     if ["create", "deletecollection"].contains(request.verb), request.subresource.isEmpty {
       request.name = ""
     }
+    // The history has a real verb of this name.
+    let isRead = request.verb == "read" && request.resource != "history"
+    if isRead { request.verb = "get" }
+    let verbs = isRead && request.subresource.isEmpty ? StepTable.reads : [request.verb]
+    let wanted = Permission(verbs: verbs, target: Right(request).target, names: [request.name])
+    let kinds = type == nil ? ResourceTable.kubernetes : await kinds()
 
     var items = [Self.item("Group", UserInfo.administrators, via: "built in", rule: "everything")]
     var notes: Set<ByteString> = []
     for grant in index.allGrants where grant.subject != .administrators {
-      guard let rule = grant.rule(allowing: request) else { continue }
+      let rights = (request.namespace.isEmpty ? wanted.scoped(to: grant.namespace) : wanted).rights
+      let rules = rights.compactMap { right in
+        grant.rule(allowing: right.request).flatMap { right.isEffective(kinds) ? $0 : nil }
+      }
+      guard let rule = rules.first else { continue }
       if request.verb == Visibility.verb, !Self.optsIn(grant, request) { continue }
       let subject = grant.subject
       items.append(
@@ -32,12 +46,9 @@ extension ClusterAccess {
         notes.insert("bindings to anonymous users take effect only with --anonymous-auth")
       }
     }
-    items += try await kubelets(request)
-    if let key { items += etcdClients(request.verb, key) }
-    if type?.isNamespaced == true, request.namespace.isEmpty {
-      notes.insert(
-        "these subjects may do it in all namespaces; name a namespace to include its RoleBindings")
-    }
+    items += try await kubelets(request) + etcdClients(request.verb, given, type)
+    if isIndirect { items += try await indirectHolders(of: wanted, type, kinds, besides: items) }
+
     if request.isClusterWideRead, type?.isNamespaced == true || request.isForNamespaces {
       let filtered = Set(index.allGrants.filter { Self.optsIn($0, request) }.map(\.subject))
       for subject in filtered {
@@ -52,13 +63,42 @@ extension ClusterAccess {
     {
       notes.insert("the usual verbs are \(Right.standardVerbs.joined(separator: ", "))")
     }
-    if request.verb == "get", request.subresource.isEmpty, type != nil {
-      notes.insert("the verbs list and watch return whole objects too")
+    if given.verb == "get", request.subresource.isEmpty, type != nil {
+      notes.insert("list and watch return whole objects too; the verb read counts all three")
     }
 
     var report = ReviewReport(items, fields: ["kind", "name", "via", "role", "rule"])
     (report.unseen, report.notes) = (unseen, notes.sorted())
     return report
+  }
+
+  private mutating func indirectHolders(
+    of wanted: Permission, _ type: ResourceType?, _ kinds: ResourceTable, besides direct: [Value]
+  ) async throws -> [Value] {
+    let inventory = try await ClusterInventory(source, index.allGrants)
+    unseen += inventory.unseen
+    let table = StepTable(self, inventory)
+    let namespace = wanted.target.namespace
+    let scoped = ([namespace] + (namespace.isEmpty ? table.namespaces : [])).map(wanted.scoped)
+    let readsSecrets = type?.isA(.secrets) == true && StepTable.reads.contains(wanted.verbs[0])
+    let goals = scoped.filter { $0.rights[0].isEffective(kinds) }.map {
+      readsSecrets
+        ? Capability.secrets(named: $0.names[0], in: $0.target.namespace) : .permission($0)
+    }
+
+    let listed = Set(direct.map { [$0.string("kind"), $0.string("name")] })
+    var items: [Value] = []
+    var closure = AccessClosure(goals: goals, table)
+    closure.forEachSubject { subject, reached, chainTo in
+      guard let (kind, name) = subject.origin, !listed.contains([kind, name]) else { return }
+      let chain = chainTo(reached[0])
+      if !chain.isDirect {
+        items.append(Self.item(kind, name, via: "indirect", rule: chain.summary))
+      }
+    }
+    return items.sorted {
+      ($0.string("kind"), $0.string("name")) < ($1.string("kind"), $1.string("name"))
+    }
   }
 
   private static func optsIn(_ grant: RoleGrant, _ request: AuthorizationAttributes) -> Bool {
@@ -128,18 +168,13 @@ extension ClusterAccess {
 
   // MARK: The etcd API
 
-  /// Returns the key or prefix through which an etcd client achieves the same, if there is one.
-  private func key(of request: AuthorizationAttributes, _ type: ResourceType?) -> Bytes? {
-    if request.resource == "*" { return Bytes(ResourceType.root.utf8) }
-    guard let type, ["", "status", "scale"].contains(request.subresource) else { return nil }
-    let namespace = type.isNamespaced && !request.namespace.isEmpty ? request.namespace : nil
-    let isCollection = request.name.isEmpty || type.isNamespaced && namespace == nil
-    return isCollection
-      ? type.prefix(namespace: namespace) : type.key(namespace: namespace, name: request.name)
-  }
-
-  private func etcdClients(_ verb: ByteString, _ key: Bytes) -> [Value] {
-    guard let etcd, verb == "*" || Right.standardVerbs.contains(verb) else { return [] }
+  private func etcdClients(
+    _ verb: ByteString, _ request: AuthorizationAttributes, _ type: ResourceType?
+  ) -> [Value] {
+    let isStored = type != nil && ["", "status", "scale"].contains(request.subresource)
+    guard let etcd, isStored || request.resource == "*",
+      verb == "*" || Right.standardVerbs.contains(verb)
+    else { return [] }
     guard etcd.isEnabled else {
       return [
         Self.item(
@@ -147,34 +182,16 @@ extension ClusterAccess {
       ]
     }
 
-    let isRead = ["get", "list", "watch"].contains(verb)
-    let keys = storedKeys(key)
-    return etcdUsers(isRead ? .read : .write(isThere: nil, value: nil), key).map { user in
-      if user.isRoot {
-        return Self.item(
-          "EtcdUser", "\(user.name)", via: "etcd API", role: "root", rule: "everything")
-      }
-      // The ranges of several roles may cover the keys only together.
-      var (roles, ranges) = ([ByteString](), [ByteString]())
-      for role in user.roles.compactMap(etcd.role) {
-        let relevant = role.permissions.filter {
-          (isRead ? $0.kind.allowsRead : $0.kind.allowsWrite)
-            && keys.divided(by: $0.keys).inside != nil
-        }
-        if !relevant.isEmpty { roles.append("\(role.name)") }
-        ranges += relevant.map { Self.text(of: $0.keys) }
-      }
-      return Self.item(
-        "EtcdUser", "\(user.name)", via: "etcd API", role: roles.joined(separator: ","),
-        rule: (isRead ? "read " : "write ") + ranges.joined(separator: ", "))
+    let isRead = StepTable.reads.contains(verb)
+    var users = etcdUsers(
+      of: keys(of: type, named: request.name, in: request.namespace), isRead: isRead)
+    for user in snapshotUsers where isRead || user.isRoot {
+      let roles = user.roles.map { ByteString($0.description) }.joined(separator: ",")
+      users.append((user.name, roles, user.isRoot ? "everything" : "save snapshots"))
     }
-  }
-
-  private static func text(of keys: KeyRange) -> ByteString {
-    let start = ByteString(decoding: keys.key.drop { $0 == 0 })
-    if keys.isSingleKey { return start }
-    if keys == .prefix(keys.key) { return start + "*" }
-    return "[\(start), \(keys.isOpen ? "" : ByteString(decoding: keys.end)))"
+    return users.map {
+      Self.item("EtcdUser", "\($0.name)", via: "etcd API", role: $0.roles, rule: $0.rule)
+    }
   }
 }
 

@@ -16,9 +16,8 @@ package struct ClusterAccess {
   package private(set) var unreadTypes: Set<ResourceType> = []
 
   private(set) var index = RBACIndex()
-  /// The Roles and ClusterRoles, by key.
-  private(set) var roles: [Bytes: Value] = [:]
-  private let source: any ObjectSource
+  private(set) var roles: [RoleName: Value] = [:]
+  let source: any ObjectSource
 
   /// - Parameter namespace: the only one whose Roles and RoleBindings matter; empty for none.
   package init(_ source: any ObjectSource, namespace: ByteString? = nil) async throws {
@@ -41,6 +40,15 @@ package struct ClusterAccess {
     $0.update($1.key, object: $1.object)
   }
 
+  static let defaultGrants = Set(defaults.allGrants)
+
+  /// Whether roles or bindings could not be read.
+  package var isIncomplete: Bool { RBACIndex.types.contains(where: unreadTypes.contains) }
+
+  var roleNames: [RoleName] {
+    roles.keys.sorted { ($0.namespace, $0.name) < ($1.namespace, $1.name) }
+  }
+
   mutating func read(
     _ type: ResourceType, in namespace: ByteString?, _ body: (SourceObject) -> Void
   )
@@ -49,6 +57,9 @@ package struct ClusterAccess {
     let reason = try await source.readAvailable(type, in: namespace, body)
     if let reason, unreadTypes.insert(type).inserted { unseen.append("\(type.plural): \(reason)") }
   }
+
+  /// Returns the built-in kinds, and the custom ones if they can be read.
+  func kinds() async -> ResourceTable { (try? await source.kinds().table) ?? .kubernetes }
 
   /// Decides a request as the server would, with the reasons.
   package mutating func explain(_ request: AuthorizationAttributes, by user: UserInfo) async throws
@@ -63,15 +74,15 @@ package struct ClusterAccess {
 
   mutating func set(_ key: Bytes, _ object: Value?) {
     index.update(key, object: object)
-    if object?["roleRef"] == nil { roles[key] = object }
+    for type in [ResourceType.roles, .clusterRoles] {
+      guard let (namespace, name) = type.identity(ofKey: key) else { continue }
+      roles[RoleName(namespace: namespace ?? "", name: name)] = object
+    }
   }
 
   /// Fills in the aggregated ClusterRoles, which may select each other.
   mutating func aggregate() {
-    let prefix = ResourceType.clusterRoles.prefix()
-    let all = roles.filter { $0.key.starts(with: prefix) }.sorted {
-      isOrdered($0.key, before: $1.key)
-    }
+    let all = roles.filter(\.key.namespace.isEmpty).sorted { $0.key.name < $1.key.name }
     for (key, role) in all where role["aggregationRule"] != nil {
       var (pending, seen, rules) = ([role], Set([key]), [Value]())
       while let next = pending.popLast() {
@@ -83,21 +94,7 @@ package struct ClusterAccess {
           }.map(\.value)
         }
       }
-      set(key, role.with("rules", .array(rules)))
+      set(key.type.key(namespace: nil, name: key.name), role.with("rules", .array(rules)))
     }
-  }
-
-  /// Returns the etcd users who may use a key, or all keys below a prefix.
-  func etcdUsers(_ use: KeyUse, _ key: Bytes) -> [User] {
-    guard let etcd, etcd.isEnabled else { return [] }
-    return etcd.userNames.filter {
-      (try? etcd.check(.keys(use, storedKeys(key)), by: Caller(user: $0, revision: etcd.revision)))
-        != nil
-    }.compactMap(etcd.user)
-  }
-
-  func storedKeys(_ key: Bytes) -> KeyRange {
-    let stored = root + key.dropFirst(ResourceType.root.utf8.count)
-    return stored.last == UInt8(ascii: "/") ? .prefix(stored) : KeyRange(stored)
   }
 }

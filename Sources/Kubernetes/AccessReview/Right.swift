@@ -1,10 +1,10 @@
 internal import APIMachinery
 internal import Authorization
 internal import Documents
-internal import Primitives
+package import Primitives
 
 /// One verb on one resource or path. Any part may be a wildcard, as in the rule that it comes from.
-struct Right: Hashable {
+package struct Right: Hashable {
   struct Target: Hashable, Comparable {
     /// Empty for the whole cluster.
     var namespace = ""
@@ -32,6 +32,10 @@ struct Right: Hashable {
       return "\(base).\(group)" + (subresource.isEmpty ? "" : "/" + subresource)
     }
 
+    func covers(_ other: Self) -> Bool {
+      ["", other.namespace].contains(namespace) && ["", other.name].contains(name)
+    }
+
     var title: ByteString {
       qualified + (name.isEmpty ? "" : " " + GoText.quoted(name))
         + (namespace.isEmpty ? "" : " in " + namespace)
@@ -56,6 +60,12 @@ struct Right: Hashable {
   static let standardVerbs = [
     "get", "list", "watch", "create", "update", "patch", "delete", "deletecollection",
   ]
+  /// The API groups of resources that exist only in roles.
+  package static let virtualResources = [
+    "users": "", "groups": "", "uids": "authentication.k8s.io",
+    "userextras": "authentication.k8s.io",
+    "signers": "certificates.k8s.io", "history": "keelson.dev", "health": "keelson.dev",
+  ]
   static let overflow = "rights beyond the first \(ReviewLimits.listedRights) of a subject"
 
   var verb: ByteString
@@ -66,6 +76,23 @@ struct Right: Hashable {
 
   var hasWildcard: Bool {
     [verb, target.group ?? "", target.resource].contains { $0.utf8.contains(UInt8(ascii: "*")) }
+  }
+
+  /// Whether a binding in the right's namespace can give it, which excludes most cluster-scoped ones.
+  func isEffective(_ kinds: ResourceTable) -> Bool {
+    if target.namespace.isEmpty || target.group == nil { return target.namespace.isEmpty }
+    let resource = target.parts.resource
+    let types = kinds.types.filter {
+      $0.plural == resource && [$0.group, "*"].contains(target.group)
+    }
+    guard let type = types.first, !types.contains(where: \.isNamespaced) else {
+      let isVirtual = Self.virtualResources[resource].map { [$0, "*"].contains(target.group) }
+      return isVirtual != true || resource == "history" && verb != "recover"
+    }
+    // A Namespace counts as being in itself, and a RoleBinding can bind a ClusterRole.
+    if type.isA(.clusterRoles) { return verb == "bind" }
+    return type.isA(.namespaces) && ["", target.namespace].contains(target.name)
+      && ["get", "update", "patch", "delete", "*"].contains(verb)
   }
 
   var request: AuthorizationAttributes {
@@ -131,12 +158,12 @@ struct Right: Hashable {
 }
 
 extension Right {
-  /// The right that a resource request needs.
+  /// The right that a request needs.
   init(_ request: AuthorizationAttributes) {
     verb = request.verb
     target = Target(
-      namespace: request.namespace, group: request.apiGroup, resource: request.resource,
-      name: request.name)
+      namespace: request.namespace, group: request.path == nil ? request.apiGroup : nil,
+      resource: request.path ?? request.resource, name: request.name)
   }
 }
 

@@ -109,7 +109,7 @@ public struct PodReferences: Sendable {
     pod.metadata[\.annotations]?[mirrorAnnotation] != nil
   }
 
-  private static func keys(_ pod: Value, in namespace: ByteString?) -> Set<Bytes> {
+  package static func keys(_ pod: Value, in namespace: ByteString?) -> Set<Bytes> {
     if isMirror(pod) { return [] }
     var keys: Set<Bytes> = []
     for reference in referencePaths {

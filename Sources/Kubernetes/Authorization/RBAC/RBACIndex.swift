@@ -30,9 +30,13 @@ public struct RBACIndex: Authorizer, ObjectIndex {
   }
 
   /// Identifies a role. The namespace is empty for a ClusterRole.
-  struct RoleName: Hashable, Sendable {
-    var namespace: ByteString
-    var name: ByteString
+  package struct RoleName: Hashable, Sendable {
+    package var namespace: ByteString
+    package var name: ByteString
+
+    package init(namespace: ByteString = "", name: ByteString) {
+      (self.namespace, self.name) = (namespace, name)
+    }
   }
 
   private struct Permissions: Sendable {

@@ -64,10 +64,11 @@ struct ConsoleAPI: Sendable {
     case "/api/usage": return try await forward(to: .usage)
     case "/api/object":
       return try await object(text("apiVersion"), text("plural"), namespace, text("name"))
-    case "/api/findings": return (200, try await target.findings().value)
+    case "/api/findings": return (200, try await target.findings().report.value)
     case "/api/who-can":
       let report = try await target.whoCan(
-        text("verb"), text("resource"), subresource: text("subresource"), namespace: namespace ?? ""
+        text("verb"), text("resource"), subresource: text("subresource"),
+        namespace: namespace ?? "", isIndirect: text("indirect") == "true"
       )
       return (200, report.value)
     case "/api/rights":

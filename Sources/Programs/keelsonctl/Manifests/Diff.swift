@@ -15,7 +15,8 @@ struct Diff: AsyncParsableCommand {
     usage: "keelsonctl diff [options] -f <file|folder|->",
     discussion: """
       It makes the same plan as 'apply', and writes nothing. The values of Secrets are hidden. If \
-      roles or bindings change, comments at the end say who gains and loses which rights. As \
+      roles or bindings change, comments at the end say who becomes cluster-admin or can newly \
+      read Secrets, and who gains and loses which rights. As \
       with kubectl, the exit code is 0 without differences, 1 with some, and 2 after an error.
 
       Example:

@@ -79,7 +79,7 @@ struct PluginCompletion {
     case "export": return kinds
     case "who-can":
       return given.isEmpty
-        ? ["get", "list", "watch", "create", "update", "patch", "delete"] : kinds
+        ? ["read", "get", "list", "watch", "create", "update", "patch", "delete"] : kinds
     case "get", "history", "recover":
       if let slash = current.firstIndex(of: "/") {
         return await names(of: String(current[..<slash])).map { current[...slash] + $0 }

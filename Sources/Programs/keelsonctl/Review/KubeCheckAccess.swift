@@ -1,5 +1,7 @@
 internal import AccessReview
 internal import ArgumentParser
+internal import Descriptors
+internal import Documents
 internal import Primitives
 
 struct KubeCheckAccess: AsyncParsableCommand {
@@ -10,17 +12,31 @@ struct KubeCheckAccess: AsyncParsableCommand {
     discussion: """
       It reports wildcards, bindings to missing roles or service accounts, grants to anonymous or \
       all users, and each subject that can become cluster-admin, with the steps. Unchanged default \
-      roles are left out. The exit code is 0 without findings, 1 with some, and 2 if the check fails.
+      roles are left out. The exit code is 1 with findings, 2 if the check fails or cannot read \
+      all roles and bindings, and otherwise 0.
 
       Example:
         keelsonctl kube check-access
-        keelsonctl kube check-access -R -f manifests/ -o json
+        keelsonctl kube check-access -R -f manifests/ --accepted accepted.yaml --fail-on high -o sarif
       """)
 
   @Option(
     name: [.customShort("n"), .long], parsing: .unconditional,
     help: ArgumentHelp("With -f, the namespace for objects that name none.", valueName: "name"))
   var namespace: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "The lowest severity that gives exit code 1: low, medium, high or never.",
+      valueName: "severity"))
+  var failOn = "low"
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp("A list of accepted findings, each with a reason.", valueName: "file"),
+    completion: .file())
+  var accepted: String?
 
   @OptionGroup var review: ReviewOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
@@ -29,11 +45,36 @@ struct KubeCheckAccess: AsyncParsableCommand {
     if namespace != nil, review.manifests.filename.isEmpty {
       throw Failure.badArguments("--namespace needs -f: a cluster is checked as a whole")
     }
-    let report: ReviewReport
-    do { report = try await review.target(global, namespace: namespace).findings() } catch {
-      throw Failure(.badConnection, Failure(error).message)
+    let threshold = Finding.Severity(rawValue: ByteString(failOn))
+    guard threshold != nil || failOn == "never" else {
+      throw Failure.badArguments("--fail-on must be low, medium, high or never")
     }
-    review.print(report)
-    if !report.items.isEmpty { throw CheckFailed() }
+
+    var findings: Findings
+    do {
+      findings = try await review.target(global, namespace: namespace, formats: ["json", "sarif"])
+        .findings()
+    } catch { throw Failure(.badConnection, Failure(error).message) }
+    if let accepted {
+      do {
+        guard let text = Descriptor.contents(of: accepted) else {
+          throw Failure(.error, "it cannot be read")
+        }
+        try findings.accept(OrderedValue(yaml: text, limits: DocumentLimits()).value)
+      } catch { throw Failure(.badConnection, "\(accepted): \(Failure(error).message)") }
+    }
+
+    if review.output == "sarif" {
+      let input = review.manifests.filename.first ?? accepted
+      Output.write(
+        findings.sarif(about: input.map(ByteString.init)).indentedJSON + [UInt8(ascii: "\n")])
+    } else {
+      review.print(findings.report)
+    }
+    if let threshold, findings.reach(threshold) { throw CheckFailed() }
+    if findings.isIncomplete {
+      throw Failure(
+        .badConnection, "the check is incomplete: not all roles and bindings can be read")
+    }
   }
 }

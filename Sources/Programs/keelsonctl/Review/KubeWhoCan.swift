@@ -7,11 +7,12 @@ struct KubeWhoCan: AsyncParsableCommand {
     usage: "keelsonctl kube who-can [options] <verb> <resource>[/<name>] | <path>",
     discussion: """
       Besides the subjects of bindings, it lists system:masters, kubelets, and the clients of the \
-      etcd API that can use the object's key.
+      etcd API that can use the object's key. The verb read stands for get, list and watch. With -A, \
+      the RoleBindings of all namespaces count too.
 
       Example:
-        keelsonctl kube who-can get secrets/database -n shop
-        keelsonctl kube who-can create pods --subresource exec -A --at 2h
+        keelsonctl kube who-can read secrets/database -n shop --indirect
+        keelsonctl kube who-can create pods/exec -A --at 2h
       """)
 
   @OptionGroup var scope: NamespaceOptions
@@ -20,6 +21,9 @@ struct KubeWhoCan: AsyncParsableCommand {
     parsing: .unconditional,
     help: ArgumentHelp("The subresource, such as log or scale.", valueName: "part"))
   var subresource: String?
+
+  @Flag(help: "Also list those who can obtain the right, with their steps.")
+  var indirect = false
 
   @Argument(help: "A verb, and a resource or a path.")
   var words: [String] = []
@@ -35,6 +39,7 @@ struct KubeWhoCan: AsyncParsableCommand {
     let namespace = scope.namespace(in: target.source) ?? ""
     review.print(
       try await target.whoCan(
-        words[0], words[1], subresource: subresource ?? "", namespace: namespace))
+        words[0], words[1], subresource: subresource ?? "", namespace: namespace,
+        isIndirect: indirect))
   }
 }

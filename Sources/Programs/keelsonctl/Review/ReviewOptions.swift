@@ -9,16 +9,20 @@ internal import Primitives
 struct ReviewOptions: ParsableArguments {
   @Option(
     name: [.customShort("o"), .long], parsing: .unconditional,
-    help: ArgumentHelp("json, instead of text.", valueName: "format"), completion: .list(["json"]))
+    help: ArgumentHelp("json, or sarif for check-access, instead of text.", valueName: "format"),
+    completion: .list(["json"]))
   var output: String?
 
   @OptionGroup var source: SourceOptions
   @OptionGroup var manifests: ManifestOptions
 
   /// - Parameter namespace: that of the manifests that name none.
-  func target(_ global: ConnectionOptions, namespace: String? = nil) async throws -> ReviewTarget {
-    if let output, output != "json" {
-      throw Failure(.badFeature, "unsupported output format \"\(output)\": there is only json")
+  func target(_ global: ConnectionOptions, namespace: String? = nil, formats: [String] = ["json"])
+    async throws -> ReviewTarget
+  {
+    if let output, !formats.contains(output) {
+      let known = formats.joined(separator: " or ")
+      throw Failure(.badFeature, "unsupported output format \"\(output)\": there is only \(known)")
     }
     if let complaint = namespace.map(ByteString.init).flatMap(NamespaceName.errorMessage) {
       throw Failure.badArguments("--namespace \(complaint)")

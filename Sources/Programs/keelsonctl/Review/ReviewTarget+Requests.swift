@@ -8,14 +8,8 @@ internal import Requests
 internal import Serialization
 
 extension ReviewTarget {
-  /// The API groups of resources that exist only in roles.
-  private static let pseudoResources = [
-    "*": "*", "users": "", "groups": "", "uids": "authentication.k8s.io",
-    "userextras": "authentication.k8s.io",
-    "signers": "certificates.k8s.io", "history": "keelson.dev", "health": "keelson.dev",
-  ]
-
-  /// Parses `RESOURCE[/NAME]` or `/PATH`. An empty namespace stands for all.
+  /// Parses `RESOURCE[/NAME]`, `RESOURCE/SUBRESOURCE` or `/PATH`. A slash after the name marks it as
+  /// no subresource. An empty namespace stands for all.
   func request(_ verb: String, _ target: String, subresource: String, namespace: String)
     async throws
     -> (attributes: AuthorizationAttributes, type: ResourceType?, warning: String?)
@@ -27,7 +21,8 @@ extension ReviewTarget {
       return (AuthorizationAttributes(ByteString(verb), path: ByteString(target)), nil, nil)
     }
     let parts = target.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-    let (word, name) = (String(parts[0]), parts.count > 1 ? String(parts[1]) : "")
+    let word = String(parts[0])
+    var (name, subresource) = (parts.count > 1 ? String(parts[1]) : "", subresource)
     func attributes(_ resource: String, _ group: String, in namespace: String)
       -> AuthorizationAttributes
     {
@@ -37,20 +32,18 @@ extension ReviewTarget {
     }
 
     if let type = try await type(named: ByteString(word)) {
+      if subresource.isEmpty, type.subresources.contains(ByteString(name)) {
+        (name, subresource) = ("", name)
+      }
+      if name.hasSuffix("/") { name.removeLast() }
       // A RoleBinding can allow to bind a ClusterRole in its namespace.
       let scope =
         type.isA(.namespaces) ? name : type.isNamespaced || verb == "bind" ? namespace : ""
-      let isAmbiguous = subresource.isEmpty && type.subresources.contains(ByteString(name))
-      let warning =
-        "\"\(name)\" is taken as the object's name; for the subresource, use --subresource"
-      return (
-        attributes(String(type.plural), String(type.group), in: scope), type,
-        isAmbiguous ? warning : nil
-      )
+      return (attributes(String(type.plural), String(type.group), in: scope), type, nil)
     }
-    if let group = Self.pseudoResources[word] {
+    if let group = word == "*" ? "*" : Right.virtualResources[ByteString(word)] {
       let isNamespaced = word == "*" || word == "history" && verb != "recover"
-      return (attributes(word, group, in: isNamespaced ? namespace : ""), nil, nil)
+      return (attributes(word, String(group), in: isNamespaced ? namespace : ""), nil, nil)
     }
     let words = word.split(separator: ".", maxSplits: 1).map(String.init)
     let guess = attributes(words.first ?? word, words.count > 1 ? words[1] : "", in: namespace)
@@ -62,21 +55,22 @@ extension ReviewTarget {
     do { return try await source.type(named: word) } catch is StoreFailure { return nil }
   }
 
-  func whoCan(_ verb: String, _ target: String, subresource: String, namespace: String) async throws
+  func whoCan(
+    _ verb: String, _ target: String, subresource: String, namespace: String, isIndirect: Bool
+  ) async throws
     -> ReviewReport
   {
     let (attributes, type, warning) = try await request(
       verb, target, subresource: subresource, namespace: namespace)
-    var access = try await access(in: String(attributes.namespace), withEtcd: true)
-    var report = try await access.whoCan(attributes, type: type)
+    // A chain can lead through any namespace.
+    let scope = isIndirect || namespace.isEmpty ? nil : String(attributes.namespace)
+    var access = try await access(in: scope, withEtcd: true)
+    var report = try await access.whoCan(attributes, type: type, isIndirect: isIndirect)
     if let warning { report.notes.insert(ByteString(warning), at: 0) }
     return report
   }
 
-  func findings() async throws -> ReviewReport {
-    var access = try await access(withEtcd: true)
-    return try await access.findings()
-  }
+  func findings() async throws -> Findings { try await access(withEtcd: true).findings() }
 }
 
 extension AccessSubject {

@@ -44,7 +44,8 @@ struct ReviewTarget {
     access.unseen.append(
       source.traits.isOffline
         ? "whatever a cluster has besides these manifests and the default roles"
-        : "the members' flags: an authorization webhook, or another --authorization-mode than RBAC")
+        : "the members' flags: other authorizers than RBAC, and the defaults and exemptions of Pod Security"
+    )
     return access
   }
 }

@@ -1,0 +1,109 @@
+internal import APIMachinery
+internal import Authorization
+internal import Documents
+internal import Kinds
+internal import ObjectSources
+internal import Primitives
+
+/// The objects on which the steps of a chain depend, besides roles and bindings.
+struct ClusterInventory {
+  /// A pod, or in manifests a workload that will have pods.
+  struct Pod {
+    var name = ""
+    var account: ByteString
+    var mountsToken = true
+    var reachesNode = false
+    var referencedKeys: Set<Bytes> = []
+  }
+
+  static let workloads = ResourceTable.kubernetes.types.filter {
+    $0.strategy.traits.podTemplatePath != nil
+  }
+  private static let types: [ResourceType] = [
+    .secrets, .namespaces, .serviceAccounts, .nodes, .pods, .mutatingWebhookConfigurations,
+    .validatingWebhookConfigurations, .mutatingAdmissionPolicies,
+  ]
+
+  private(set) var unseen: [ByteString] = []
+  /// The Pod Security level of each namespace, which is empty if it has none.
+  private(set) var levels: [ByteString: ByteString] = [:]
+  private(set) var tokenSecrets: [AccessSubject: [ByteString]] = [:]
+  private(set) var pods: [ByteString: [Pod]] = [:]
+  private(set) var hasControlPlaneNode = false
+  private var names: [ResourceType: [ByteString: [ByteString]]] = [:]
+  private var unread: [ResourceType] = []
+
+  /// Reads the objects. What cannot be read is assumed to exist, so that no path is missed.
+  init(_ source: any ObjectSource, _ grants: [RoleGrant]) async throws {
+    let isOffline = source.traits.isOffline
+    for type in Self.types + Self.workloads {
+      let reason = try await source.readAvailable(type, in: nil) {
+        if let object = $0.value { add(object, type, isOffline: isOffline) }
+      }
+      guard let reason else { continue }
+      if type.isA(.secrets) { unseen.append("secrets: \(reason)") } else { unread.append(type) }
+    }
+    let plurals = unread.map(\.plural).joined(separator: ", ")
+    if !unread.isEmpty { unseen.append("some \(plurals); they are assumed to exist") }
+
+    for grant in grants {
+      let namespace = grant.subject.account?.namespace ?? grant.namespace
+      if isOffline || unread.contains(.namespaces), levels[namespace] == nil, !namespace.isEmpty {
+        levels[namespace] = ""
+      }
+      guard let name = grant.subject.account?.name else { continue }
+      // A kube-controller-manager creates the accounts of the default bindings.
+      if isOffline, Evidence(grant: grant).isDefault { assume(grant.subject) }
+      if unread.contains(.pods) { pods[namespace, default: []].append(Pod(account: name)) }
+    }
+  }
+
+  /// Returns the names of the existing objects. An empty one stands for those that are unknown.
+  func names(of type: ResourceType, in namespace: ByteString) -> [ByteString] {
+    (names[type]?[type.isNamespaced ? namespace : ""] ?? []) + (unread.contains(type) ? [""] : [])
+  }
+
+  /// Whether a subject is no service account, or one that exists. Every namespace gets `default`.
+  func has(_ subject: AccessSubject) -> Bool {
+    guard let (namespace, name) = subject.account, name != "default" else { return true }
+    return names(of: .serviceAccounts, in: namespace).contains { $0 == name || $0.isEmpty }
+  }
+
+  /// Lets a service account count as existing.
+  mutating func assume(_ subject: AccessSubject) {
+    guard let (namespace, name) = subject.account else { return }
+    names[.serviceAccounts, default: [:]][namespace, default: []].append(name)
+    levels[namespace] = levels[namespace] ?? ""
+  }
+
+  private mutating func add(_ object: Value, _ type: ResourceType, isOffline: Bool) {
+    let metadata = object["metadata"] ?? .null
+    let (namespace, name) = (metadata.string("namespace"), metadata.string("name"))
+    switch type {
+    case .namespaces: levels[name] = metadata.string("labels", "pod-security.kubernetes.io/enforce")
+    case .nodes where metadata[path: "labels", "node-role.kubernetes.io/control-plane"] != nil:
+      hasControlPlaneNode = true
+    case .secrets where object["type"] == "kubernetes.io/service-account-token":
+      let account = metadata.string("annotations", "kubernetes.io/service-account.name")
+      tokenSecrets[AccessSubject(account: account, in: namespace), default: []].append(name)
+    default: names[type, default: [:]][namespace, default: []].append(name)
+    }
+
+    guard isOffline || type.isA(.pods), let template = PodTemplates.pod(in: object)?.pod else {
+      return
+    }
+    let account = template.string("spec", "serviceAccountName")
+    let containers = template.list("spec", "containers") + template.list("spec", "initContainers")
+    let isPrivileged = containers.contains { $0[path: "securityContext", "privileged"] == true }
+    let volumes = template.list("spec", "volumes")
+    let sources = volumes.flatMap { $0.list("projected", "sources") }
+    // In manifests, admission has not yet added the token's volume.
+    let getsToken = isOffline && template[path: "spec", "automountServiceAccountToken"] != false
+    let pod = Pod(
+      name: name, account: account.isEmpty ? "default" : account,
+      mountsToken: getsToken || sources.contains { $0["serviceAccountToken"] != nil },
+      reachesNode: isPrivileged || volumes.contains { $0["hostPath"] != nil },
+      referencedKeys: PodReferences.keys(template, in: namespace))
+    pods[namespace, default: []].append(pod)
+  }
+}

@@ -1,0 +1,174 @@
+internal import APIMachinery
+internal import Authorization
+internal import Kinds
+internal import Primitives
+
+/// The rows that obtain the identity of another subject, directly or through pods and Secrets.
+extension StepTable {
+  mutating func act(as target: AccessSubject) {
+    scope = target.account?.namespace ?? ""
+    implied(by: .subject(target))
+    let own = impersonation(of: target)
+    let need: Capability = target.isGroup ? .impersonation(own) : .permission(own)
+    add("impersonate", "impersonates \(target.title)", need)
+    for account in accounts(in: target) { implied(by: .actor(account)) }
+  }
+
+  mutating func become(_ target: AccessSubject) {
+    scope = target.account?.namespace ?? ""
+    if let name = target.account?.name { obtainToken(of: target, name) }
+    for account in accounts(in: target) { implied(by: .subject(account)) }
+    // Admission rejects a CSR for system:masters.
+    if target != .administrators {
+      add("csr", "requests and approves a certificate for \(target.title)", .certificates)
+    }
+
+    guard target.isGroup else { return }
+    if target.name == UserInfo.nodes { implied(by: .kubelet) }
+    if target.name.hasPrefix("system:bootstrappers") {
+      scope = "kube-system"
+      add("secret", "creates a bootstrap token for \(target.title)", may(["create"], .secrets))
+    }
+  }
+
+  private func accounts(in group: AccessSubject) -> [AccessSubject] {
+    guard group.isGroup, group.name.hasPrefix("system:serviceaccounts") else { return [] }
+    let home = ByteString(group.name.dropFirst("system:serviceaccounts:".count))
+    return (home.isEmpty ? namespaces : [home]).flatMap { namespace in
+      (["default"] + inventory.names(of: .serviceAccounts, in: namespace)).map {
+        AccessSubject(account: $0, in: namespace)
+      }
+    }
+  }
+
+  mutating func impersonate(_ group: Permission) {
+    var users = impersonation(of: AccessSubject(""))
+    users.names = names(of: "users")
+    implied(by: .both(group, users))
+    for namespace in [""] + namespaces {
+      scope = namespace
+      implied(by: .both(group, permission(["impersonate"], .serviceAccounts, named: nil)))
+    }
+  }
+
+  /// - Parameter mode: that of constrained impersonation, if any.
+  func impersonation(of target: AccessSubject, _ mode: ByteString? = nil) -> Permission {
+    let resource = target.isGroup ? "groups" : target.account == nil ? "users" : "serviceaccounts"
+    let (namespace, name) = target.account ?? ("", target.name)
+    return Permission(
+      verbs: [mode.map { "impersonate:\($0)" } ?? "impersonate"],
+      target: .init(
+        namespace: namespace, group: mode == nil ? "" : "authentication.k8s.io", resource: resource),
+      names: names(of: resource, among: [name]))
+  }
+
+  private mutating func obtainToken(of target: AccessSubject, _ name: ByteString) {
+    let exists = inventory.has(target)
+    let account = exists ? nil : may(["create"], .serviceAccounts)
+    let namespace = inventory.levels[scope] == nil ? may(["create"], .namespaces) : nil
+    let title = exists ? target.title : "\(target.title), which it creates first"
+    let request = may(["create"], .serviceAccounts, "token", named: [name])
+    add("token", "requests a token for \(title)", request, account, namespace)
+    add("pod", "starts a pod with the token of \(title)", .pods(in: scope), account, namespace)
+    for secret in inventory.tokenSecrets[target] ?? [] {
+      add("secret", "reads the token Secret of \(title)", .secrets(named: secret, in: scope))
+    }
+    for secret in names(of: "secrets") {
+      let (create, read) = (may(["create"], .secrets), Capability.secrets(named: secret, in: scope))
+      add(
+        "secret", "creates and reads a token Secret for \(title)", create, read, account, namespace)
+    }
+    let pods = (inventory.pods[scope] ?? []).filter { $0.account == name && $0.mountsToken }
+    enter(pods, "to read the token of \(title)")
+    if !pods.isEmpty { add("node", "requests a token for \(title) as its kubelet", .kubelet) }
+  }
+
+  mutating func obtainCertificate(from signer: ByteString) {
+    let type = ResourceType.certificateSigningRequests
+    let signers = Right.Target(group: type.group, resource: "signers")
+    let approve = Permission(
+      verbs: ["approve"], target: signers, names: [signer, "kubernetes.io/*"])
+    implied(
+      by: may(["create"], type),
+      .both(permission(Self.changes, type, "approval", named: nil), approve))
+    useKeys(of: type)
+  }
+
+  mutating func becomeKubelet() {
+    let requests = ResourceType.certificateSigningRequests
+    var users = impersonation(of: AccessSubject(""))
+    users.names += names(of: "users").filter { $0.hasPrefix(UserInfo.nodeUserPrefix) }
+    let group = impersonation(of: AccessSubject(UserInfo.nodes, isGroup: true))
+    add("impersonate", "impersonates a kubelet", .both(group, users))
+    add(
+      "csr", "requests a kubelet's certificate", may(["create"], requests),
+      may(["create"], requests, "nodeclient"))
+    obtainCertificate(from: "kubernetes.io/kube-apiserver-client-kubelet")
+
+    for namespace in namespaces {
+      scope = namespace
+      let (pods, text) = (
+        Capability.pods(in: scope), "starts a pod in \(scope) that takes over its node"
+      )
+      let exposed = (inventory.pods[scope] ?? []).filter(\.reachesNode)
+      enter(exposed, "in \(scope) that has access to its node")
+      useKeys(of: .pods)
+      if ["", "privileged"].contains(inventory.levels[scope] ?? "") {
+        add("escape", text, pods)
+        continue
+      }
+      // The subresources of a Namespace can change its labels too.
+      for subresource in ["", "status", "finalize"] {
+        let change = permission(Self.changes, .namespaces, subresource, named: [scope]).scoped(
+          to: scope)
+        add("escape", "lifts the Pod Security level, and \(text)", pods, .permission(change))
+      }
+      // Pod Security does not look at the volume behind a claim.
+      let volume = may(["create"], .builtIn("persistentvolumes"))
+      add(
+        "escape", "\(text) through a volume", pods, volume, may(["create"], .persistentVolumeClaims)
+      )
+    }
+  }
+
+  mutating func startPods(in namespace: ByteString) {
+    scope = namespace
+    for type in [.pods] + ClusterInventory.workloads {
+      implied(by: may(["create"], type))
+      if type.strategy.traits.hasMutableTemplate { implied(by: mayChangeExisting(type)) }
+    }
+  }
+
+  private mutating func enter(_ targets: [ClusterInventory.Pod], _ purpose: ByteString) {
+    let pods = targets.map(\.name)
+    if pods.isEmpty { return }
+    add("exec", "runs a command in a pod \(purpose)", may(["create"], .pods, "exec", named: pods))
+    add("exec", "attaches to a pod \(purpose)", may(["create"], .pods, "attach", named: pods))
+    add(
+      "exec", "adds a container to a pod \(purpose)",
+      may(Self.changes, .pods, "ephemeralcontainers", named: pods))
+    add("exec", "changes the image of a pod \(purpose)", may(Self.changes, .pods, named: pods))
+    // A kubelet also runs commands for a WebSocket, which starts with GET.
+    add(
+      "node-proxy", "has a kubelet enter a pod \(purpose)",
+      may(["create", "get"], .nodes, "proxy", named: nil))
+  }
+
+  mutating func readSecrets(named name: ByteString, in namespace: ByteString) {
+    scope = namespace
+    let title = Right.Target(namespace: scope, group: "", resource: "secrets", name: name).title
+    implied(by: may(Self.reads, .secrets, named: [name]))
+    useKeys(of: .secrets, named: name, isRead: true)
+    let response = "reads \(title) in the response to a write"
+    add("response", response, may(["patch", "delete"], .secrets, named: [name]))
+    add("response", response, may(["deletecollection"], .secrets))
+    add("pod", "starts a pod that mounts \(title)", .pods(in: scope))
+    let text = "has a validating webhook receive \(title) at the next write"
+    add("admission", text, may(["create"], .validatingWebhookConfigurations))
+    add("admission", text, mayChangeExisting(.validatingWebhookConfigurations))
+    let key = ResourceType.secrets.key(namespace: scope, name: name)
+    let pods = (inventory.pods[scope] ?? []).filter { $0.referencedKeys.contains(key) }
+    enter(pods, "to read \(title)")
+    if !pods.isEmpty { add("node", "reads \(title) as a kubelet", .kubelet) }
+  }
+}

@@ -1,0 +1,196 @@
+internal import APIMachinery
+internal import Access
+internal import Authorization
+internal import Documents
+internal import Primitives
+
+/// The ways to obtain each capability. Each call of `add` is a row: a step with its preconditions.
+///
+/// Source: https://kubernetes.io/docs/concepts/security/rbac-good-practices. Applies and rollbacks
+/// need no rows, because each of their objects is authorized as a request of its own.
+struct StepTable {
+  static let reads = ["get", "list", "watch"]
+  static let changes = ["update", "patch"]
+
+  let access: ClusterAccess
+  let inventory: ClusterInventory
+  /// The grants, by the namespace of their binding.
+  let grants: [ByteString: [RoleGrant]]
+  let namespaces: [ByteString]
+  /// The namespace that the current rows are about; empty for the cluster.
+  var scope = ""
+  /// The names to which rules restrict a resource, by the role's namespace and the resource.
+  private var ruleNames: [[ByteString]: Set<ByteString>] = [:]
+  private(set) var roleNames: [ByteString: [RoleName]] = [:]
+  /// The grants, by the capability to hold their role.
+  let roleGrants: [Capability: [RoleGrant]]
+  /// The namespaces in which a subject without all rights may bind some role.
+  let binderScopes: Set<ByteString>
+  private var hasConstrainedImpersonation = false
+  private var knownHolders: [Permission: [Evidence]] = [:]
+  private var steps: [Step] = []
+
+  init(_ access: ClusterAccess, _ inventory: ClusterInventory) {
+    (self.access, self.inventory) = (access, inventory)
+    let all = access.index.allGrants
+    grants = Dictionary(grouping: all, by: \.namespace)
+    roleGrants = Dictionary(grouping: all) { .role($0.roleName, in: $0.namespace) }
+    namespaces = Set(inventory.levels.keys).union(grants.keys).subtracting([""]).sorted()
+    binderScopes = Set(all.filter(Self.mayBind).map(\.namespace))
+    for role in access.roleNames {
+      roleNames[role.namespace, default: []].append(role)
+      for rule in rules(of: role) ?? [] {
+        for resource in rule.resources where !rule.resourceNames.isEmpty {
+          let pattern = resource.hasPrefix("*") ? "*" : resource
+          ruleNames[[role.namespace, pattern], default: []].formUnion(rule.resourceNames)
+        }
+        let isConstrained = rule.verbs.contains { $0.hasPrefix("impersonate-on:") }
+        if isConstrained { hasConstrainedImpersonation = true }
+      }
+    }
+  }
+
+  mutating func steps(to capability: Capability) -> [Step] {
+    (steps, scope) = ([], "")
+    switch capability {
+    case .subject(let subject): become(subject)
+    case .actor(let subject): act(as: subject)
+    case .etcdUser: break
+    case .permission(let permission): hold(permission)
+    case .both(let first, let second): hold(first, and: second)
+    case .impersonation(let group): impersonate(group)
+    case .delegation(let permission): delegate(permission)
+    case .allRights(let namespace): holdAllRights(in: namespace)
+    case .role(let role, let namespace): hold(role, in: namespace)
+    case .rewrite(let role): rewrite(role)
+    case .pods(let namespace): startPods(in: namespace)
+    case .secrets(let name, let namespace): readSecrets(named: name, in: namespace)
+    case .certificates: obtainCertificate(from: "kubernetes.io/kube-apiserver-client")
+    case .kubelet: becomeKubelet()
+    }
+    return steps
+  }
+
+  mutating func add(
+    _ technique: ByteString, _ text: ByteString, _ needs: Capability?...,
+    by evidence: [Evidence] = []
+  ) {
+    steps.append(
+      Step(technique: technique, text: text, needs: needs.compactMap(\.self), evidence: evidence))
+  }
+
+  /// Adds a row that takes no action: the capability follows from the preconditions.
+  mutating func implied(by needs: Capability..., evidence: [Evidence] = []) {
+    steps.append(Step(needs: needs, evidence: evidence))
+  }
+
+  // MARK: Permissions
+
+  private mutating func hold(_ permission: Permission) {
+    scope = permission.target.namespace
+    for held in holders(of: permission) {
+      implied(by: held.holder, evidence: [held])
+    }
+    if !scope.isEmpty { implied(by: .permission(permission.scoped(to: ""))) }
+    if permission.verbs == ["impersonate"] { return implied(by: .delegation(permission)) }
+    grant(permission)
+
+    // Constrained impersonation gives only those rights of its target that it names.
+    for held in hasConstrainedImpersonation ? holders(of: permission, orClusterWide: true) : [] {
+      let (target, verb) = (held.grant.subject, held.right?.verb ?? "")
+      if verb.hasPrefix("impersonate") || target == .administrators { continue }
+      let mode = target.account == nil ? "user-info" : "serviceaccount"
+      var action = permission
+      action.verbs = permission.verbs.map { "impersonate-on:\(mode):\($0)" }
+      add(
+        "impersonate", "impersonates \(target.title) for \(held.text)",
+        .both(impersonation(of: target, mode), action))
+    }
+
+    guard ["create", "update"].contains(permission.verbs[0]),
+      let group = permission.target.group,
+      let type = ResourceTable.kubernetes.type(group: group, plural: permission.target.resource)
+    else { return }
+    for name in permission.names { useKeys(of: type, named: name) }
+  }
+
+  private mutating func hold(_ first: Permission, and second: Permission) {
+    for (one, other) in [(first, second), (second, first)] {
+      let others = Dictionary(
+        grouping: holders(of: other, orClusterWide: true), by: \.grant.subject)
+      for held in holders(of: one, orClusterWide: true) {
+        let subject = held.grant.subject
+        guard let match = subject.withGroups.compactMap({ others[$0]?.first }).first else {
+          continue
+        }
+        implied(by: held.holder, evidence: [held, match])
+      }
+      implied(by: .delegation(one), .permission(other))
+    }
+  }
+
+  /// Returns the grants in the permission's own namespace that allow it.
+  mutating func holders(of permission: Permission, orClusterWide: Bool = false) -> [Evidence] {
+    if orClusterWide, !permission.target.namespace.isEmpty {
+      return holders(of: permission) + holders(of: permission.scoped(to: ""))
+    }
+    if let known = knownHolders[permission] { return known }
+    let rights = permission.rights.map { (right: $0, request: $0.request) }
+    let found = (grants[permission.target.namespace] ?? []).compactMap { grant in
+      rights.first { grant.rule(allowing: $0.request) != nil }.map {
+        Evidence(grant: grant, right: $0.right)
+      }
+    }
+    knownHolders[permission] = found
+    return found
+  }
+
+  /// Adds the etcd users who can read all selected objects, or write one, without RBAC or admission.
+  mutating func useKeys(of type: ResourceType, named name: ByteString = "", isRead: Bool = false) {
+    guard access.etcd?.isEnabled == true else { return }
+    let needsAll = isRead || type.isNamespaced && scope.isEmpty
+    let keys = access.keys(of: type, named: name, in: scope)
+    for user in access.etcdUsers(of: keys, isRead: isRead, needsAll: needsAll) {
+      add("etcd", "uses its etcd permission to \(user.rule)", .etcdUser(user.name))
+    }
+  }
+
+  // MARK: Preconditions
+
+  func rules(of role: RoleName) -> [PolicyRule]? {
+    access.index.rules(ofRole: role.name, in: role.namespace)
+  }
+
+  /// Returns the empty name, and those that rules list for a resource and that are `among` some.
+  /// All other names are alike, so most objects share one permission.
+  func names(of resource: ByteString, among candidates: [ByteString]? = nil) -> [ByteString] {
+    if candidates == [] || candidates == [""] { return candidates ?? [] }
+    let listed = [["", resource], ["", "*"], [scope, resource], [scope, "*"]].compactMap {
+      ruleNames[$0]
+    }
+    let names = candidates?.filter { name in listed.contains { $0.contains(name) } }
+    return [""] + (names ?? Set(listed.joined()).sorted())
+  }
+
+  /// Returns the permission for one of the named objects. Nil stands for any name.
+  func permission(
+    _ verbs: [ByteString], _ type: ResourceType, _ subresource: ByteString = "",
+    named: [ByteString]? = [""]
+  ) -> Permission {
+    let resource = subresource.isEmpty ? type.plural : "\(type.plural)/\(subresource)"
+    let target = Right.Target(
+      namespace: type.isNamespaced ? scope : "", group: type.group, resource: resource)
+    return Permission(verbs: verbs, target: target, names: names(of: resource, among: named))
+  }
+
+  func may(
+    _ verbs: [ByteString], _ type: ResourceType, _ subresource: ByteString = "",
+    named: [ByteString]? = [""]
+  ) -> Capability {
+    .permission(permission(verbs, type, subresource, named: named))
+  }
+
+  func mayChangeExisting(_ type: ResourceType) -> Capability {
+    may(Self.changes, type, named: inventory.names(of: type, in: scope))
+  }
+}
