@@ -34,6 +34,12 @@ static const uint8_t access_js[] = {
 static const uint8_t health_js[] = {
 #embed "web/health.js"
 };
+static const uint8_t diff_js[] = {
+#embed "web/diff.js"
+};
+static const uint8_t namespaces_js[] = {
+#embed "web/namespaces.js"
+};
 static const uint8_t storage_js[] = {
 #embed "web/storage.js"
 };
@@ -53,6 +59,8 @@ static const struct {
     {"objects.js", objects_js, sizeof objects_js},
     {"access.js", access_js, sizeof access_js},
     {"health.js", health_js, sizeof health_js},
+    {"diff.js", diff_js, sizeof diff_js},
+    {"namespaces.js", namespaces_js, sizeof namespaces_js},
     {"storage.js", storage_js, sizeof storage_js},
 };
 

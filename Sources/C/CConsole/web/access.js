@@ -2,6 +2,7 @@
 
 import { get } from "./api.js";
 import { badge, deferred, element, field, filters, link, more, state, table } from "./dom.js";
+import { namespaceField } from "./namespaces.js";
 
 const VERBS = ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"];
 const PAGE_ROWS = 200;
@@ -27,13 +28,15 @@ function report(name, parameters, empty, show) {
 }
 
 function whoCan(given) {
-  const parameters = { verb: "get", resource: "secrets", ...given };
+  const parameters = { verb: "read", resource: "secrets", ...given, indirect: !given.direct };
+  const direct = element("input", { type: "checkbox", name: "direct", value: "true", checked: Boolean(given.direct) });
   const subject = ({ kind, name }) => (kind === "Node" ? name : link("access/rights", { subject: `${kind.toLowerCase()}/${name}` }, name));
   const rule = (text) => element("code", text.split(/(?<=,)/).map((part) => [part, element("wbr")]));
-  const cells = (item) => [subject(item), item.kind, [item.via, element("div.muted", item.role)], rule(item.rule)];
+  const steps = (text) => element("ol", text.split("; ").map((step) => element("li", step)));
+  const cells = (item) => [subject(item), item.kind, [item.via, element("div.muted", item.role)], (item.via === "indirect" ? steps : rule)(item.rule)];
   return [
     filters("access/who-can", "Show", field("Verb", "verb", parameters), field("Resource, or resource/name", "resource", parameters),
-      field("Subresource", "subresource", parameters), field("Namespace", "namespace", parameters, "Whole cluster")),
+      field("Subresource", "subresource", parameters), namespaceField(parameters), element("label.check", direct, "Only direct rights")),
     report("who-can", parameters, "No subject can", (items) =>
       element("div.stacked", table(["Subject", "Kind", "Granted by", "Rule"], items.map(cells)))),
   ];
@@ -47,7 +50,7 @@ function rights(parameters) {
   ];
   return [
     filters("access/rights", "Show", field("Subject", "subject", parameters, "ann"), field("Groups", "groups", parameters, "devs,ops"),
-      field("Namespace", "namespace", parameters, "All namespaces")),
+      namespaceField(parameters)),
     parameters.subject
       ? report("rights", parameters, "No rights", (items) => element("div.matrix", table(["Resource", "Namespace", ...VERBS, "other"], items.map(cells))))
       : state("Enter a subject", "A user name, group/NAME, or sa/NAMESPACE/NAME."),
@@ -56,8 +59,8 @@ function rights(parameters) {
 
 function findings() {
   const step = ({ text, evidence }) => element("li", text, evidence.map((line) => element("div.muted", line)));
-  const finding = ({ check, subject, message, chain }) => element("article",
-    badge(check, chain.length || check === "public" ? "error" : "warning"), " ", element("strong", subject), ` ${message}`,
+  const finding = ({ check, severity, subject, message, chain }) => element("article",
+    badge(severity, severity === "high" ? "error" : "warning"), " ", badge(check, "label"), " ", element("strong", subject), ` ${message}`,
     chain.length && element("ol", chain.map(step)));
   return report("findings", {}, "No findings", (items) => element("div.card", items.map(finding)));
 }

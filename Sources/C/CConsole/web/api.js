@@ -45,6 +45,15 @@ export async function get(name, parameters = {}) {
   }
 }
 
+/** Returns nothing if the user lacks the right, or the server lacks the route. */
+export async function getIfAllowed(name, parameters) {
+  try {
+    return await get(name, parameters);
+  } catch (error) {
+    if (error.status !== 403 && error.status !== 404) throw error;
+  }
+}
+
 async function send(url, signal) {
   try {
     const response = await fetch(url, { signal, headers: { authorization: `Bearer ${localStorage.getItem("token")}` } });

@@ -1,7 +1,9 @@
 // The live timeline, with one entry for each transaction.
 
 import { get, pause } from "./api.js";
-import { badge, command, deferred, element, failure, field, filters, fullName, kindField, more, objectLink, state, time } from "./dom.js";
+import { difference } from "./diff.js";
+import { namespaceField } from "./namespaces.js";
+import { badge, command, deferred, element, failure, filters, fullName, kindField, more, objectLink, state, time } from "./dom.js";
 
 const POLL_MILLISECONDS = 2000;
 const ENTRIES_MAX = 1000;
@@ -17,7 +19,7 @@ export async function changesView(parameters) {
   const checkbox = element("input", { type: "checkbox", name: "all", value: "true", checked: Boolean(all) });
   return [
     element("h1", "Changes"),
-    filters("changes", "Filter", field("Namespace", "namespace", parameters, "All namespaces"), kindField(kinds, resource),
+    filters("changes", "Filter", namespaceField(parameters), kindField(kinds, resource),
       element("label.check", checkbox, "Leases, Events and status updates")),
     deferred(() => timeline(filter), HISTORY_HINT),
   ];
@@ -92,7 +94,7 @@ export function change(object, stamp) {
   const title = [badge(action), element("span.title", element("span.muted", `${kind} `), fullName(object))];
   return row(title, stamp, async () => [
     action === "deleted" && command("keelsonctl", "kube", "recover", `${resource}/${name}`, ...(namespace ? ["-n", namespace] : [])),
-    difference((await get("history", version)).diff),
+    difference(await get("history", version)),
     element("p.links", objectLink(version, "This version"), action !== "deleted" && objectLink({ resource, namespace, name }, "Current object")),
   ]);
 }
@@ -102,11 +104,4 @@ function row(title, { revision, time: moment }, load) {
   const node = element("details", { revision }, summary);
   node.addEventListener("toggle", () => node.append(deferred(load)), { once: true });
   return node;
-}
-
-export function difference(diff) {
-  if (!diff) return element("p.muted", diff === "" ? "Only bookkeeping fields have changed." : "The previous version is compacted.");
-  const tags = { "+": "ins", "-": "del", "@": "span.muted" };
-  const lines = diff.trimEnd().split("\n").slice(2);
-  return element("pre.diff", lines.map((line) => element(tags[line[0]] ?? "span", `${line}\n`)));
 }

@@ -1,10 +1,11 @@
 // Routing, the theme and the keyboard. The address holds the whole state of a view.
 
 import { accessView } from "./access.js";
-import { get, leaveView, takeToken } from "./api.js";
+import { get, getIfAllowed, leaveView, query, takeToken } from "./api.js";
 import { changesView } from "./changes.js";
 import { deferred, state } from "./dom.js";
 import { healthView } from "./health.js";
+import { loadNamespaces } from "./namespaces.js";
 import { objectsView } from "./objects.js";
 import { storageView } from "./storage.js";
 
@@ -17,14 +18,22 @@ async function load(view, parameters, section) {
   if (!views.has(view)) return state("There is no such page");
   session ??= await get("session");
   document.getElementById("user").textContent = session.username;
-  // A user with a namespace in the kubeconfig often has rights nowhere else.
-  if (session.namespace) for (const tab of tabs) tab.hash = `${tab.hash.split("?")[0]}?namespace=${encodeURIComponent(session.namespace)}`;
-  if (session.namespace && !session.hasStarted && location.hash === "#/changes") {
-    history.replaceState(null, "", tabs[0].hash);
-    parameters.namespace = session.namespace;
+  const own = await loadNamespaces();
+  if (!session.hasStarted && ["", "#/changes"].includes(location.hash)) {
+    history.replaceState(null, "", await home(session.namespace, own));
+    session.hasStarted = true;
+    return render();
   }
   session.hasStarted = true;
+  for (const tab of tabs) tab.hash = tab.hash.split("?")[0] + query({ namespace: parameters.namespace });
   return views.get(view)(parameters, section);
+}
+
+/** Returns the first page: the changes or else the objects, in a namespace in which the user has rights. */
+async function home(preferred, own) {
+  const namespace = !own.length || own.includes(preferred) ? preferred : own[0];
+  const view = (await getIfAllowed("history", { namespace })) ? "changes" : "objects";
+  return `#/${view}${query({ namespace })}`;
 }
 
 function render() {
@@ -52,7 +61,7 @@ function moveFocus(step) {
 function handleKey(event) {
   if (event.key === "Escape") main.focus();
   if (event.ctrlKey || event.metaKey || event.altKey || event.target.matches("input, select")) return;
-  if (event.key === "/") main.querySelector("input")?.focus();
+  if (event.key === "/") main.querySelector("input, select")?.focus();
   else if (event.key === "j" || event.key === "k") moveFocus(event.key === "j" ? 1 : -1);
   else if (tabs[event.key - 1]) tabs[event.key - 1].click();
   else return;

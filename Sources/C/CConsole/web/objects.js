@@ -1,7 +1,9 @@
 // The search, and the page of one object.
 
 import { get } from "./api.js";
-import { HISTORY_HINT, change, difference, namespaceOf } from "./changes.js";
+import { HISTORY_HINT, change, namespaceOf } from "./changes.js";
+import { difference } from "./diff.js";
+import { namespaceField } from "./namespaces.js";
 import { badge, deferred, element, field, filters, fullName, kindField, link, more, objectLink, state, table, time } from "./dom.js";
 
 export async function objectsView(parameters) {
@@ -12,7 +14,7 @@ export async function objectsView(parameters) {
   return [
     element("h1", "Objects"),
     filters("objects", "Search", field("Name contains", "text", parameters),
-      field("Namespace", "namespace", parameters, "All namespaces"), kindField(kinds, resource)),
+      namespaceField(parameters), kindField(kinds, resource)),
     deferred(() => search(filter, state("No objects match"))),
   ];
 }
@@ -38,7 +40,7 @@ function objectPage({ resource, namespace, name, revision }, kinds) {
   const object = { resource, namespace, name };
   return [
     element("h1", element("span.muted", `${type.kind} `), fullName(object)),
-    element("p.links", link("access", { verb: "get", resource: `${resource}/${name}`, namespace }, "Who can read it?"),
+    element("p.links", link("access", { verb: "read", resource: `${resource}/${name}/`, namespace }, "Who can read it?"),
       revision && objectLink(object, "Current object")),
     revision ? deferred(() => past({ ...object, revision }), HISTORY_HINT) : deferred(() => current(object, type, kinds)),
     element("h2", revision ? "Earlier versions" : "Versions"),
@@ -49,7 +51,7 @@ function objectPage({ resource, namespace, name, revision }, kinds) {
 async function past(version) {
   const found = await get("history", version);
   return [
-    element("h2", `The change in revision ${found.revision}, `, time(found.time)), difference(found.diff),
+    element("h2", `The change in revision ${found.revision}, `, time(found.time)), difference(found),
     element("h2", "YAML"), element("pre", found.yaml),
   ];
 }

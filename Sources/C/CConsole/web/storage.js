@@ -1,7 +1,8 @@
 // The report of `keelsonctl usage`.
 
 import { get } from "./api.js";
-import { badge, deferred, element, field, filters, link, state, table } from "./dom.js";
+import { badge, deferred, element, filters, link, state, table } from "./dom.js";
+import { namespaceField } from "./namespaces.js";
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 const SELECTIONS = [["", "Largest groups"], ["resource", "Resources"], ["namespace", "Namespaces"], ["budget", "Budgets"]];
@@ -12,7 +13,7 @@ export function storageView({ by = "", namespace }) {
   const selection = element("label", "Show", element("select", { name: "by" }, SELECTIONS.map(option)));
   return [
     element("h1", "Storage"),
-    filters("storage", "Show", selection, field("Namespace", "namespace", { namespace }, "Whole store")),
+    filters("storage", "Show", selection, namespaceField({ namespace }, "Whole store")),
     deferred(async () => report(await get("usage", { by, namespace, limit: "100" })), HINT),
   ];
 }

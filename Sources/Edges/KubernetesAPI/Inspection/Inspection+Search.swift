@@ -1,5 +1,7 @@
 internal import APIMachinery
+internal import Authorization
 internal import Documents
+internal import KubernetesCaches
 internal import KubernetesRuntime
 internal import MVCC
 internal import ObjectPrinting
@@ -9,13 +11,21 @@ internal import Serialization
 
 extension Inspection {
   /// Finds objects by a part of their name, or by their owner's UID, in the resources that the user
-  /// may list. With `kinds`, it returns the resources instead.
-  func search() throws(APIError) -> Value {
+  /// may list. With `kinds`, it returns the resources instead, and with `namespaces` those in which
+  /// the user has a RoleBinding and may list something.
+  func search(by user: UserInfo) throws(APIError) -> Value {
     var seen: Set<ByteString> = []
     let types = table.types.filter { seen.insert($0.storagePath).inserted }
       .sorted { isOrdered($0.prefix(), before: $1.prefix()) }
     if query.flag("kinds") == true {
       return .object(["items": .array(types.compactMap(Self.kind))])
+    }
+    if query.flag("namespaces") == true {
+      let bound = context.roles?.query { $0.candidateNamespaces(for: .init("list", "*"), of: user) }
+      let usable = (bound ?? []).sorted().prefix(KubernetesLimits.inspectionItems).filter { name in
+        types.contains { $0.isNamespaced && mayList($0, in: name) }
+      }
+      return .object(["items": .array(usable.map { .object(["name": .string($0)]) })])
     }
 
     if let type { try authorize("list", type, in: namespace) }

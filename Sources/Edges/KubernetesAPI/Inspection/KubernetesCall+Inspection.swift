@@ -26,7 +26,8 @@ extension KubernetesCall {
         rejectingErrors { () throws(APIError) in
           if endpoint == .usage { return try serveUsage() }
           let inspection = try Inspection(query, in: context, check: check)
-          let response = endpoint == .search ? try inspection.search() : try inspection.history()
+          let response =
+            endpoint == .search ? try inspection.search(by: requester) : try inspection.history()
           if !restartsAfterWebhook() { respond(200, response.json) }
         }
       }
