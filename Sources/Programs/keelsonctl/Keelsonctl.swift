@@ -12,10 +12,8 @@ struct Keelsonctl: AsyncParsableCommand {
 
       keelsonctl does not use KUBECONFIG. To work with the objects at kubectl's server, use \
       'kubectl keelson'.
-
-      Example:
-        keelsonctl --endpoints 127.0.0.1:2379 put greeting hello
       """,
+    examples: ["keelsonctl --endpoints 127.0.0.1:2379 put greeting hello"],
     version: Version.keelson + (Version.buildNotice.map { "\n" + $0 } ?? ""),
     groupedSubcommands: [
       CommandGroup(

@@ -9,10 +9,8 @@ struct BackupCommand: AsyncParsableCommand {
       All commands but 'create' need only the target and the key file, and no running store. \
       KEELSON_BACKUP_TARGET and KEELSON_BACKUP_KEY_FILE stand in for the two flags. S3 \
       credentials are found as in the AWS CLI.
-
-      Example:
-        keelsonctl backup list --target s3://backups/prod
       """,
+    examples: ["keelsonctl backup list --target s3://backups/prod"],
     subcommands: [
       BackupCreate.self, BackupList.self, BackupVerify.self, BackupRestore.self, BackupExport.self,
       BackupPrune.self,

@@ -14,10 +14,8 @@ struct BackupCreate: AsyncParsableCommand {
     discussion: """
       The command downloads a snapshot into TMPDIR, uploads it, and reads it back. The members \
       need no --backup-target for this. The backup never expires: delete it with 'backup prune --backup'.
-
-      Example:
-        keelsonctl backup create --target s3://backups/prod --key-file key
-      """)
+      """,
+    examples: ["keelsonctl backup create --target s3://backups/prod --key-file key"])
 
   @OptionGroup var archive: ArchiveOptions
   @OptionGroup(title: "Global options") var global: GlobalOptions

@@ -11,10 +11,8 @@ struct BackupExport: AsyncParsableCommand {
     usage: "keelsonctl backup export --target <url> [options] <filename>",
     discussion: """
       The file has no history, and is neither compressed nor encrypted.
-
-      Example:
-        keelsonctl backup export --target s3://backups/prod --key-file key backup.db
-      """)
+      """,
+    examples: ["keelsonctl backup export --target s3://backups/prod --key-file key backup.db"])
 
   @OptionGroup var source: RestorePointOptions
 

@@ -13,10 +13,8 @@ struct BackupList: AsyncParsableCommand {
     discussion: """
       The command needs no key. A range ends with its last change: an idle store uploads nothing. \
       Ranges leave out what is missing, and what the leader could not read. 'backup verify' reads everything.
-
-      Example:
-        keelsonctl backup list --target s3://backups/prod -w json
-      """)
+      """,
+    examples: ["keelsonctl backup list --target s3://backups/prod -w json"])
 
   @OptionGroup var archive: ArchiveOptions
   @OptionGroup(title: "Global options") var global: GlobalOptions

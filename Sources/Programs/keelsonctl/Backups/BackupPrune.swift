@@ -18,10 +18,8 @@ struct BackupPrune: AsyncParsableCommand {
       A cluster prunes its own timeline after each backup. Use this command for manual backups, \
       which retention never deletes, and for the timelines that restores have left behind. It \
       shows what it would delete, and asks first.
-
-      Example:
-        keelsonctl backup prune --target s3://backups/prod --retention 336h
-      """)
+      """,
+    examples: ["keelsonctl backup prune --target s3://backups/prod --retention 336h"])
 
   @OptionGroup var archive: ArchiveOptions
 

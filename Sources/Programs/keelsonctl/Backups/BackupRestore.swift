@@ -15,11 +15,11 @@ struct BackupRestore: AsyncParsableCommand {
       same target, and never changes the backups that it came from. To restore a cluster of \
       several members, run this command for each of them with the same flags, and then start them \
       together. If the original still runs, give --to-revision, so that all get the same state.
-
-      Example:
-        keelsonctl backup restore --target s3://backups/prod --data-dir data
-        keelsonctl backup restore --target file:///b --data-dir data --to-time 10m
-      """)
+      """,
+    examples: [
+      "keelsonctl backup restore --target s3://backups/prod --data-dir data",
+      "keelsonctl backup restore --target file:///b --data-dir data --to-time 10m",
+    ])
 
   @OptionGroup var source: RestorePointOptions
   @OptionGroup var member: RestoredMemberOptions

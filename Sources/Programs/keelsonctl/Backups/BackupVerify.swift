@@ -10,10 +10,8 @@ struct BackupVerify: AsyncParsableCommand {
     discussion: """
       The command decrypts and decodes each full backup and the changes after it, and checks that \
       no revision is missing. It writes nothing. If there is a problem, the exit code is 1.
-
-      Example:
-        keelsonctl backup verify --target s3://backups/prod --key-file key
-      """)
+      """,
+    examples: ["keelsonctl backup verify --target s3://backups/prod --key-file key"])
 
   @OptionGroup var archive: ArchiveOptions
 

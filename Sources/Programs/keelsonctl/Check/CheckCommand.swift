@@ -6,10 +6,7 @@ struct CheckCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check",
     abstract: "Checks the performance of a cluster under load.",
-    discussion: """
-      Example:
-        keelsonctl check perf --load m
-      """,
+    examples: ["keelsonctl check perf --load m"],
     subcommands: [CheckPerf.self, CheckDatascale.self])
 }
 

@@ -11,10 +11,8 @@ struct CheckDatascale: AsyncParsableCommand {
       The command puts keys of 1 KiB to the first endpoint: 10,000 (s), 100,000 (m), 1,000,000 \
       (l) or 3,000,000 (xl). It compares the server's memory in /metrics before and after. The \
       keys are deleted afterwards.
-
-      Example:
-        keelsonctl check datascale --load m --auto-compact
-      """)
+      """,
+    examples: ["keelsonctl check datascale --load m --auto-compact"])
 
   @Option(help: ArgumentHelp("The size of the test: s, m, l or xl.", valueName: "size"))
   var load = "s"

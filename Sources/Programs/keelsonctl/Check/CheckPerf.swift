@@ -13,10 +13,8 @@ struct CheckPerf: AsyncParsableCommand {
       tenths of this rate, no put takes longer than half a second, and the standard deviation is \
       below a tenth of a second. These are the same limits as in etcdctl. The keys are deleted \
       afterwards.
-
-      Example:
-        keelsonctl check perf --load m --auto-compact
-      """)
+      """,
+    examples: ["keelsonctl check perf --load m --auto-compact"])
 
   @Option(help: ArgumentHelp("The size of the test: s, m, l or xl.", valueName: "size"))
   var load = "s"

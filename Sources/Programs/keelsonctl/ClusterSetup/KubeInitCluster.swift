@@ -22,10 +22,8 @@ struct KubeInitCluster: AsyncParsableCommand {
       kube-scheduler, and creates the objects that kubeadm needs. Members must have \
       --enable-bootstrap-token-auth and --anonymous-auth. Another run keeps your edits, and \
       replaces only credentials that are about to expire or no longer work.
-
-      Example:
-        keelsonctl kube init-cluster --out /etc/keelson/cluster --start
-      """)
+      """,
+    examples: ["keelsonctl kube init-cluster --out /etc/keelson/cluster --start"])
 
   @Option(
     parsing: .unconditional, help: ArgumentHelp("Where the files go.", valueName: "directory"),

@@ -5,10 +5,7 @@ struct AlarmCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "alarm",
     abstract: "Lists and disarms alarms.",
-    discussion: """
-      Example:
-        keelsonctl alarm list
-      """,
+    examples: ["keelsonctl alarm list"],
     subcommands: [AlarmDisarm.self, AlarmList.self])
 }
 
@@ -17,10 +14,7 @@ struct AlarmList: AsyncParsableCommand {
     commandName: "list",
     abstract: "Lists the active alarms.",
     usage: "keelsonctl alarm list",
-    discussion: """
-      Example:
-        keelsonctl alarm list
-      """)
+    examples: ["keelsonctl alarm list"])
 
   @Argument(help: .hidden)
   var words: [String] = []
@@ -41,10 +35,7 @@ struct AlarmDisarm: AsyncParsableCommand {
     commandName: "disarm",
     abstract: "Disarms all alarms.",
     usage: "keelsonctl alarm disarm",
-    discussion: """
-      Example:
-        keelsonctl alarm disarm
-      """)
+    examples: ["keelsonctl alarm disarm"])
 
   @Argument(help: .hidden)
   var words: [String] = []

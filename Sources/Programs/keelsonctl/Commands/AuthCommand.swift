@@ -5,11 +5,10 @@ struct AuthCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "auth",
     abstract: "Enables or disables authentication.",
-    discussion: """
-      Example:
-        keelsonctl user add root
-        keelsonctl auth enable
-      """,
+    examples: [
+      "keelsonctl user add root",
+      "keelsonctl auth enable",
+    ],
     subcommands: [AuthEnable.self, AuthDisable.self, AuthStatus.self])
 }
 
@@ -20,10 +19,8 @@ struct AuthEnable: AsyncParsableCommand {
     usage: "keelsonctl auth enable",
     discussion: """
       The user root must exist. It is granted the role root, which has all permissions.
-
-      Example:
-        keelsonctl auth enable
-      """)
+      """,
+    examples: ["keelsonctl auth enable"])
 
   @Argument(help: .hidden)
   var words: [String] = []
@@ -56,10 +53,7 @@ struct AuthDisable: AsyncParsableCommand {
     commandName: "disable",
     abstract: "Disables authentication, which gives every client full access.",
     usage: "keelsonctl auth disable",
-    discussion: """
-      Example:
-        keelsonctl --user root auth disable
-      """)
+    examples: ["keelsonctl --user root auth disable"])
 
   @Argument(help: .hidden)
   var words: [String] = []
@@ -80,10 +74,7 @@ struct AuthStatus: AsyncParsableCommand {
     commandName: "status",
     abstract: "Shows whether authentication is enabled.",
     usage: "keelsonctl auth status",
-    discussion: """
-      Example:
-        keelsonctl auth status -w json
-      """)
+    examples: ["keelsonctl auth status -w json"])
 
   @Argument(help: .hidden)
   var words: [String] = []

@@ -7,11 +7,10 @@ struct BarrierCommand: AsyncParsableCommand {
     commandName: "barrier",
     abstract: "Lets clients wait for each other.",
     usage: "keelsonctl barrier <subcommand>",
-    discussion: """
-      Example:
-        keelsonctl barrier hold /barriers/migration
-        keelsonctl barrier wait /barriers/migration && start-the-web-servers
-      """,
+    examples: [
+      "keelsonctl barrier hold /barriers/migration",
+      "keelsonctl barrier wait /barriers/migration && start-the-web-servers",
+    ],
     subcommands: [BarrierHolding.self, BarrierRelease.self, BarrierWait.self, BarrierEnter.self])
 }
 
@@ -23,10 +22,8 @@ struct BarrierHolding: AsyncParsableCommand {
     discussion: """
       Without a command, the barrier is held until 'barrier release'. With a command, it is held \
       while the command runs, and expires with its lease if this program dies.
-
-      Example:
-        keelsonctl barrier hold /barriers/migration -- ./migrate-the-database
-      """)
+      """,
+    examples: ["keelsonctl barrier hold /barriers/migration -- ./migrate-the-database"])
 
   @Option(
     parsing: .unconditional,
@@ -66,10 +63,7 @@ struct BarrierRelease: AsyncParsableCommand {
     commandName: "release",
     abstract: "Releases a barrier. Clients that wait for it can continue.",
     usage: "keelsonctl barrier release <name>",
-    discussion: """
-      Example:
-        keelsonctl barrier release /barriers/migration
-      """)
+    examples: ["keelsonctl barrier release /barriers/migration"])
 
   @Argument(help: ArgumentHelp("The name.", valueName: "name"))
   var words: [String] = []
@@ -91,10 +85,7 @@ struct BarrierWait: AsyncParsableCommand {
     commandName: "wait",
     abstract: "Waits until a barrier is released.",
     usage: "keelsonctl barrier wait <name>",
-    discussion: """
-      Example:
-        keelsonctl barrier wait /barriers/migration
-      """)
+    examples: ["keelsonctl barrier wait /barriers/migration"])
 
   @Argument(help: ArgumentHelp("The name.", valueName: "name"))
   var words: [String] = []
@@ -119,10 +110,8 @@ struct BarrierEnter: AsyncParsableCommand {
       in KEELSON_BARRIER_REV. All participants get the same number, and each later round has a \
       higher one. After the command, the program waits until all others have finished too. The \
       exit code is that of the command.
-
-      Example:
-        keelsonctl barrier enter --participants 3 /barriers/load -- ./load-one-third
-      """)
+      """,
+    examples: ["keelsonctl barrier enter --participants 3 /barriers/load -- ./load-one-third"])
 
   @Option(
     parsing: .unconditional,

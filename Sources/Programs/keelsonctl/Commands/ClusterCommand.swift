@@ -4,12 +4,11 @@ struct ClusterCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "cluster",
     abstract: "Generates the configuration and certificates for a cluster.",
-    discussion: """
-      Example:
-        keelsonctl cluster bootstrap m1=10.0.0.1 m2=10.0.0.2 m3=10.0.0.3
-        keelsonctl cluster add m4=10.0.0.4
-        keelsonctl cluster renew
-      """,
+    examples: [
+      "keelsonctl cluster bootstrap m1=10.0.0.1 m2=10.0.0.2 m3=10.0.0.3",
+      "keelsonctl cluster add m4=10.0.0.4",
+      "keelsonctl cluster renew",
+    ],
     subcommands: [ClusterBootstrap.self, ClusterAdd.self, ClusterRenew.self])
 }
 
@@ -88,10 +87,8 @@ struct ClusterAdd: AsyncParsableCommand {
     discussion: """
       The command writes the folder <dir>/<name>, like those of the other members. It does not \
       connect to the cluster: it prints the command that adds the member there.
-
-      Example:
-        keelsonctl cluster add m4=10.0.0.4 --dir new
-      """)
+      """,
+    examples: ["keelsonctl cluster add m4=10.0.0.4 --dir new"])
 
   @Option(
     parsing: .unconditional,
@@ -123,10 +120,8 @@ struct ClusterRenew: AsyncParsableCommand {
     discussion: """
       Members and the user root get new certificates and keys, from the same CAs. They replace the \
       old files in <dir>. Copy them to the members' machines. Running members need no restart.
-
-      Example:
-        keelsonctl cluster renew --dir new
-      """)
+      """,
+    examples: ["keelsonctl cluster renew --dir new"])
 
   @Option(
     parsing: .unconditional,

@@ -7,10 +7,7 @@ struct Compaction: AsyncParsableCommand {
     commandName: "compaction",
     abstract: "Compacts the history before a revision.",
     usage: "keelsonctl compaction [options] <revision>",
-    discussion: """
-      Example:
-        keelsonctl compaction 1234
-      """)
+    examples: ["keelsonctl compaction 1234"])
 
   @Flag(help: "Wait until the history is also deleted from disk.")
   var physical = false

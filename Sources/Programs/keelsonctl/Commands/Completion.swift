@@ -5,10 +5,7 @@ struct Completion: ParsableCommand {
     commandName: "completion",
     abstract: "Prints a script that completes commands and flags in a shell.",
     usage: "keelsonctl completion bash|zsh|fish",
-    discussion: """
-      Example:
-        source <(keelsonctl completion bash)
-      """)
+    examples: ["source <(keelsonctl completion bash)"])
 
   @Argument(help: ArgumentHelp("The shell.", valueName: "shell"))
   var words: [String] = []

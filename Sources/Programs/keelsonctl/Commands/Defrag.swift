@@ -11,11 +11,11 @@ struct Defrag: AsyncParsableCommand {
     discussion: """
       Keelson also does this by itself, but later. With --data-dir, the command works on the \
       files of a member that is not running.
-
-      Example:
-        keelsonctl defrag --cluster
-        keelsonctl defrag --data-dir /var/lib/keelson
-      """)
+      """,
+    examples: [
+      "keelsonctl defrag --cluster",
+      "keelsonctl defrag --data-dir /var/lib/keelson",
+    ])
 
   @OptionGroup var cluster: ClusterArguments
 

@@ -37,11 +37,11 @@ struct Del: AsyncParsableCommand {
     discussion: """
       If you name a range by two keys, the command waits for two seconds before it deletes anything, \
       so that you can still interrupt it. With --range it does not wait.
-
-      Example:
-        keelsonctl del /config/mode
-        keelsonctl del --prefix /config/ --prev-kv
-      """)
+      """,
+    examples: [
+      "keelsonctl del /config/mode",
+      "keelsonctl del --prefix /config/ --prev-kv",
+    ])
 
   @OptionGroup var arguments: DelArguments
   @OptionGroup(title: "Global options") var global: GlobalOptions

@@ -8,10 +8,8 @@ struct Downgrade: AsyncParsableCommand {
     abstract: "Prepares a cluster for an older version, if the server supports this.",
     discussion: """
       Keelson does not support this. To go back to etcd, use a snapshot.
-
-      Example:
-        keelsonctl downgrade validate 3.6
       """,
+    examples: ["keelsonctl downgrade validate 3.6"],
     subcommands: [DowngradeValidate.self, DowngradeEnable.self, DowngradeCancel.self])
 }
 
@@ -32,10 +30,7 @@ struct DowngradeValidate: AsyncParsableCommand {
     commandName: "validate",
     abstract: "Checks whether the cluster can be downgraded to a version.",
     usage: "keelsonctl downgrade validate <TARGET_VERSION>",
-    discussion: """
-      Example:
-        keelsonctl downgrade validate 3.6
-      """)
+    examples: ["keelsonctl downgrade validate 3.6"])
 
   @OptionGroup var target: TargetVersion
   @OptionGroup(title: "Global options") var global: GlobalOptions
@@ -53,10 +48,7 @@ struct DowngradeEnable: AsyncParsableCommand {
     commandName: "enable",
     abstract: "Starts a downgrade to a version.",
     usage: "keelsonctl downgrade enable <TARGET_VERSION>",
-    discussion: """
-      Example:
-        keelsonctl downgrade enable 3.6
-      """)
+    examples: ["keelsonctl downgrade enable 3.6"])
 
   @OptionGroup var target: TargetVersion
   @OptionGroup(title: "Global options") var global: GlobalOptions
@@ -74,10 +66,7 @@ struct DowngradeCancel: AsyncParsableCommand {
     commandName: "cancel",
     abstract: "Cancels a downgrade.",
     usage: "keelsonctl downgrade cancel",
-    discussion: """
-      Example:
-        keelsonctl downgrade cancel
-      """)
+    examples: ["keelsonctl downgrade cancel"])
 
   @Argument(help: .hidden)
   var words: [String] = []

@@ -14,11 +14,11 @@ struct Elect: AsyncParsableCommand {
       Then it is the leader until SIGINT or SIGTERM.
 
       With --listen, it prints each new leader's proposal, and each change of it.
-
-      Example:
-        keelsonctl elect scheduler 10.0.0.1:8080
-        keelsonctl elect scheduler --listen
-      """)
+      """,
+    examples: [
+      "keelsonctl elect scheduler 10.0.0.1:8080",
+      "keelsonctl elect scheduler --listen",
+    ])
 
   @Flag(name: .shortAndLong, help: "Only watch the election.")
   var listen = false

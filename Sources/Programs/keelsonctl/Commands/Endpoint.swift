@@ -13,10 +13,7 @@ struct Endpoint: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "endpoint",
     abstract: "Shows the state of servers.",
-    discussion: """
-      Example:
-        keelsonctl endpoint status --cluster -w table
-      """,
+    examples: ["keelsonctl endpoint status --cluster -w table"],
     subcommands: [EndpointHashKV.self, EndpointHealth.self, EndpointStatus.self])
 }
 
@@ -25,10 +22,7 @@ struct EndpointHealth: AsyncParsableCommand {
     commandName: "health",
     abstract: "Checks the health of each endpoint, and shows its response time.",
     usage: "keelsonctl endpoint health [options]",
-    discussion: """
-      Example:
-        keelsonctl endpoint health --cluster
-      """)
+    examples: ["keelsonctl endpoint health --cluster"])
 
   @OptionGroup var cluster: ClusterArguments
 
@@ -71,10 +65,7 @@ struct EndpointStatus: AsyncParsableCommand {
     commandName: "status",
     abstract: "Shows the version, size, leader and Raft index of each endpoint.",
     usage: "keelsonctl endpoint status [options]",
-    discussion: """
-      Example:
-        keelsonctl endpoint status -w table
-      """)
+    examples: ["keelsonctl endpoint status -w table"])
 
   @OptionGroup var cluster: ClusterArguments
 
@@ -100,10 +91,7 @@ struct EndpointHashKV: AsyncParsableCommand {
     abstract: "Prints a hash of each endpoint's data. Endpoints with the same data have the same"
       + " hash.",
     usage: "keelsonctl endpoint hashkv [options]",
-    discussion: """
-      Example:
-        keelsonctl endpoint hashkv --cluster --rev 1000
-      """)
+    examples: ["keelsonctl endpoint hashkv --cluster --rev 1000"])
 
   @OptionGroup var cluster: ClusterArguments
 

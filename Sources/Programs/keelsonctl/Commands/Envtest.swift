@@ -11,10 +11,8 @@ struct Envtest: AsyncParsableCommand {
       The folder gets the links kube-apiserver and etcd to the keelson program beside keelsonctl or \
       on the PATH, and a link to kubectl if that is on the PATH. Only links are replaced. The command \
       prints the folder's absolute path.
-
-      Example:
-        KUBEBUILDER_ASSETS=$(keelsonctl envtest bin/keelson) go test ./...
-      """)
+      """,
+    examples: ["KUBEBUILDER_ASSETS=$(keelsonctl envtest bin/keelson) go test ./..."])
 
   @Argument(help: ArgumentHelp("The folder.", valueName: "directory"), completion: .directory)
   var words: [String] = []

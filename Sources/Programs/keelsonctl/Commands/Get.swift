@@ -122,12 +122,11 @@ struct Get: AsyncParsableCommand {
     commandName: "get",
     abstract: "Reads a key, or the keys of a range.",
     usage: "keelsonctl get [options] <key> [range_end]",
-    discussion: """
-      Example:
-        keelsonctl get /config/mode
-        keelsonctl get --prefix /config/ --keys-only
-        keelsonctl get --prefix /config/ --rev 17 -w json
-      """)
+    examples: [
+      "keelsonctl get /config/mode",
+      "keelsonctl get --prefix /config/ --keys-only",
+      "keelsonctl get --prefix /config/ --rev 17 -w json",
+    ])
 
   @OptionGroup var arguments: GetArguments
 

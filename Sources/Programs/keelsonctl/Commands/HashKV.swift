@@ -13,10 +13,8 @@ struct HashKV: AsyncParsableCommand {
       (-1 if there is none).
 
       The file can also be the database of an etcd that is not running (member/snap/db).
-
-      Example:
-        keelsonctl hashkv backup.db --rev 1000
-      """)
+      """,
+    examples: ["keelsonctl hashkv backup.db --rev 1000"])
 
   @Argument(help: ArgumentHelp("The file.", valueName: "filename"), completion: .file())
   var words: [String] = []

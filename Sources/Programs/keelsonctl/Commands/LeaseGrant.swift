@@ -6,10 +6,7 @@ struct LeaseGrant: AsyncParsableCommand {
     commandName: "grant",
     abstract: "Grants a lease.",
     usage: "keelsonctl lease grant <ttl>",
-    discussion: """
-      Example:
-        keelsonctl lease grant 60
-      """)
+    examples: ["keelsonctl lease grant 60"])
 
   @Argument(help: ArgumentHelp("The time to live, in seconds.", valueName: "ttl"))
   var words: [String] = []

@@ -6,11 +6,10 @@ struct LeaseKeepAlive: AsyncParsableCommand {
     commandName: "keep-alive",
     abstract: "Renews a lease until you press Ctrl-C.",
     usage: "keelsonctl lease keep-alive [options] <leaseID>",
-    discussion: """
-      Example:
-        keelsonctl lease keep-alive 61afa20343935720
-        keelsonctl lease keep-alive --once 61afa20343935720
-      """)
+    examples: [
+      "keelsonctl lease keep-alive 61afa20343935720",
+      "keelsonctl lease keep-alive --once 61afa20343935720",
+    ])
 
   @Flag(help: "Renew once only.")
   var once = false

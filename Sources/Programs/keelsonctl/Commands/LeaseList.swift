@@ -6,10 +6,7 @@ struct LeaseList: AsyncParsableCommand {
     commandName: "list",
     abstract: "Lists all leases.",
     usage: "keelsonctl lease list",
-    discussion: """
-      Example:
-        keelsonctl lease list -w json
-      """)
+    examples: ["keelsonctl lease list -w json"])
 
   @Argument(help: .hidden)
   var words: [String] = []

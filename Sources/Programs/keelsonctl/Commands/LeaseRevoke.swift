@@ -6,10 +6,7 @@ struct LeaseRevoke: AsyncParsableCommand {
     commandName: "revoke",
     abstract: "Revokes a lease and deletes its keys.",
     usage: "keelsonctl lease revoke <leaseID>",
-    discussion: """
-      Example:
-        keelsonctl lease revoke 61afa20343935720
-      """)
+    examples: ["keelsonctl lease revoke 61afa20343935720"])
 
   @Argument(help: ArgumentHelp("The lease ID, in hexadecimal.", valueName: "leaseID"))
   var words: [String] = []

@@ -6,10 +6,7 @@ struct LeaseTimeToLive: AsyncParsableCommand {
     commandName: "timetolive",
     abstract: "Shows the remaining TTL of a lease.",
     usage: "keelsonctl lease timetolive <leaseID> [options]",
-    discussion: """
-      Example:
-        keelsonctl lease timetolive 61afa20343935720 --keys
-      """)
+    examples: ["keelsonctl lease timetolive 61afa20343935720 --keys"])
 
   @Flag(help: "Print the keys attached to the lease.")
   var keys = false

@@ -15,11 +15,11 @@ struct Lock: AsyncParsableCommand {
 
       Without a command, the key of the lock is printed as soon as it is held. SIGINT or SIGTERM \
       releases it.
-
-      Example:
-        keelsonctl lock backup
-        keelsonctl lock backup --ttl 60 -- sh -c 'echo "$ETCD_LOCK_KEY"'
-      """)
+      """,
+    examples: [
+      "keelsonctl lock backup",
+      #"keelsonctl lock backup --ttl 60 -- sh -c 'echo "$ETCD_LOCK_KEY"'"#,
+    ])
 
   @Option(
     parsing: .unconditional,

@@ -18,10 +18,8 @@ struct MakeMirror: AsyncParsableCommand {
       If a key is deleted while the command is not running, it stays in the copy. To remove such \
       keys, start the command again with --prune. Or use --rev with the revision that the command \
       prints when you interrupt it: then it continues from there.
-
-      Example:
-        keelsonctl make-mirror --prefix /config/ --dest-prefix /copy/ 10.0.0.9:2379
-      """)
+      """,
+    examples: ["keelsonctl make-mirror --prefix /config/ --dest-prefix /copy/ 10.0.0.9:2379"])
 
   @Option(
     parsing: .unconditional,

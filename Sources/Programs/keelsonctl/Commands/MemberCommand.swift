@@ -6,10 +6,7 @@ struct MemberCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "member",
     abstract: "Shows, adds, removes and promotes the members of the cluster.",
-    discussion: """
-      Example:
-        keelsonctl member list -w table
-      """,
+    examples: ["keelsonctl member list -w table"],
     subcommands: [
       MemberAdd.self, MemberList.self, MemberPromote.self, MemberRemove.self, MemberUpdate.self,
     ])
@@ -22,10 +19,8 @@ struct MemberList: AsyncParsableCommand {
     usage: "keelsonctl member list [options]",
     discussion: """
       In the simple format: ID, status, name, peer addresses, client addresses, is learner.
-
-      Example:
-        keelsonctl member list -w table
-      """)
+      """,
+    examples: ["keelsonctl member list -w table"])
 
   @Option(
     parsing: .unconditional,
@@ -53,10 +48,7 @@ struct MemberUpdate: AsyncParsableCommand {
     commandName: "update",
     abstract: "Updates the peer URLs of a member.",
     usage: "keelsonctl member update <memberID> --peer-urls <URL>,...",
-    discussion: """
-      Example:
-        keelsonctl member update 8211f1d0f64f3269 --peer-urls http://10.0.0.1:2380
-      """)
+    examples: ["keelsonctl member update 8211f1d0f64f3269 --peer-urls http://10.0.0.1:2380"])
 
   @Option(help: ArgumentHelp("The new URLs, separated by commas.", valueName: "URLs"))
   var peerUrls = ""

@@ -34,10 +34,8 @@ struct MemberAdd: AsyncParsableCommand {
       With --learner, the new member joins as a non-voting learner, so it does not count towards \
       the quorum while it catches up. With --promote-when-ready, it is promoted as soon as it has \
       caught up.
-
-      Example:
-        keelsonctl member add m4 --peer-urls http://10.0.0.4:2380 --learner
-      """)
+      """,
+    examples: ["keelsonctl member add m4 --peer-urls http://10.0.0.4:2380 --learner"])
 
   @Option(
     help: ArgumentHelp(
@@ -79,10 +77,7 @@ struct MemberRemove: AsyncParsableCommand {
     commandName: "remove",
     abstract: "Removes a member from the cluster permanently.",
     usage: "keelsonctl member remove <memberID>",
-    discussion: """
-      Example:
-        keelsonctl member remove 8211f1d0f64f3269
-      """)
+    examples: ["keelsonctl member remove 8211f1d0f64f3269"])
 
   @Argument(help: ArgumentHelp("The member ID, in hexadecimal.", valueName: "memberID"))
   var words: [String] = []
@@ -102,10 +97,7 @@ struct MemberPromote: AsyncParsableCommand {
     commandName: "promote",
     abstract: "Promotes a learner to a voting member, if it has caught up.",
     usage: "keelsonctl member promote <memberID>",
-    discussion: """
-      Example:
-        keelsonctl member promote 9bf1b35fc7761a23
-      """)
+    examples: ["keelsonctl member promote 9bf1b35fc7761a23"])
 
   @Argument(help: ArgumentHelp("The member ID, in hexadecimal.", valueName: "memberID"))
   var words: [String] = []

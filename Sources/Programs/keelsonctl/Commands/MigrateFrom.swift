@@ -29,11 +29,11 @@ struct MigrateFrom: AsyncParsableCommand {
 
       If the new store serves the Kubernetes API, it keeps its CA and its other keys under \
       /keelson/, and its controllers pause while the command runs.
-
-      Example:
-        keelsonctl --endpoints NEW migrate-from --cut-over OLD-1,OLD-2,OLD-3
-        keelsonctl --endpoints NEW migrate-from --overwrite --cut-over OLD
-      """)
+      """,
+    examples: [
+      "keelsonctl --endpoints NEW migrate-from --cut-over OLD-1,OLD-2,OLD-3",
+      "keelsonctl --endpoints NEW migrate-from --overwrite --cut-over OLD",
+    ])
 
   @Flag(help: "After some time without writes to the old store, compare both stores, and exit.")
   var cutOver = false

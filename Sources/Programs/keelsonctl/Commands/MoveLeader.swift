@@ -9,10 +9,8 @@ struct MoveLeader: AsyncParsableCommand {
     usage: "keelsonctl move-leader <transferee-member-id>",
     discussion: """
       One of the endpoints must be the current leader.
-
-      Example:
-        keelsonctl --endpoints 10.0.0.1:2379 move-leader 8211f1d0f64f3269
-      """)
+      """,
+    examples: ["keelsonctl --endpoints 10.0.0.1:2379 move-leader 8211f1d0f64f3269"])
 
   @Argument(help: ArgumentHelp("The member ID, in hexadecimal.", valueName: "transferee-member-id"))
   var words: [String] = []

@@ -5,10 +5,7 @@ struct Options: ParsableCommand {
     commandName: "options",
     abstract: "Lists the global flags.",
     usage: "keelsonctl options",
-    discussion: """
-      Example:
-        keelsonctl options
-      """)
+    examples: ["keelsonctl options"])
 
   @OptionGroup(title: "Global options") var global: GlobalOptions
 

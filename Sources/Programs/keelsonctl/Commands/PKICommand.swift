@@ -9,12 +9,12 @@ struct PKICommand: AsyncParsableCommand {
     discussion: """
       The files are <dir>/<name>.crt and <dir>/<name>.key. Only their owner can read the keys. \
       Existing files are never overwritten.
-
-      Example:
-        keelsonctl pki ca
-        keelsonctl pki server localhost 127.0.0.1 store.example
-        keelsonctl pki client root
       """,
+    examples: [
+      "keelsonctl pki ca",
+      "keelsonctl pki server localhost 127.0.0.1 store.example",
+      "keelsonctl pki client root",
+    ],
     subcommands: [PKIAuthority.self, PKIServer.self, PKIPeer.self, PKIClient.self])
 }
 
@@ -61,10 +61,7 @@ enum CertificateDays {
 struct PKIAuthority: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "ca", abstract: "Creates a CA: ca.crt and ca.key.",
-    discussion: """
-      Example:
-        keelsonctl pki ca --dir /etc/keelson/pki --common-name "store CA"
-      """)
+    examples: [#"keelsonctl pki ca --dir /etc/keelson/pki --common-name "store CA""#])
 
   @OptionGroup var options: PKIOptions
 
@@ -89,10 +86,7 @@ struct PKIServer: AsyncParsableCommand {
     commandName: "server",
     abstract: "Issues a serving certificate for a member's client port.",
     usage: "keelsonctl pki server <host>... [options]",
-    discussion: """
-      Example:
-        keelsonctl pki server localhost 127.0.0.1 store.example
-      """)
+    examples: ["keelsonctl pki server localhost 127.0.0.1 store.example"])
 
   @OptionGroup var options: PKIOptions
   @OptionGroup var issue: PKIIssueOptions
@@ -112,10 +106,7 @@ struct PKIPeer: AsyncParsableCommand {
     commandName: "peer",
     abstract: "Issues a peer certificate, for traffic between members.",
     usage: "keelsonctl pki peer <host>... [options]",
-    discussion: """
-      Example:
-        keelsonctl pki peer m1.store.example 10.0.0.1 --out m1-peer
-      """)
+    examples: ["keelsonctl pki peer m1.store.example 10.0.0.1 --out m1-peer"])
 
   @OptionGroup var options: PKIOptions
   @OptionGroup var issue: PKIIssueOptions
@@ -134,10 +125,7 @@ struct PKIClient: AsyncParsableCommand {
     commandName: "client",
     abstract: "Issues a client certificate with the user name as its common name.",
     usage: "keelsonctl pki client <user> [options]",
-    discussion: """
-      Example:
-        keelsonctl pki client root --days 30
-      """)
+    examples: ["keelsonctl pki client root --days 30"])
 
   @OptionGroup var options: PKIOptions
   @OptionGroup var issue: PKIIssueOptions

@@ -10,10 +10,7 @@ struct PodCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "pod",
     abstract: "Starts and checks members in the pods of the Helm chart.",
-    discussion: """
-      Example:
-        keelsonctl pod ready http://localhost:2381
-      """,
+    examples: ["keelsonctl pod ready http://localhost:2381"],
     subcommands: [PodStart.self, PodReady.self])
 }
 
@@ -25,10 +22,8 @@ struct PodStart: AsyncParsableCommand {
     discussion: """
       A member with data starts at once. One without data joins the cluster, bootstraps it if the \
       release has never had one, or waits and says why. The chart writes the settings.
-
-      Example:
-        keelsonctl pod start /etc/keelson/start/settings -- --name=keelson-0
-      """)
+      """,
+    examples: ["keelsonctl pod start /etc/keelson/start/settings -- --name=keelson-0"])
 
   @Argument(help: ArgumentHelp("The file, and the server's flags.", valueName: "settings"))
   var words: [String] = []
@@ -71,10 +66,8 @@ struct PodReady: AsyncParsableCommand {
     discussion: """
       Like a kubelet's probe, it sends no credentials, and accepts any certificate. So a \
       Kubernetes API with --anonymous-auth=false only has to respond.
-
-      Example:
-        keelsonctl pod ready http://localhost:2381 https://localhost:6443
-      """)
+      """,
+    examples: ["keelsonctl pod ready http://localhost:2381 https://localhost:6443"])
 
   @Argument(help: ArgumentHelp("A metrics port, or a Kubernetes API.", valueName: "URL"))
   var words: [String] = []

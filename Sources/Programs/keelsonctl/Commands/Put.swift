@@ -56,12 +56,12 @@ struct Put: AsyncParsableCommand {
     usage: "keelsonctl put [options] <key> <value> (<value> can also be given from stdin)",
     discussion: """
       If a key or value begins with '-', write '--' before the key.
-
-      Example:
-        keelsonctl put /config/mode fast
-        keelsonctl put /config/file < file
-        keelsonctl put -- -key -value
-      """)
+      """,
+    examples: [
+      "keelsonctl put /config/mode fast",
+      "keelsonctl put /config/file < file",
+      "keelsonctl put -- -key -value",
+    ])
 
   @OptionGroup var arguments: PutArguments
   @OptionGroup(title: "Global options") var global: GlobalOptions

@@ -13,10 +13,8 @@ struct Register: AsyncParsableCommand {
       after --ttl seconds if the program dies.
 
       Without a command, the key is printed, and SIGINT or SIGTERM ends the registration.
-
-      Example:
-        keelsonctl register /services/web 10.0.0.1:8080 --instance web-1 -- ./web
-      """)
+      """,
+    examples: ["keelsonctl register /services/web 10.0.0.1:8080 --instance web-1 -- ./web"])
 
   @Option(
     parsing: .unconditional,
@@ -77,10 +75,8 @@ struct Discover: AsyncParsableCommand {
     discussion: """
       With --watch, the command also prints each new instance, with + at the beginning of the \
       line, and each removed one, with -.
-
-      Example:
-        keelsonctl discover /services/web --watch
-      """)
+      """,
+    examples: ["keelsonctl discover /services/web --watch"])
 
   @Flag(help: "Keep watching, and print added and removed instances.")
   var watch = false

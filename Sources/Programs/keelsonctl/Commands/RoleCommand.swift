@@ -5,11 +5,10 @@ struct RoleCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "role",
     abstract: "Adds, changes and shows roles.",
-    discussion: """
-      Example:
-        keelsonctl role add reader
-        keelsonctl role grant-permission reader read /config/ --prefix
-      """,
+    examples: [
+      "keelsonctl role add reader",
+      "keelsonctl role grant-permission reader read /config/ --prefix",
+    ],
     subcommands: [
       RoleAdd.self, RoleDelete.self, RoleGet.self, RoleList.self, RoleGrantPermission.self,
       RoleRevokePermission.self,
@@ -21,10 +20,7 @@ struct RoleAdd: AsyncParsableCommand {
     commandName: "add",
     abstract: "Adds a role without permissions.",
     usage: "keelsonctl role add <role>",
-    discussion: """
-      Example:
-        keelsonctl role add reader
-      """)
+    examples: ["keelsonctl role add reader"])
 
   @Argument(help: ArgumentHelp("The role.", valueName: "role"))
   var words: [String] = []
@@ -47,10 +43,7 @@ struct RoleDelete: AsyncParsableCommand {
     commandName: "delete",
     abstract: "Deletes a role, and revokes it from all users.",
     usage: "keelsonctl role delete <role>",
-    discussion: """
-      Example:
-        keelsonctl role delete reader
-      """)
+    examples: ["keelsonctl role delete reader"])
 
   @Argument(help: ArgumentHelp("The role.", valueName: "role"))
   var words: [String] = []
@@ -73,10 +66,7 @@ struct RoleGet: AsyncParsableCommand {
     commandName: "get",
     abstract: "Shows the permissions of a role.",
     usage: "keelsonctl role get <role>",
-    discussion: """
-      Example:
-        keelsonctl role get reader
-      """)
+    examples: ["keelsonctl role get reader"])
 
   @Argument(help: ArgumentHelp("The role.", valueName: "role"))
   var words: [String] = []
@@ -98,10 +88,7 @@ struct RoleList: AsyncParsableCommand {
     commandName: "list",
     abstract: "Lists the roles.",
     usage: "keelsonctl role list",
-    discussion: """
-      Example:
-        keelsonctl role list
-      """)
+    examples: ["keelsonctl role list"])
 
   @Argument(help: .hidden)
   var words: [String] = []
@@ -127,11 +114,11 @@ struct RoleGrantPermission: AsyncParsableCommand {
     discussion: """
       Some reserved keys stand for maintenance calls: keelson.dev/maintenance/alarm, compact, \
       defragment, hash and snapshot. A role with a permission for such a key may make the call.
-
-      Example:
-        keelsonctl role grant-permission reader read /config/ --prefix
-        keelsonctl role grant-permission ops write keelson.dev/maintenance/compact
-      """)
+      """,
+    examples: [
+      "keelsonctl role grant-permission reader read /config/ --prefix",
+      "keelsonctl role grant-permission ops write keelson.dev/maintenance/compact",
+    ])
 
   @OptionGroup var range: PermissionRange
 
@@ -167,10 +154,7 @@ struct RoleRevokePermission: AsyncParsableCommand {
     commandName: "revoke-permission",
     abstract: "Revokes a permission from a role.",
     usage: "keelsonctl role revoke-permission [options] <role> <key> [endkey]",
-    discussion: """
-      Example:
-        keelsonctl role revoke-permission reader /config/ --prefix
-      """)
+    examples: ["keelsonctl role revoke-permission reader /config/ --prefix"])
 
   @OptionGroup var range: PermissionRange
 

@@ -10,10 +10,8 @@ struct SequenceCommand: AsyncParsableCommand {
     discussion: """
       The first key is PREFIX/0000000000000001. The key PREFIX contains the last number, so that \
       no number is used twice.
-
-      Example:
-        keelsonctl sequence /jobs 'resize photo 17'
-      """)
+      """,
+    examples: ["keelsonctl sequence /jobs 'resize photo 17'"])
 
   @Option(
     parsing: .unconditional,

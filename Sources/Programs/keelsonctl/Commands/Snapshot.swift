@@ -4,9 +4,6 @@ struct Snapshot: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "snapshot",
     abstract: "Saves the store to a file, and restores it.",
-    discussion: """
-      Example:
-        keelsonctl snapshot save backup.db
-      """,
+    examples: ["keelsonctl snapshot save backup.db"],
     subcommands: [SnapshotRestore.self, SnapshotSave.self, SnapshotStatusCommand.self])
 }

@@ -18,11 +18,11 @@ struct SnapshotSave: AsyncParsableCommand {
       With --backup-dir, the command takes the snapshot from the first endpoint with a leader, \
       verifies it, names it by time, timeline and revision, and then deletes old backups of the \
       same timeline.
-
-      Example:
-        keelsonctl snapshot save backup.db
-        keelsonctl snapshot save --backup-dir backups --backup-retention 336h
-      """)
+      """,
+    examples: [
+      "keelsonctl snapshot save backup.db",
+      "keelsonctl snapshot save --backup-dir backups --backup-retention 336h",
+    ])
 
   @Argument(help: ArgumentHelp("The file.", valueName: "filename"), completion: .file())
   var words: [String] = []

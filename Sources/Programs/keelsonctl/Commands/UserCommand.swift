@@ -5,11 +5,10 @@ struct UserCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "user",
     abstract: "Adds, changes and shows users.",
-    discussion: """
-      Example:
-        keelsonctl user add ann
-        keelsonctl user grant-role ann reader
-      """,
+    examples: [
+      "keelsonctl user add ann",
+      "keelsonctl user grant-role ann reader",
+    ],
     subcommands: [
       UserAdd.self, UserDelete.self, UserGet.self, UserList.self, UserPassword.self,
       UserGrantRole.self, UserRevokeRole.self,
@@ -21,10 +20,7 @@ struct UserAdd: AsyncParsableCommand {
     commandName: "add",
     abstract: "Adds a user.",
     usage: "keelsonctl user add <user>[:<password>] [options]",
-    discussion: """
-      Example:
-        keelsonctl user add ann
-      """)
+    examples: ["keelsonctl user add ann"])
 
   @Flag(
     inversion: .prefixedNo,
@@ -71,10 +67,7 @@ struct UserDelete: AsyncParsableCommand {
     commandName: "delete",
     abstract: "Deletes a user.",
     usage: "keelsonctl user delete <user>",
-    discussion: """
-      Example:
-        keelsonctl user delete ann
-      """)
+    examples: ["keelsonctl user delete ann"])
 
   @Argument(help: ArgumentHelp("The user.", valueName: "user"))
   var words: [String] = []
@@ -97,10 +90,7 @@ struct UserGet: AsyncParsableCommand {
     commandName: "get",
     abstract: "Shows the roles of a user.",
     usage: "keelsonctl user get <user> [options]",
-    discussion: """
-      Example:
-        keelsonctl user get ann --detail
-      """)
+    examples: ["keelsonctl user get ann --detail"])
 
   @Flag(help: "Show the permissions of the roles.")
   var detail = false
@@ -131,10 +121,7 @@ struct UserList: AsyncParsableCommand {
     commandName: "list",
     abstract: "Lists the users.",
     usage: "keelsonctl user list",
-    discussion: """
-      Example:
-        keelsonctl user list
-      """)
+    examples: ["keelsonctl user list"])
 
   @Argument(help: .hidden)
   var words: [String] = []
@@ -156,10 +143,7 @@ struct UserPassword: AsyncParsableCommand {
     commandName: "passwd",
     abstract: "Changes a user's password.",
     usage: "keelsonctl user passwd <user> [options]",
-    discussion: """
-      Example:
-        keelsonctl user passwd ann
-      """)
+    examples: ["keelsonctl user passwd ann"])
 
   @Flag(
     inversion: .prefixedNo,
@@ -188,10 +172,7 @@ struct UserGrantRole: AsyncParsableCommand {
     commandName: "grant-role",
     abstract: "Grants a role to a user.",
     usage: "keelsonctl user grant-role <user> <role>",
-    discussion: """
-      Example:
-        keelsonctl user grant-role ann reader
-      """)
+    examples: ["keelsonctl user grant-role ann reader"])
 
   @Argument(help: ArgumentHelp("The user and the role.", valueName: "user> <role"))
   var words: [String] = []
@@ -215,10 +196,7 @@ struct UserRevokeRole: AsyncParsableCommand {
     commandName: "revoke-role",
     abstract: "Revokes a role from a user.",
     usage: "keelsonctl user revoke-role <user> <role>",
-    discussion: """
-      Example:
-        keelsonctl user revoke-role ann reader
-      """)
+    examples: ["keelsonctl user revoke-role ann reader"])
 
   @Argument(help: ArgumentHelp("The user and the role.", valueName: "user> <role"))
   var words: [String] = []

@@ -6,10 +6,7 @@ struct VersionCommand: ParsableCommand {
     commandName: "version",
     abstract: "Prints the versions of the program and of the API.",
     usage: "keelsonctl version",
-    discussion: """
-      Example:
-        keelsonctl version
-      """)
+    examples: ["keelsonctl version"])
 
   @Argument(help: .hidden)
   var words: [String] = []

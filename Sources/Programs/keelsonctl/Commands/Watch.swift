@@ -90,11 +90,11 @@ struct Watch: AsyncParsableCommand {
 
       With --interactive, write one line for each watch: 'watch' with its flags and arguments. The \
       line 'progress' requests a progress notification.
-
-      Example:
-        keelsonctl watch --prefix /config/ --rev 17
-        keelsonctl watch /config/mode -- sh -c 'echo "$ETCD_WATCH_VALUE"'
-      """)
+      """,
+    examples: [
+      "keelsonctl watch --prefix /config/ --rev 17",
+      #"keelsonctl watch /config/mode -- sh -c 'echo "$ETCD_WATCH_VALUE"'"#,
+    ])
 
   @OptionGroup var arguments: WatchArguments
 

@@ -18,12 +18,12 @@ struct Export: AsyncParsableCommand {
       Each object becomes NAMESPACE/RESOURCE/NAME.yaml, without status and server fields. \
       Cluster-scoped objects go to _cluster, with -A or if you name their kind. Owned objects \
       and runtime state are left out. If an object cannot be read, nothing is written.
-
-      Example:
-        keelsonctl export -o shop -n shop --include-secrets
-        keelsonctl export -o all -A --exclude 'kube-*' --kubeconfig admin.kubeconfig
-        keelsonctl export -o web deployments,services -l app=web
-      """)
+      """,
+    examples: [
+      "keelsonctl export -o shop -n shop --include-secrets",
+      "keelsonctl export -o all -A --exclude 'kube-*' --kubeconfig admin.kubeconfig",
+      "keelsonctl export -o web deployments,services -l app=web",
+    ])
 
   @Option(
     name: [.customShort("o"), .long], parsing: .unconditional,

@@ -26,13 +26,13 @@ struct Apply: AsyncParsableCommand {
 
       The annotations keelson.dev/keep, replace, create-once and ignore-fields set rules for \
       single objects.
-
-      Example:
-        keelsonctl apply -f shop.yaml
-        keelsonctl apply -R -f manifests/ --atomic --kubeconfig ~/.kube/config
-        keelsonctl apply -k overlays/production --applyset shop --prune --wait
-        kubectl create ns shop --dry-run=client -o yaml | keelsonctl apply -f -
-      """)
+      """,
+    examples: [
+      "keelsonctl apply -f shop.yaml",
+      "keelsonctl apply -R -f manifests/ --atomic --kubeconfig ~/.kube/config",
+      "keelsonctl apply -k overlays/production --applyset shop --prune --wait",
+      "kubectl create ns shop --dry-run=client -o yaml | keelsonctl apply -f -",
+    ])
 
   @OptionGroup var input: InputOptions
 

@@ -12,11 +12,11 @@ struct Rollback: AsyncParsableCommand {
       It shows a diff, asks, applies that version's manifests, and prunes the objects that the set has \
       created since. The result is a new version, so a second rollback undoes the first. The last \
       ten versions are kept.
-
-      Example:
-        keelsonctl rollback --applyset shop --list
-        keelsonctl rollback --applyset shop --to 3 --kubeconfig ~/.kube/config
-      """)
+      """,
+    examples: [
+      "keelsonctl rollback --applyset shop --list",
+      "keelsonctl rollback --applyset shop --to 3 --kubeconfig ~/.kube/config",
+    ])
 
   @Option(
     parsing: .unconditional, help: ArgumentHelp("The set, as given to 'apply'.", valueName: "name"))

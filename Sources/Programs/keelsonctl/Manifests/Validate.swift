@@ -18,11 +18,11 @@ struct Validate: AsyncParsableCommand {
       own. Helm charts and the files of other tools are skipped.
 
       The exit code is 0 if all objects are valid, 1 if some are not, and 2 if it could not run.
-
-      Example:
-        keelsonctl validate -R -f manifests/ --with crds/
-        helm template shop ./chart | keelsonctl validate -f - -o junit
-      """)
+      """,
+    examples: [
+      "keelsonctl validate -R -f manifests/ --with crds/",
+      "helm template shop ./chart | keelsonctl validate -f - -o junit",
+    ])
 
   @OptionGroup var input: InputOptions
 

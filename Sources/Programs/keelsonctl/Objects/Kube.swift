@@ -7,10 +7,8 @@ struct Kube: AsyncParsableCommand {
     abstract: "Reads, deletes and recovers Kubernetes objects in the store.",
     discussion: """
       The commands have the same flags as in kubectl. So -w after 'kube' means --watch.
-
-      Example:
-        keelsonctl kube get deployments -A
       """,
+    examples: ["keelsonctl kube get deployments -A"],
     groupedSubcommands: [
       CommandGroup(
         name: "Object",

@@ -14,14 +14,14 @@ struct KubeCan: AsyncParsableCommand {
       The command evaluates RBAC and the Node authorizer, as the Kubernetes API does. The command \
       shows what allows the request, or says what is missing. The exit code is 0 for yes and 1 for \
       no, as in 'kubectl auth can-i'.
-
-      Example:
-        keelsonctl kube can ann create deployments -n shop
-        keelsonctl kube can bob get pods/web --subresource log --group staff
-        keelsonctl kube can system:serviceaccount:shop:backup list secrets -A
-        keelsonctl kube can eve get /metrics
-        keelsonctl kube can system:node:n1 get secrets/a -n shop --group system:nodes
-      """)
+      """,
+    examples: [
+      "keelsonctl kube can ann create deployments -n shop",
+      "keelsonctl kube can bob get pods/web --subresource log --group staff",
+      "keelsonctl kube can system:serviceaccount:shop:backup list secrets -A",
+      "keelsonctl kube can eve get /metrics",
+      "keelsonctl kube can system:node:n1 get secrets/a -n shop --group system:nodes",
+    ])
 
   @OptionGroup var scope: NamespaceOptions
 

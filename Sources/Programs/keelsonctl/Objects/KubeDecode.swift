@@ -23,12 +23,12 @@ struct KubeDecode: AsyncParsableCommand {
       The object is shown as it is stored, in the same version. Data that cannot be converted is \
       reported on standard error, such as fields of a newer Kubernetes or encrypted values. If a \
       value is not an object, the exit code is 1.
-
-      Example:
-        keelsonctl kube decode /registry/pods/default/web
-        keelsonctl kube decode --prefix /registry/secrets/ --snapshot backup.db
-        etcdctl get KEY --print-value-only | keelsonctl kube decode
-      """)
+      """,
+    examples: [
+      "keelsonctl kube decode /registry/pods/default/web",
+      "keelsonctl kube decode --prefix /registry/secrets/ --snapshot backup.db",
+      "etcdctl get KEY --print-value-only | keelsonctl kube decode",
+    ])
 
   enum Format: String {
     case yaml, json

@@ -24,12 +24,12 @@ struct KubeDelete: AsyncParsableCommand {
       delete them: objects with finalizers (their controllers), namespaces (the namespace \
       controller), and pods that run on a node (the kubelet). The garbage collector deletes \
       objects whose owner was deleted.
-
-      Example:
-        keelsonctl kube delete deployment web -n shop
-        keelsonctl kube delete pods,services -l app=web --dry-run
-        keelsonctl kube delete -f shop.yaml --ignore-not-found
-      """)
+      """,
+    examples: [
+      "keelsonctl kube delete deployment web -n shop",
+      "keelsonctl kube delete pods,services -l app=web --dry-run",
+      "keelsonctl kube delete -f shop.yaml --ignore-not-found",
+    ])
 
   @OptionGroup var scope: NamespaceOptions
   @OptionGroup var selectors: SelectorOptions

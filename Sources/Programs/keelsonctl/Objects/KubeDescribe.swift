@@ -15,11 +15,11 @@ struct KubeDescribe: AsyncParsableCommand {
     discussion: """
       If no object has exactly this name, the command describes all objects whose names begin \
       with it. For secrets it shows only how long the values are.
-
-      Example:
-        keelsonctl kube describe pod web-0 -n shop
-        keelsonctl kube describe nodes -l node-role.kubernetes.io/worker
-      """)
+      """,
+    examples: [
+      "keelsonctl kube describe pod web-0 -n shop",
+      "keelsonctl kube describe nodes -l node-role.kubernetes.io/worker",
+    ])
 
   @OptionGroup var scope: NamespaceOptions
   @OptionGroup var selectors: SelectorOptions

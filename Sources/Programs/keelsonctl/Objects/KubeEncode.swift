@@ -15,11 +15,11 @@ struct KubeEncode: AsyncParsableCommand {
       The command reads YAML or JSON, and writes to standard output: built-in kinds as protobuf, \
       all others as JSON. It does not add default values; keelsonctl apply does that. Unknown \
       fields are errors, unless you set --drop-unknown.
-
-      Example:
-        keelsonctl kube encode -f pod.yaml > pod.bin
-        keelsonctl kube encode -f pod.yaml -o json
-      """)
+      """,
+    examples: [
+      "keelsonctl kube encode -f pod.yaml > pod.bin",
+      "keelsonctl kube encode -f pod.yaml -o json",
+    ])
 
   @Option(
     name: [.customShort("f"), .long], parsing: .unconditional,

@@ -14,11 +14,11 @@ struct KubeExplain: AsyncParsableCommand {
       It also shows required fields, allowed values, default values, and the keys by which lists \
       are merged. The fields that are used most have a description. For Kubernetes' own kinds it \
       needs no server.
-
-      Example:
-        keelsonctl kube explain pod.spec.containers
-        keelsonctl kube explain hpa --api-version autoscaling/v1 --recursive
-      """)
+      """,
+    examples: [
+      "keelsonctl kube explain pod.spec.containers",
+      "keelsonctl kube explain hpa --api-version autoscaling/v1 --recursive",
+    ])
 
   @Flag(name: [.customShort("R"), .long], help: "Also show the fields inside fields.")
   var recursive = false

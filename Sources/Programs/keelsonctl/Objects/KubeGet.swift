@@ -20,16 +20,16 @@ struct KubeGet: AsyncParsableCommand {
 
       With the etcd API, -w shows the objects, and then every change until you press Ctrl-C. After \
       a lost connection it continues by itself.
-
-      Example:
-        keelsonctl kube get deployments,services -n shop
-        keelsonctl kube get pods -A -l 'app in (web,db)' -o wide
-        keelsonctl kube get pods --field-selector status.phase!=Running
-        keelsonctl kube get configmap/settings -o yaml --revision 1200
-        keelsonctl kube get all -n shop --at 10m
-        keelsonctl kube get nodes -o jsonpath='{.items[*].metadata.name}'
-        keelsonctl kube get pods -o custom-columns=NODE:.spec.nodeName
-      """)
+      """,
+    examples: [
+      "keelsonctl kube get deployments,services -n shop",
+      "keelsonctl kube get pods -A -l 'app in (web,db)' -o wide",
+      "keelsonctl kube get pods --field-selector status.phase!=Running",
+      "keelsonctl kube get configmap/settings -o yaml --revision 1200",
+      "keelsonctl kube get all -n shop --at 10m",
+      "keelsonctl kube get nodes -o jsonpath='{.items[*].metadata.name}'",
+      "keelsonctl kube get pods -o custom-columns=NODE:.spec.nodeName",
+    ])
 
   @OptionGroup var scope: NamespaceOptions
   @OptionGroup var selectors: SelectorOptions

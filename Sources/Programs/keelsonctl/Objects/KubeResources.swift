@@ -11,11 +11,11 @@ struct KubeResources: AsyncParsableCommand {
     usage: "keelsonctl kube api-resources [options]",
     discussion: """
       Kinds that are never stored, such as TokenReview, are left out.
-
-      Example:
-        keelsonctl kube api-resources --namespaced --api-group apps -o wide
-        keelsonctl kube api-resources --verbs list,watch -o name
-      """)
+      """,
+    examples: [
+      "keelsonctl kube api-resources --namespaced --api-group apps -o wide",
+      "keelsonctl kube api-resources --verbs list,watch -o name",
+    ])
 
   @Option(
     name: [.customShort("o"), .long], parsing: .unconditional,

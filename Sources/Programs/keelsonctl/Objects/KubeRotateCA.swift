@@ -19,12 +19,12 @@ struct KubeRotateCA: AsyncParsableCommand {
       while a kube-root-ca.crt lacks the new CA.
 
       The command waits for every member after each step. If it is interrupted, run it again.
-
-      Example:
-        keelsonctl kube rotate-ca
-        keelsonctl kube user ann --out new.kubeconfig
-        keelsonctl kube rotate-ca --finish
-      """)
+      """,
+    examples: [
+      "keelsonctl kube rotate-ca",
+      "keelsonctl kube user ann --out new.kubeconfig",
+      "keelsonctl kube rotate-ca --finish",
+    ])
 
   @Flag(help: "Retire the old CA. Certificates that it has signed stop working.")
   var finish = false

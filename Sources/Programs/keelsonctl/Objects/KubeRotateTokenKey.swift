@@ -16,11 +16,11 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
       All members use the new key at once. Tokens that were signed with older keys stay valid \
       until they expire, or until their key is deleted. --keep sets how many older keys to keep. \
       Keys that members read from files stay valid, and the exit code is 1 if that defeats the rotation.
-
-      Example:
-        keelsonctl kube rotate-token-key
-        keelsonctl kube rotate-token-key --keep 0    # revokes all older tokens
-      """)
+      """,
+    examples: [
+      "keelsonctl kube rotate-token-key",
+      "keelsonctl kube rotate-token-key --keep 0    # revokes all older tokens",
+    ])
 
   @Option(
     parsing: .unconditional,

@@ -15,11 +15,11 @@ struct KubeUser: AsyncParsableCommand {
       The certificate contains the name and the groups of the user. RBAC determines the user's \
       permissions. 'keelsonctl kube revoke' revokes the certificate before it expires. If \
       authentication is enabled, only root can run this command.
-
-      Example:
-        keelsonctl kube user ann --group devs --days 30
-        kubectl --kubeconfig ann.kubeconfig auth whoami
-      """)
+      """,
+    examples: [
+      "keelsonctl kube user ann --group devs --days 30",
+      "kubectl --kubeconfig ann.kubeconfig auth whoami",
+    ])
 
   @Option(
     parsing: .unconditionalSingleValue,

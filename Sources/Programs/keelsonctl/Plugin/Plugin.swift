@@ -10,11 +10,11 @@ struct Plugin: ParsableCommand {
     discussion: """
       It finds the server and the user as kubectl does, and never uses the etcd API. At a server \
       that is not Keelson, validate, export, get and the access review work.
-
-      Example:
-        kubectl keelson apply -f shop/ --applyset shop --prune
-        kubectl keelson history deployment/storefront
       """,
+    examples: [
+      "kubectl keelson apply -f shop/ --applyset shop --prune",
+      "kubectl keelson history deployment/storefront",
+    ],
     version: Keelsonctl.configuration.version,
     groupedSubcommands: [
       CommandGroup(

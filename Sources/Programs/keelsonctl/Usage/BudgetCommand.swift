@@ -15,10 +15,8 @@ struct BudgetCommand: AsyncParsableCommand {
     abstract: "Limits the space that a resource or a key prefix may take.",
     discussion: """
       To limit a namespace, set keelson.dev/storage in one of its ResourceQuotas.
-
-      Example:
-        keelsonctl budget set events 200Mi
       """,
+    examples: ["keelsonctl budget set events 200Mi"],
     subcommands: [BudgetSet.self, BudgetList.self, BudgetDelete.self])
 }
 
@@ -60,11 +58,11 @@ struct BudgetSet: AsyncParsableCommand {
     usage: "keelsonctl budget set [options] <resource> | --prefix <prefix> <size>",
     discussion: """
       Writes that would exceed it are refused. Nothing is deleted.
-
-      Example:
-        keelsonctl budget set reports.example.com 500Mi
-        keelsonctl budget set --prefix /tenant-a/ 2Gi
-      """)
+      """,
+    examples: [
+      "keelsonctl budget set reports.example.com 500Mi",
+      "keelsonctl budget set --prefix /tenant-a/ 2Gi",
+    ])
 
   @Argument(help: "A resource or a prefix, and a size such as 500Mi or 2G.")
   var words: [String] = []
@@ -112,10 +110,7 @@ struct BudgetList: AsyncParsableCommand {
     commandName: "list",
     abstract: "Lists the budgets, including those of namespaces, the fullest first.",
     usage: "keelsonctl budget list [options]",
-    discussion: """
-      Example:
-        keelsonctl budget list -o json
-      """)
+    examples: ["keelsonctl budget list -o json"])
 
   @OptionGroup var format: UsageFormat
   @OptionGroup(title: "Global options") var global: ConnectionOptions
@@ -131,10 +126,7 @@ struct BudgetDelete: AsyncParsableCommand {
     commandName: "delete",
     abstract: "Removes the budget of a resource or a key prefix.",
     usage: "keelsonctl budget delete [options] <resource> | --prefix <prefix>",
-    discussion: """
-      Example:
-        keelsonctl budget delete --prefix /tenant-a/
-      """)
+    examples: ["keelsonctl budget delete --prefix /tenant-a/"])
 
   @Argument(help: "A resource or a prefix.")
   var words: [String] = []

@@ -18,11 +18,11 @@ struct Usage: AsyncParsableCommand {
     discussion: """
       Sizes are those of the current values, as the quota counts them. Groups overlap: a resource, \
       a namespace, and the resource in that namespace each have a row.
-
-      Example:
-        keelsonctl usage --by namespace
-        keelsonctl usage -n shop
-      """)
+      """,
+    examples: [
+      "keelsonctl usage --by namespace",
+      "keelsonctl usage -n shop",
+    ])
 
   @Option(
     parsing: .unconditional,
