@@ -38,7 +38,7 @@ struct CheckDatascale: AsyncParsableCommand {
   ]
 
   func run() async throws {
-    guard words.isEmpty else { throw Failure.badArguments("check datascale takes no argument") }
+    try words.require(count: 0, or: "check datascale takes no argument")
     guard let model = Self.models[CheckSize.short(load)] else {
       throw Failure(.badFeature, "unknown load option \(load)")
     }

@@ -46,7 +46,7 @@ struct CheckPerf: AsyncParsableCommand {
   private static let rateShare = 0.9
 
   func run() async throws {
-    guard words.isEmpty else { throw Failure.badArguments("check perf takes no argument") }
+    try words.require(count: 0, or: "check perf takes no argument")
     guard let model = Self.models[CheckSize.short(load)] else {
       throw Failure(.badFeature, "unknown load option \(load)")
     }

@@ -22,9 +22,7 @@ struct AlarmList: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("alarm list command accepts no arguments")
-    }
+    try words.require(count: 0, or: "alarm list command accepts no arguments")
     let session = try Session(global)
     try session.print(.alarms(try await session.client.alarms().message))
   }
@@ -43,9 +41,7 @@ struct AlarmDisarm: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("alarm disarm command accepts no arguments")
-    }
+    try words.require(count: 0, or: "alarm disarm command accepts no arguments")
     let session = try Session(global)
     try session.print(.alarms(try await session.client.disarmAll().message))
   }

@@ -28,9 +28,7 @@ struct AuthEnable: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("auth enable command does not accept any arguments")
-    }
+    try words.require(count: 0, or: "auth enable command does not accept any arguments")
     let client = try Session(global).client
     do throws(KeelsonError) {
       try await client.enableAuth()
@@ -61,9 +59,7 @@ struct AuthDisable: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("auth disable command does not accept any arguments")
-    }
+    try words.require(count: 0, or: "auth disable command does not accept any arguments")
     try await Session(global).client.disableAuth()
     Output.write("Authentication Disabled\n")
   }
@@ -82,9 +78,7 @@ struct AuthStatus: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("auth status command does not accept any arguments")
-    }
+    try words.require(count: 0, or: "auth status command does not accept any arguments")
     let session = try Session(global, fields: false)
     try session.print(.authStatus(try await session.client.authStatus().message))
   }

@@ -71,7 +71,7 @@ struct BarrierRelease: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else { throw Failure.badArguments("barrier release takes one name") }
+    try words.require(count: 1, or: "barrier release takes one name")
     let session = try Session.ofLines(global)
     guard try await session.client.releaseBarrier(ArgumentText.bytes(words[0])) else {
       throw Failure(.error, "the barrier \(words[0]) is not held")
@@ -93,7 +93,7 @@ struct BarrierWait: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else { throw Failure.badArguments("barrier wait takes one name") }
+    try words.require(count: 1, or: "barrier wait takes one name")
     let session = try Session.ofLines(global)
     try await session.client.waitForBarrier(ArgumentText.bytes(words[0]))
   }

@@ -105,9 +105,7 @@ struct ClusterAdd: AsyncParsableCommand {
   var words: [String] = []
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("cluster add command requires one member as name=host")
-    }
+    try words.require(count: 1, or: "cluster add command requires one member as name=host")
     let existing = try ClusterFolder(dir, days: days)
     Output.write(try ClusterPlan(adding: words[0], to: existing).write(into: existing))
   }

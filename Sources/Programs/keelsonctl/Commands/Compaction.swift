@@ -18,9 +18,7 @@ struct Compaction: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("compaction command needs 1 argument")
-    }
+    try words.require(count: 1, or: "compaction command needs 1 argument")
     let revision: Int64
     do throws(Failure) {
       revision = try GoSyntax.integer(words[0])

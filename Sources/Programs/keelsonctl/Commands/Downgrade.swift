@@ -20,7 +20,7 @@ struct TargetVersion: ParsableArguments {
 
   func version() throws(Failure) -> String {
     guard let version = words.first else { throw .badArguments("TARGET_VERSION not provided") }
-    guard words.count == 1 else { throw .badArguments("too many arguments") }
+    try words.require(count: 1, or: "too many arguments")
     return version
   }
 }

@@ -27,9 +27,7 @@ struct HashKV: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("hashkv requires exactly one argument")
-    }
+    try words.require(count: 1, or: "hashkv requires exactly one argument")
     guard rev >= 0 else { throw Failure.badArguments("--rev must not be negative") }
     let session = try Session(global, tables: true, messages: false)
     let found: SnapshotHash

@@ -14,9 +14,7 @@ struct LeaseGrant: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("lease grant command needs TTL argument")
-    }
+    try words.require(count: 1, or: "lease grant command needs TTL argument")
     let seconds: Int64
     do throws(Failure) {
       seconds = try GoSyntax.integer(words[0])

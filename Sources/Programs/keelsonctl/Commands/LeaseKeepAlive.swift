@@ -20,9 +20,7 @@ struct LeaseKeepAlive: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("lease keep-alive command needs lease ID as argument")
-    }
+    try words.require(count: 1, or: "lease keep-alive command needs lease ID as argument")
     let lease = try LeaseArgument.lease(words[0], "bad lease ID arg (%), expecting ID in Hex")
     let session = try Session(global)
     if once {

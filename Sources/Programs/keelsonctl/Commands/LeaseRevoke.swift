@@ -14,9 +14,7 @@ struct LeaseRevoke: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("lease revoke command needs 1 argument")
-    }
+    try words.require(count: 1, or: "lease revoke command needs 1 argument")
     let lease = try LeaseArgument.lease(words[0], "bad lease ID arg (%), expecting ID in Hex")
     let session = try Session(global)
     let response: LeaseRevokeResponse

@@ -17,9 +17,7 @@ struct LeaseTimeToLive: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("lease timetolive command needs lease ID as argument")
-    }
+    try words.require(count: 1, or: "lease timetolive command needs lease ID as argument")
     let lease = try LeaseArgument.lease(words[0], "bad lease ID arg (%), expecting ID in Hex")
     let session = try Session(global)
     let response = try await session.client.timeToLive(of: lease, includingKeys: keys)

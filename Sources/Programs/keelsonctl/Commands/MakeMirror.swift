@@ -88,9 +88,7 @@ struct MakeMirror: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("make-mirror takes one destination argument")
-    }
+    try words.require(count: 1, or: "make-mirror takes one destination argument")
     if noDestPrefix && !destPrefix.isEmpty {
       throw Failure.badArguments(
         "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one")

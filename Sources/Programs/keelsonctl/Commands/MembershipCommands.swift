@@ -5,7 +5,7 @@ internal import Primitives
 
 enum MemberArguments {
   static func member(_ words: [String]) throws(Failure) -> MemberID {
-    guard words.count == 1 else { throw Failure.badArguments("member ID is not provided") }
+    try words.require(count: 1, or: "member ID is not provided")
     guard let number = UInt64(words[0], radix: 16) else {
       throw Failure.badArguments(
         "bad member ID arg (\(words[0]) is not a number), expecting ID in Hex")

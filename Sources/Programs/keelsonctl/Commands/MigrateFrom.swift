@@ -100,9 +100,7 @@ struct MigrateFrom: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("migrate-from takes one argument, the endpoints of the source")
-    }
+    try words.require(count: 1, or: "migrate-from takes one argument, the endpoints of the source")
     guard maxTxnOps > 0 else { throw Failure.badArguments("--max-txn-ops must be at least 1") }
     let session = try Session(global)
     var there = global

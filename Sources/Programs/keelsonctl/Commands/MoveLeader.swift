@@ -18,9 +18,7 @@ struct MoveLeader: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("move-leader command needs 1 argument")
-    }
+    try words.require(count: 1, or: "move-leader command needs 1 argument")
     guard let target = UInt64(words[0], radix: 16) else {
       throw Failure.badArguments(
         "bad member ID arg (\(words[0]) is not a number), expecting ID in Hex")

@@ -33,9 +33,8 @@ struct PutArguments: ParsableArguments {
     guard let key = words.first, words.count <= 2 else { throw .badArguments(Self.usage) }
     let value: Bytes
     if ignoreValue {
-      guard words.count == 1 else {
-        throw .badArguments("put command needs only 1 argument when 'ignore-value' is set")
-      }
+      try words.require(
+        count: 1, or: "put command needs only 1 argument when 'ignore-value' is set")
       value = []
     } else {
       value = words.count == 2 ? ArgumentText.bytes(words[1]) : try readValue()

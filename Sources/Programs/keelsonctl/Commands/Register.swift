@@ -87,7 +87,7 @@ struct Discover: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else { throw Failure.badArguments("discover takes one service") }
+    try words.require(count: 1, or: "discover takes one service")
     let service = ArgumentText.bytes(words[0])
     let session = try Session.ofLines(global)
     guard watch else {

@@ -28,10 +28,7 @@ struct RoleAdd: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments(
-        "role add command requires role name as its argument")
-    }
+    try words.require(count: 1, or: "role add command requires role name as its argument")
     let session = try Session(global)
     let response = try await session.client.addRole(words[0])
     try session.print(.authChange(response.message, "Role \(words[0]) created"))
@@ -51,10 +48,7 @@ struct RoleDelete: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments(
-        "role delete command requires role name as its argument")
-    }
+    try words.require(count: 1, or: "role delete command requires role name as its argument")
     let session = try Session(global)
     let response = try await session.client.deleteRole(words[0])
     try session.print(.authChange(response.message, "Role \(words[0]) deleted"))
@@ -74,10 +68,7 @@ struct RoleGet: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments(
-        "role get command requires role name as its argument")
-    }
+    try words.require(count: 1, or: "role get command requires role name as its argument")
     let session = try Session(global)
     try session.print(.role(try await session.client.role(words[0]).message, name: words[0]))
   }
@@ -96,10 +87,7 @@ struct RoleList: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments(
-        "role list command requires no arguments")
-    }
+    try words.require(count: 0, or: "role list command requires no arguments")
     let session = try Session(global)
     try session.print(.roles(try await session.client.roles().message))
   }

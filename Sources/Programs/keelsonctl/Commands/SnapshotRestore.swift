@@ -57,9 +57,7 @@ struct SnapshotRestore: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("snapshot restore requires exactly one argument")
-    }
+    try words.require(count: 1, or: "snapshot restore requires exactly one argument")
     let options = try member.restoreOptions()
     let directory = member.directory
     let result: RestoreResult

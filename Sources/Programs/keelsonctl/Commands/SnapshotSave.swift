@@ -46,9 +46,7 @@ struct SnapshotSave: AsyncParsableCommand {
     if backupRetention != nil {
       throw Failure.badArguments("--backup-retention needs --backup-dir")
     }
-    guard words.count == 1 else {
-      throw Failure.badArguments("snapshot save expects one argument")
-    }
+    try words.require(count: 1, or: "snapshot save expects one argument")
     let session = try Session(global, tables: true)
     guard session.settings.endpoints.count == 1 else {
       throw Failure.badArguments(

@@ -15,9 +15,7 @@ struct SnapshotStatusCommand: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("snapshot status requires exactly one argument")
-    }
+    try words.require(count: 1, or: "snapshot status requires exactly one argument")
     let session = try Session(global, tables: true, messages: false)
     let status: SnapshotStatus
     do {

@@ -34,9 +34,7 @@ struct Txn: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("txn command does not accept argument")
-    }
+    try words.require(count: 0, or: "txn command does not accept argument")
     let session = try Session(global)
     var lines = Input.Lines()
     let transaction = try TransactionText.transaction(

@@ -39,10 +39,7 @@ struct UserAdd: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments(
-        "user add command requires user name as its argument")
-    }
+    try words.require(count: 1, or: "user add command requires user name as its argument")
     let session = try Session(global)
     let (name, password) = try nameAndPassword(words[0])
     let response = try await session.client.addUser(name, password: password)
@@ -75,10 +72,7 @@ struct UserDelete: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments(
-        "user delete command requires user name as its argument")
-    }
+    try words.require(count: 1, or: "user delete command requires user name as its argument")
     let session = try Session(global)
     let response = try await session.client.deleteUser(words[0])
     try session.print(.authChange(response.message, "User \(words[0]) deleted"))
@@ -101,10 +95,7 @@ struct UserGet: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments(
-        "user get command requires user name as its argument")
-    }
+    try words.require(count: 1, or: "user get command requires user name as its argument")
     let session = try Session(global, fields: false)
     let user = try await session.client.user(words[0])
     guard detail else { return try session.print(.user(user.message, name: words[0])) }
@@ -129,10 +120,7 @@ struct UserList: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments(
-        "user list command requires no arguments")
-    }
+    try words.require(count: 0, or: "user list command requires no arguments")
     let session = try Session(global, fields: false)
     try session.print(.users(try await session.client.users().message))
   }
@@ -156,10 +144,7 @@ struct UserPassword: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments(
-        "user passwd command requires user name as its argument")
-    }
+    try words.require(count: 1, or: "user passwd command requires user name as its argument")
     let session = try Session(global)
     let password = try PasswordPrompt.newPassword(for: words[0], interactive: interactive)
     let response = try await session.client.changePassword(of: words[0], to: password)
@@ -180,10 +165,8 @@ struct UserGrantRole: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 2 else {
-      throw Failure.badArguments(
-        "user grant command requires user name and role name as its argument")
-    }
+    try words.require(
+      count: 2, or: "user grant command requires user name and role name as its argument")
     let session = try Session(global)
     let response = try await session.client.grantRole(words[1], to: words[0])
     try session.print(
@@ -204,10 +187,8 @@ struct UserRevokeRole: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.count == 2 else {
-      throw Failure.badArguments(
-        "user revoke-role requires user name and role name as its argument")
-    }
+    try words.require(
+      count: 2, or: "user revoke-role requires user name and role name as its argument")
     let session = try Session(global)
     let response = try await session.client.revokeRole(words[1], from: words[0])
     try session.print(

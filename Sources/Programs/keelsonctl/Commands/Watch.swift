@@ -48,9 +48,7 @@ struct WatchArguments: ParsableArguments {
     if let key = environment["KEELSONCTL_WATCH_KEY"] ?? environment["ETCDCTL_WATCH_KEY"],
       !key.isEmpty
     {
-      guard words.isEmpty else {
-        throw .badArguments("bad number of arguments (found conflicting environment key)")
-      }
+      try words.require(count: 0, or: "bad number of arguments (found conflicting environment key)")
       words = [key]
       let end = environment["KEELSONCTL_WATCH_RANGE_END"] ?? environment["ETCDCTL_WATCH_RANGE_END"]
       if let end, !end.isEmpty { words.append(end) }

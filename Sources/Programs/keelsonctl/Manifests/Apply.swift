@@ -60,9 +60,7 @@ struct Apply: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("apply command accepts no arguments: name files with -f")
-    }
+    try words.require(count: 0, or: "apply command accepts no arguments: name files with -f")
     guard let concurrency = Int(concurrency), (1...1024).contains(concurrency) else {
       throw Failure.badArguments("--concurrency must be a number from 1 to 1024")
     }

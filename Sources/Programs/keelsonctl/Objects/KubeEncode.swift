@@ -42,9 +42,7 @@ struct KubeEncode: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("kube encode command accepts no arguments: name a file with -f")
-    }
+    try words.require(count: 0, or: "kube encode command accepts no arguments: name a file with -f")
     guard output == "storage" || ObjectCodec.Form(rawValue: ByteString(output)) != nil else {
       throw Failure(
         .badFeature, "kube encode writes storage, protobuf or json, not \"\(output)\"")

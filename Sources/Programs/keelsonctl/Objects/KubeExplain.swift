@@ -35,9 +35,7 @@ struct KubeExplain: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("kube explain command needs one kind, such as pods.spec")
-    }
+    try words.require(count: 1, or: "kube explain command needs one kind, such as pods.spec")
     var table = ResourceTable.kubernetes
     var found = Self.split(words[0], table)
     if found == nil {

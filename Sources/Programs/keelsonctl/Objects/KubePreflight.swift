@@ -43,10 +43,8 @@ struct KubePreflight: AsyncParsableCommand {
   private static let pageBytes = 4 << 20
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments(
-        "kube preflight command takes no arguments; give a file with --snapshot")
-    }
+    try words.require(
+      count: 0, or: "kube preflight command takes no arguments; give a file with --snapshot")
     let keys = try encryption.keys()
     var preflight = Preflight()
     if let snapshot {

@@ -52,9 +52,7 @@ struct KubeReencrypt: AsyncParsableCommand {
   private static let errorsShown = 20
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("kube reencrypt command takes no arguments")
-    }
+    try words.require(count: 0, or: "kube reencrypt command takes no arguments")
     let keys = try encryption.keys()
     if !keys.isConfigured {
       throw Failure.badArguments("kube reencrypt command needs --encryption-provider-config")

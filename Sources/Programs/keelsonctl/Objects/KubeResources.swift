@@ -60,9 +60,7 @@ struct KubeResources: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("kube api-resources command accepts no arguments")
-    }
+    try words.require(count: 0, or: "kube api-resources command accepts no arguments")
     guard ["table", "wide", "name"].contains(output) else {
       throw Failure(
         .badFeature, "unsupported output format \"\(output)\": there are table, wide, name")

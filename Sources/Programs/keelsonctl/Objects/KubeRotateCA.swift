@@ -46,9 +46,7 @@ struct KubeRotateCA: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("kube rotate-ca command takes no arguments")
-    }
+    try words.require(count: 0, or: "kube rotate-ca command takes no arguments")
     if finish, restart { throw Failure.badArguments("--finish and --restart exclude each other") }
     let session = try Session(global)
     let cluster = ClusterSession(

@@ -36,9 +36,7 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    guard words.isEmpty else {
-      throw Failure.badArguments("kube rotate-token-key command takes no arguments")
-    }
+    try words.require(count: 0, or: "kube rotate-token-key command takes no arguments")
     if let keep, keep < 0 { throw Failure.badArguments("--keep is \(keep); a count is expected") }
     let session = try Session(global)
     let store = try encryption.store(session.client)

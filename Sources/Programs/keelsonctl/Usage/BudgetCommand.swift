@@ -71,9 +71,7 @@ struct BudgetSet: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    guard words.count == 2 else {
-      throw Failure.badArguments("budget set needs a resource or a prefix, and a size")
-    }
+    try words.require(count: 2, or: "budget set needs a resource or a prefix, and a size")
     // This also refuses `500m`, which means half a byte.
     guard let size = Quantity(ByteString(words[1])), size == size.roundedUp,
       let bytes = Int64(exactly: size.billionths / 1_000_000_000), bytes >= 0
@@ -135,9 +133,7 @@ struct BudgetDelete: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
-    guard words.count == 1 else {
-      throw Failure.badArguments("budget delete needs a resource or a prefix")
-    }
+    try words.require(count: 1, or: "budget delete needs a resource or a prefix")
     // The CRD of a resource may be gone, so the name that `budget list` shows is tried first.
     let client = try Session(global).client
     var prefix = try await client.budgetPrefixes().first {
