@@ -47,39 +47,3 @@ enum AuthText {
     }
   }
 }
-
-extension JSONPrinter {
-  /// Formats the responses about users and roles as JSON.
-  static func authText(_ result: CommandResult) -> String {
-    var json = JSONObject()
-    switch result {
-    case .authChange(let change, _): json.raw("header", object(change.header).text)
-    case .authStatus(let status):
-      json.raw("header", object(status.header).text)
-      json.flag("enabled", status.enabled)
-      json.number("authRevision", status.authRevision)
-    case .user(let user, name: _):
-      json.raw("header", object(user.header).text)
-      json.list("roles", user.roles.map(JSONObject.quoted))
-    case .users(let users):
-      json.raw("header", object(users.header).text)
-      json.list("users", users.users.map(JSONObject.quoted))
-    case .role(let role, name: _):
-      json.raw("header", object(role.header).text)
-      json.list(
-        "perm",
-        role.perm.map { permission in
-          var one = JSONObject()
-          one.number("permType", permission.permType.rawValue)
-          one.bytes("key", permission.key)
-          one.bytes("range_end", permission.rangeEnd)
-          return one.text
-        })
-    case .roles(let roles):
-      json.raw("header", object(roles.header).text)
-      json.list("roles", roles.roles.map(JSONObject.quoted))
-    default: break
-    }
-    return json.text
-  }
-}

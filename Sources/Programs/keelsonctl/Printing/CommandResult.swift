@@ -99,18 +99,20 @@ extension OutputFormat {
       if isHexadecimal, case .members(let members) = result {
         return Array((JSONPrinter.hexadecimal(members) + "\n").utf8)
       }
-      return Array((JSONPrinter.text(result) + "\n").utf8)
+      return try encoded { Array((try JSONPrinter.text(result) + "\n").utf8) }
     case .fields: return Array(FieldsPrinter.text(result).utf8)
     case .table:
       guard let table = Table(result) else { throw unsupported }
       return Array(table.text.utf8)
     case .protobuf:
       guard let message = ProtobufPrinter.message(result) else { throw unsupported }
-      do {
-        return try message.serializedBytes()
-      } catch {
-        throw Failure(.error, "the response cannot be encoded: \(error)")
-      }
+      return try encoded { try message.serializedBytes() }
+    }
+  }
+
+  private func encoded(_ encode: () throws -> [UInt8]) throws(Failure) -> [UInt8] {
+    do { return try encode() } catch {
+      throw Failure(.error, "the response cannot be encoded: \(error)")
     }
   }
 }

@@ -1,4 +1,4 @@
-internal import FoundationEssentials
+internal import Glibc
 internal import Primitives
 
 /// Builds one JSON object with its fields in the order in which they are added.
@@ -28,20 +28,28 @@ struct JSONObject {
     if always || !value.isEmpty { raw(name, Self.quoted(value)) }
   }
 
-  /// Adds bytes as base64; empty bytes are left out.
-  mutating func bytes(_ name: String, _ value: Data) {
-    if !value.isEmpty { raw(name, "\"" + value.base64EncodedString() + "\"") }
-  }
-
   /// Adds a list of JSON values; an empty one is left out.
   mutating func list(_ name: String, _ values: [String]) {
     if !values.isEmpty { raw(name, "[" + values.joined(separator: ",") + "]") }
   }
 
-  mutating func merge(_ other: JSONObject) { fields += other.fields }
-
   /// Quotes a string, and escapes `<`, `>` and `&` as Go does.
   static func quoted(_ text: String) -> String {
     JSONText.quoted(text, escapesMarkup: true)
+  }
+
+  /// Applies Go's further escapes to JSON text. These characters only occur inside its strings.
+  static func escapingMarkup(in json: String) -> String {
+    // Long output is base64, which has none of them, and should not be walked here.
+    if unsafe strpbrk(json, "<>&\u{2028}\u{2029}") == nil { return json }
+    var result = ""
+    for scalar in json.unicodeScalars {
+      switch scalar {
+      case "<", ">", "&", "\u{2028}", "\u{2029}":
+        result += quoted(String(scalar)).dropFirst().dropLast()
+      default: result.unicodeScalars.append(scalar)
+      }
+    }
+    return result
   }
 }
