@@ -145,7 +145,7 @@ let package = Package(
     module("Base/Primitives", ["CChecksum", "CSearch"]),
     module("Base/Descriptors", ["Primitives"]),
     module("Base/Environment", ["Primitives"]),
-    module("Base/LinuxEnvironment", ["Environment", "Primitives"]),
+    module("Base/LinuxEnvironment", ["Descriptors", "Environment", "Primitives"]),
     module(
       "Base/Simulation",
       ["Primitives", "Environment", heap]),
@@ -173,13 +173,14 @@ let package = Package(
       ["Primitives", "Environment", "Raft", "WriteAheadLog", "MVCC", "Engine", "ReplicaCore"]),
 
     // Services: formats and rules that do not depend on a member.
-    module("Services/SnapshotFile", ["Primitives", "COpenSSL"]),
+    module("Services/SnapshotFile", ["Primitives", "Descriptors", "COpenSSL"]),
     module("Services/Ciphers", ["Primitives", "COpenSSL", "CSodium"]),
     module("Services/Certificates", ["Primitives", "Descriptors", "COpenSSL", "COpenSSLSetup"]),
     module(
       "Services/Identity",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Access", "Certificates", "CCrypt",
+        "Descriptors",
         "COpenSSL",
       ]),
     module("Services/ServiceRecords", ["CResolver"]),
@@ -189,7 +190,8 @@ let package = Package(
     // Its accessors are compiled, and optimised, in the modules that use them.
     module("Kubernetes/APITypes", ["Primitives", "Documents"], settings: unoptimized),
     module("Kubernetes/CEL", ["Primitives", "Documents"]),
-    module("Kubernetes/APIMachinery", ["Certificates", "Primitives", "Documents", "CEL"]),
+    module(
+      "Kubernetes/APIMachinery", ["Certificates", "Descriptors", "Primitives", "Documents", "CEL"]),
     module("Kubernetes/KindRules", ["APITypes", "Primitives", "Documents", "APIMachinery"]),
     module(
       "Kubernetes/CoreKinds",
@@ -475,7 +477,7 @@ let package = Package(
         "Certificates", "ServiceRecords", "KeelsonClient", "KubernetesAPI", "Encryption", "Proxy",
         "URLs", "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore", "Documents",
         "Authorization", "Controllers", "APIMachinery", "Admission", "Registry", "Requests",
-        "Storage",
+        "Storage", "Processes",
         .product(name: "Logging", package: "swift-log"),
       ], settings: unoptimized),
     module(

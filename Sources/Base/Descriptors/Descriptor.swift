@@ -12,6 +12,11 @@ public enum Descriptor {
     return contents(ofOpen: descriptor, bytesMax: bytesMax)
   }
 
+  /// Reads a small text file, such as one in /proc or /sys.
+  package static func text(of path: String) -> String? {
+    contents(of: path, bytesMax: 16 << 20).map { String(decoding: $0, as: UTF8.self) }
+  }
+
   /// Reads to the end of an open file or pipe, like `contents(of:bytesMax:)`.
   package static func contents(ofOpen descriptor: Int32, bytesMax: Int) -> Bytes? {
     var (bytes, buffer) = (Bytes(), Bytes(repeating: 0, count: 16_384))

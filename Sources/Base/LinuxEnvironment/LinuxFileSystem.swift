@@ -1,3 +1,4 @@
+internal import Descriptors
 public import Environment
 internal import Glibc
 
@@ -58,20 +59,7 @@ public final class LinuxFileSystem: FileSystem {
 
   public func list(_ directory: String) throws(FileError) -> [String] {
     let attempt = FileAttempt(.list, directory)
-    guard let stream = unsafe opendir(directory) else { throw fileError(attempt, errno) }
-    defer { unsafe closedir(stream) }
-    var names: [String] = []
-    while true {
-      errno = 0
-      guard let entry = unsafe readdir(stream) else {
-        if errno != 0 { throw fileError(attempt, errno) }
-        break
-      }
-      let name = unsafe withUnsafePointer(to: &entry.pointee.d_name) {
-        unsafe $0.withMemoryRebound(to: CChar.self, capacity: 256) { unsafe String(cString: $0) }
-      }
-      if name != "." && name != ".." { names.append(name) }
-    }
+    guard let names = Directory.names(in: directory) else { throw fileError(attempt, errno) }
     return names.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
   }
 

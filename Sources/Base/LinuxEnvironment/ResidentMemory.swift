@@ -1,10 +1,11 @@
+internal import Descriptors
 internal import Glibc
 
 extension ResourceLimits {
   /// The resident set size of the process in bytes, or 0 if unknown. Cost: reads one small file.
   public static var residentBytes: Int {
     // The fields of /proc/self/statm count pages. See proc(5).
-    let fields = (SystemFile.contents(of: "/proc/self/statm") ?? "").split(separator: " ")
+    let fields = (Descriptor.text(of: "/proc/self/statm") ?? "").split(separator: " ")
     return fields.count > 1 ? (Int(fields[1]) ?? 0) * Int(sysconf(Int32(_SC_PAGESIZE))) : 0
   }
 }

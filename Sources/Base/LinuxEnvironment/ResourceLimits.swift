@@ -1,3 +1,4 @@
+internal import Descriptors
 internal import Glibc
 
 /// The CPU and memory limits of the process, including those of its container. Thread counts and memory budgets are
@@ -13,7 +14,7 @@ public struct ResourceLimits: Hashable, Sendable {
 
   /// The limits at the time of first use. Cost: reads a few small files.
   public static let present = ResourceLimits(
-    read: SystemFile.contents, machineProcessors: max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))),
+    read: Descriptor.text, machineProcessors: max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))),
     memory: [(machineBytes, "the machine's memory")] + processLimits)
 
   /// Determines the lowest CPU and memory limits that apply.

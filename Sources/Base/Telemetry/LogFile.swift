@@ -136,19 +136,10 @@ public final class LogFile: Sendable {
   private func removeOld(_ rotation: LogRotation) {
     if rotation.maxBackups == 0, rotation.maxAgeDays == 0 { return }
     let (folder, stem, ending) = parts
-    var found: [String] = []
-    guard let directory = unsafe opendir(folder.isEmpty ? "." : folder) else { return }
-    defer { unsafe closedir(directory) }
-    while let entry = unsafe readdir(directory) {
-      let name = unsafe withUnsafePointer(to: &entry.pointee.d_name) { name in
-        unsafe String(cString: UnsafeRawPointer(name).assumingMemoryBound(to: CChar.self))
-      }
-      // Require a timestamp of exactly 23 characters, so that unrelated files are not deleted.
-      if name.hasPrefix(stem + "-"), name.hasSuffix(ending),
-        name.utf8.count == stem.utf8.count + 1 + 23 + ending.utf8.count
-      {
-        found.append(name)
-      }
+    // Require a timestamp of exactly 23 characters, so that unrelated files are not deleted.
+    var found = (Directory.names(in: folder.isEmpty ? "." : folder) ?? []).filter { name in
+      name.hasPrefix(stem + "-") && name.hasSuffix(ending)
+        && name.utf8.count == stem.utf8.count + 1 + 23 + ending.utf8.count
     }
     // The names contain timestamps, so this sorts the newest first.
     found.sort(by: >)

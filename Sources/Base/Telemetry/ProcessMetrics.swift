@@ -1,3 +1,4 @@
+internal import Descriptors
 internal import Glibc
 
 /// The standard Prometheus process metrics, read from /proc. See proc(5).
@@ -44,13 +45,13 @@ public enum ProcessMetrics {
 
   /// Returns the fields of /proc/self/stat after the command name. Index 0 is the state, field 3 in proc(5).
   private static func statFields() -> [Double] {
-    let text = ProcFile.contents(of: "/proc/self/stat")
+    let text = Descriptor.text(of: "/proc/self/stat") ?? ""
     guard let end = text.lastIndex(of: ")") else { return [] }
     return text[text.index(after: end)...].split(separator: " ").map { Double($0) ?? 0 }
   }
 
   private static func startSeconds(ticks: Double) -> Double {
-    let boot = ProcFile.contents(of: "/proc/stat").split(separator: "\n").first {
+    let boot = (Descriptor.text(of: "/proc/stat") ?? "").split(separator: "\n").first {
       $0.hasPrefix("btime ")
     }
     let seconds = boot.flatMap { Double($0.dropFirst(6)) } ?? 0

@@ -1,3 +1,4 @@
+internal import Descriptors
 internal import Documents
 internal import Glibc
 internal import Primitives
@@ -84,20 +85,8 @@ package struct ManifestSearch: Sendable {
   }
 
   private static func names(in folder: String) throws(Failure) -> [String] {
-    guard let stream = unsafe opendir(folder) else { throw Failure(reading: folder) }
-    defer { unsafe closedir(stream) }
-    var names: [String] = []
-    while true {
-      errno = 0
-      guard let entry = unsafe readdir(stream) else { break }
-      let name = unsafe withUnsafePointer(to: &entry.pointee.d_name) {
-        unsafe $0.withMemoryRebound(to: CChar.self, capacity: 256) { unsafe String(cString: $0) }
-      }
-      if name.utf8.first != UInt8(ascii: ".") { names.append(name) }
-    }
-    // The objects in the files that a short listing lacks would be pruned.
-    guard errno == 0 else { throw Failure(reading: folder) }
-    return names.sorted()
+    guard let names = Directory.names(in: folder) else { throw Failure(reading: folder) }
+    return names.filter { $0.utf8.first != UInt8(ascii: ".") }.sorted()
   }
 
   private static func status(of path: String) throws(Failure) -> stat {

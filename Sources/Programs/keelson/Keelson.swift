@@ -7,6 +7,7 @@ internal import Logging
 internal import Member
 internal import NIOCore
 internal import Primitives
+internal import Processes
 internal import Synchronization
 internal import Telemetry
 
@@ -24,7 +25,7 @@ struct Keelson {
     let settings: ServerSettings
     do throws(FlagError) {
       values = try FlagValues(
-        Array(CommandLine.arguments.dropFirst()), environment: Self.environment())
+        Array(CommandLine.arguments.dropFirst()), environment: Subprocess.environment)
       if values.wantsHelp { return print(HelpText.help, terminator: "") }
       if values.wantsVersion { return print(HelpText.version) }
       settings = try ServerSettings(values)
@@ -156,19 +157,6 @@ struct Keelson {
 
   static func hasMember(_ dataDirectory: String) -> Bool {
     unsafe access(dataDirectory + "/member/version", F_OK) == 0
-  }
-
-  static func environment() -> [String: String] {
-    var variables: [String: String] = [:]
-    var entry = unsafe environ
-    while let text = unsafe entry.pointee {
-      let pair = unsafe String(cString: text)
-      if let equals = pair.firstIndex(of: "=") {
-        variables[String(pair[..<equals])] = String(pair[pair.index(after: equals)...])
-      }
-      unsafe entry += 1
-    }
-    return variables
   }
 }
 

@@ -1,5 +1,6 @@
 internal import COpenSSL
 internal import Certificates
+internal import Descriptors
 internal import Glibc
 internal import Primitives
 
@@ -225,23 +226,9 @@ final class SigningKey: @unchecked Sendable {
   }
 
   private static func read(_ file: String) throws(IdentityError) -> Bytes {
-    let descriptor = unsafe open(file, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else {
+    if let bytes = Descriptor.contents(of: file, bytesMax: fileBytesMax) { return bytes }
+    guard errno == EFBIG else {
       throw .key(file: file, reason: unsafe String(cString: strerror(errno)))
-    }
-    defer { close(descriptor) }
-    var bytes = Bytes(repeating: 0, count: fileBytesMax + 1)
-    var count = 0
-    while count < bytes.count {
-      let part = unsafe bytes.withUnsafeMutableBytes {
-        unsafe Glibc.read(descriptor, $0.baseAddress! + count, $0.count - count)
-      }
-      if part < 0, errno == EINTR { continue }
-      guard part >= 0 else {
-        throw .key(file: file, reason: unsafe String(cString: strerror(errno)))
-      }
-      if part == 0 { return Bytes(bytes[..<count]) }
-      count += part
     }
     throw .key(file: file, reason: "it is longer than \(fileBytesMax) bytes")
   }

@@ -5,6 +5,7 @@ internal import KubernetesAPI
 internal import KubernetesAuthentication
 internal import Logging
 internal import Primitives
+internal import Processes
 
 /// The file of `--authentication-config`.
 struct AuthenticationFile: Sendable {
@@ -40,7 +41,7 @@ struct AuthenticationFile: Sendable {
           issuer.rules, methods: OpenIDConfiguration.methods,
           trust: try ServerTrust(authorities: issuer.authorities))
         result.discoveryURL = issuer.discoveryURL
-        result.environment = Keelson.environment()
+        result.environment = Subprocess.environment
         return result
       }
     } catch { throw FlagError(description: "--\(Self.flag) \(path): \(error)") }

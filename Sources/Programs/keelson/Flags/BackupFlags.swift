@@ -6,6 +6,7 @@ internal import Jobs
 internal import KubernetesRuntime
 internal import Member
 internal import Primitives
+internal import Processes
 internal import S3
 
 /// Parses the flags for backups.
@@ -84,7 +85,7 @@ struct BackupFlags {
       [defaults, hasJobObjects] in
       defaults.schedules(in: hasJobObjects ? DecryptingStore($0, encryption) : nil)
     } openTarget: {
-      try url.open(environment: Keelson.environment(), isCancelled: $0)
+      try url.open(environment: Subprocess.environment, isCancelled: $0)
     }
     settings.keyFile = values.text("backup-key-file").isEmpty ? nil : values.text("backup-key-file")
     do throws(BackupFailure) { _ = try ArchiveKeys(path: settings.keyFile) } catch {
@@ -96,7 +97,7 @@ struct BackupFlags {
     }
     #if DEBUG || PLANTED_BUGS
       // Lets a test ensure that a drill finds a loss before the periodic check does.
-      if let seconds = Keelson.environment()["TEST_UPKEEP_SECONDS"].flatMap({ Int($0) }) {
+      if let seconds = Subprocess.environment["TEST_UPKEEP_SECONDS"].flatMap({ Int($0) }) {
         settings.upkeepInterval = .seconds(seconds)
       }
     #endif

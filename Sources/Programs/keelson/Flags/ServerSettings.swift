@@ -10,6 +10,7 @@ internal import KubernetesRuntime
 internal import LinuxEnvironment
 internal import Member
 internal import Primitives
+internal import Processes
 internal import ReplicaCore
 
 extension String {
@@ -147,7 +148,7 @@ struct ServerSettings: Sendable {
     member.catchUpEntries = UInt64(max(0, values.number("snapshot-catchup-entries")))
     #if DEBUG || PLANTED_BUGS
       // Lets a test force a snapshot without writing hundreds of megabytes.
-      if let bytes = Keelson.environment()["TEST_RETAINED_LOG_BYTES"].flatMap({ Int($0) }) {
+      if let bytes = Subprocess.environment["TEST_RETAINED_LOG_BYTES"].flatMap({ Int($0) }) {
         (member.catchUpBytes, member.logSegmentBytes) = (bytes, bytes)
       }
     #endif

@@ -5,6 +5,7 @@ internal import HTTPTransport
 internal import KubernetesAPI
 internal import KubernetesAuthentication
 internal import Primitives
+internal import Processes
 
 /// Parses the Kubernetes API's token flags: `--service-account-…`, `--api-audiences` and `--oidc-…`.
 enum TokenFlags {
@@ -99,7 +100,7 @@ enum TokenFlags {
       var configuration = OpenIDConfiguration(
         rules, methods: methods.map(ByteString.init),
         trust: try ServerTrust(authorities: authorities))
-      configuration.environment = Keelson.environment()
+      configuration.environment = Subprocess.environment
       return configuration
     } catch { throw FlagError(description: "--oidc-ca-file \(path): \(error.message)") }
   }

@@ -4,6 +4,7 @@ internal import HTTPTransport
 internal import KubernetesAPI
 internal import KubernetesAuthentication
 internal import Primitives
+internal import Processes
 internal import URLs
 
 /// Parses the flags and the kubeconfigs of the token and authorization webhooks.
@@ -109,7 +110,7 @@ struct WebhookFlags {
     (request.host, request.serverName) = (
       server.authority, cluster["tls-server-name"]?.string.map(String.init)
     )
-    do { request.proxy = try server.proxy(in: Keelson.environment()) } catch {
+    do { request.proxy = try server.proxy(in: Subprocess.environment) } catch {
       throw failure(error.message)
     }
     guard server.isSecure else {

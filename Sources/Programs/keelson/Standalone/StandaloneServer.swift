@@ -2,6 +2,7 @@ internal import KubernetesAPI
 internal import APIMachinery
 internal import Logging
 internal import Primitives
+internal import Processes
 
 /// What differs when the program runs under the name `kube-apiserver`.
 struct StandaloneSettings: Sendable {
@@ -19,10 +20,10 @@ enum StandaloneServer {
       if line.wantsVersion { return print("Kubernetes v\(Schema.release)+keelson") }
       Task { KubernetesAPI.warmUp() }
       // Other variables are meant for a member, or for the etcd beside this process.
-      let environment = Keelson.environment().filter {
+      let environment = Subprocess.environment.filter {
         ["KEELSON_KUBE_CONTROLLERS", "KEELSON_LOG_LEVEL"].contains($0.key)
       }
-      let directory = try TemporaryStore.create(in: Keelson.environment()["TMPDIR"])
+      let directory = try TemporaryStore.create(in: Subprocess.environment["TMPDIR"])
       let values = try FlagValues(
         line.memberArguments(dataDirectory: directory), environment: environment)
       let settings = try line.settings(values)

@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Descriptors
 internal import HTTPTransport
 
 /// Warnings about the TLS configuration, which are logged once at startup.
@@ -48,18 +48,7 @@ enum TLSWarnings {
   /// Whether two files hold the same certificates.
   private static func isSame(_ one: String, _ other: String) -> Bool {
     if one == other { return true }
-    guard let first = content(one) else { return false }
-    return first == content(other)
-  }
-
-  private static func content(_ path: String) -> [UInt8]? {
-    let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { return nil }
-    defer { close(descriptor) }
-    var bytes = [UInt8](repeating: 0, count: 1 << 20)
-    let count = unsafe bytes.withUnsafeMutableBytes {
-      unsafe read(descriptor, $0.baseAddress, $0.count)
-    }
-    return count > 0 ? Array(bytes.prefix(count)) : nil
+    guard let first = Descriptor.contents(of: one), !first.isEmpty else { return false }
+    return first == Descriptor.contents(of: other)
   }
 }

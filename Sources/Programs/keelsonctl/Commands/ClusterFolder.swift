@@ -36,15 +36,8 @@ struct ClusterFolder {
 
   /// Returns the sorted names of the members' directories.
   func members() throws(Failure) -> [String] {
-    guard let stream = unsafe opendir(folder) else { throw .ofSystem(folder) }
-    defer { unsafe _ = closedir(stream) }
-    var names: [String] = []
-    while let entry = unsafe readdir(stream) {
-      let name = unsafe withUnsafeBytes(of: &entry.pointee.d_name) {
-        unsafe String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      if unsafe access("\(folder)/\(name)/keelson.env", F_OK) == 0 { names.append(name) }
-    }
+    guard let entries = Directory.names(in: folder) else { throw .ofSystem(folder) }
+    let names = entries.filter { unsafe access("\(folder)/\($0)/keelson.env", F_OK) == 0 }
     if names.isEmpty {
       throw Failure(.inputOutput, "\(folder) holds no member that cluster bootstrap has written")
     }

@@ -64,17 +64,7 @@ struct BackupFolder: Sendable {
   }
 
   private func files() throws(BackupFailure) -> [String] {
-    guard let directory = unsafe opendir(path) else { throw BackupFailure("read", path) }
-    defer { unsafe _ = closedir(directory) }
-    var names: [String] = []
-    while let entry = unsafe readdir(directory) {
-      let name = unsafe withUnsafePointer(to: &entry.pointee.d_name) {
-        unsafe $0.withMemoryRebound(to: CChar.self, capacity: 256) {
-          unsafe String(cString: $0)
-        }
-      }
-      names.append(name)
-    }
+    guard let names = Directory.names(in: path) else { throw BackupFailure("read", path) }
     return names
   }
 }

@@ -1,3 +1,4 @@
+internal import Descriptors
 internal import Glibc
 public import Primitives
 
@@ -97,16 +98,8 @@ public struct EtcdDirectory {
 
   /// Returns the sorted file names in a directory.
   static func names(in path: String) throws(SnapshotError) -> [String] {
-    guard let directory = unsafe opendir(path) else {
+    guard let names = Directory.names(in: path) else {
       throw .failed(detail: "\(path): " + (unsafe String(cString: strerror(errno))))
-    }
-    defer { unsafe closedir(directory) }
-    var names: [String] = []
-    while let entry = unsafe readdir(directory) {
-      names.append(
-        unsafe withUnsafePointer(to: &entry.pointee.d_name) {
-          unsafe $0.withMemoryRebound(to: CChar.self, capacity: 256) { unsafe String(cString: $0) }
-        })
     }
     return names.sorted()
   }
