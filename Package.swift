@@ -282,8 +282,7 @@ let package = Package(
       "Kubernetes/ObjectSources",
       [
         "APIMachinery", "Access", "Authorization", "Documents", "Kinds", "Manifests",
-        "ObjectClient",
-        "Primitives", "Requests", "Serialization",
+        "ObjectClient", "ObjectPrinting", "Primitives", "Requests", "Serialization",
       ], settings: unoptimized),
     module(
       "Kubernetes/AccessReview",
@@ -420,7 +419,8 @@ let package = Package(
         "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents", "APIMachinery",
         "Serialization", "Requests", "FieldManager", "Encoding", "Authorization", "Admission",
         "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption", "Manifests",
-        "ManifestFolders", "Proxy", "Archive", "ObjectRecovery", "Recovery", deque,
+        "ManifestFolders", "Proxy", "Archive", "ObjectRecovery", "Recovery", "SnapshotFile",
+        deque,
       ]),
     module(
       "Edges/S3",
@@ -463,7 +463,8 @@ let package = Package(
       "Edges/SourceClients",
       [
         "APIMachinery", "Access", "Authorization", "Documents", "Encryption", "KeelsonClient",
-        "KubernetesConnection", "Manifests", "ObjectClient", "ObjectSources", "Primitives",
+        "KubernetesConnection", "Manifests", "ObjectClient", "ObjectPrinting", "ObjectSources",
+        "Primitives",
         "Recovery", "Registry", "ReplicaCore", "Serialization", "SnapshotFile", "URLs",
       ], settings: unoptimized),
 

@@ -1,4 +1,5 @@
 package import Documents
+internal import ObjectClient
 internal import ObjectRecovery
 package import Primitives
 
@@ -14,6 +15,7 @@ package struct RecoveryReport: Sendable {
     /// The cause of a conflict.
     package let reason: ByteString
     package let difference: ByteString
+    package let deletedBy: ChangeAuthor?
 
     package var isWritten: Bool { action == .create || action == .overwrite }
   }
@@ -40,7 +42,7 @@ extension RecoveryReport {
       Object(
         title: $0.string("name"), namespace: $0["namespace"]?.string,
         action: Action(rawValue: $0.string("action")) ?? .conflict, reason: $0.string("reason"),
-        difference: $0.string("diff"))
+        difference: $0.string("diff"), deletedBy: ChangeAuthor($0["deletedBy"]))
     }
     self.init(
       source: response.string("source"), objects: objects, omissions: texts("omissions"),
@@ -54,7 +56,7 @@ extension RecoveryReport {
       Value.object([
         "action": .string($0.action.rawValue), "diff": .string($0.difference),
         "name": .string($0.title), "reason": .string($0.reason),
-      ]).with("namespace", $0.namespace.map(Value.string))
+      ]).with("namespace", $0.namespace.map(Value.string)).with("deletedBy", $0.deletedBy?.value)
     }
     return Value.object([
       "notes": texts(notes), "objects": .array(items), "omissions": texts(omissions),
@@ -75,6 +77,7 @@ extension RecoveryReport.Object {
       }
     self.init(
       title: item.title, namespace: item.namespace, action: action, reason: reason,
-      difference: action == .overwrite || showsContents ? item.difference : "")
+      difference: action == .overwrite || showsContents ? item.difference : "",
+      deletedBy: item.deletedBy)
   }
 }

@@ -134,7 +134,7 @@ package final class APISource: ObjectSource {
     }
   }
 
-  private func pages(
+  func pages(
     query: Parameters, start: Parameters = [], _ body: (Value) async throws -> Void,
     read: (Parameters) async throws -> Value
   ) async throws {
@@ -148,42 +148,18 @@ package final class APISource: ObjectSource {
     }
   }
 
-  package func versions(of object: ObjectReference, _ body: (ObjectVersion) throws -> Void)
-    async throws -> Revision
-  {
-    var compacted = Revision.zero
-    let query = historyQuery(object.type, in: object.namespace) + [("name", object.name)]
-    try await pages(query: query) { item in
-      var found = item["object"].map { StoredObject(served: $0, type: object.type) }
-      found?.byteCount = Int(item.number("bytes"))
-      let revision = Revision(item.number("revision"))
-      try body(
-        ObjectVersion(
-          found, at: revision, number: item.number("version"),
-          seconds: Timestamp.seconds(item.string("time")), isCompacted: revision <= compacted))
-    } read: {
-      let page = try await history($0)
-      guard let floor = page["compactedRevision"]?.integerValue else {
-        throw SourceFailure("the member is an earlier release, whose history only the etcd API has")
-      }
-      if compacted == .zero { compacted = Revision(floor) }
-      return page
-    }
-    return compacted
-  }
-
   // MARK: Requests
 
   typealias Parameters = [(String, ByteString)]
 
-  private func historyQuery(_ type: ResourceType, in namespace: ByteString?) -> Parameters {
+  func historyQuery(_ type: ResourceType?, in namespace: ByteString?) -> Parameters {
     [
-      ("complete", "true"), ("resource", type.qualifiedName), ("namespace", namespace ?? ""),
+      ("complete", "true"), ("resource", type?.qualifiedName ?? ""), ("namespace", namespace ?? ""),
       ("at", traits.moment?.parameter ?? ""),
     ]
   }
 
-  private func history(_ query: Parameters) async throws -> Value {
+  func history(_ query: Parameters) async throws -> Value {
     do { return try await get(String(InspectionEndpoint.history.rawValue), query) } catch let
       failure as SourceFailure
     {

@@ -2,6 +2,7 @@ internal import APIMachinery
 internal import Encryption
 internal import KeelsonClient
 package import ObjectClient
+internal import ObjectPrinting
 package import Primitives
 package import Serialization
 
@@ -23,9 +24,11 @@ package struct EtcdHistory: RecordHistory {
   {
     var compacted = Revision.zero
     func pass(_ record: KeyValue, isCompacted: Bool = false) async throws {
-      let seconds = try await seconds(of: record.modRevision)
-      // A prefix can have very many objects that nobody has changed since the compaction.
-      let author = isCompacted && !keys.contains(record.key) ? nil : try await author(of: record)
+      // Each lookup is a request, and a prefix can have very many old objects and Lease updates.
+      let isRoutine = ResourceTable.kubernetes.type(ofKey: record.key).map(ObjectChange.isRoutine)
+      let looksUp = keys.contains(record.key) || !isCompacted && isRoutine != true
+      let seconds = looksUp ? try await seconds(of: record.modRevision) : nil
+      let author = looksUp ? try await author(of: record) : nil
       try body(
         RecordVersion(
           StoredRecord(record), number: record.version, isCompacted: isCompacted, seconds: seconds,

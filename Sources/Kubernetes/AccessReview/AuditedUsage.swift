@@ -86,6 +86,9 @@ package struct AuditedUsage {
       return [Right(verb: verb, target: .init(resource: path))]
     }
 
+    // An apply needs no right of its own, and each of its objects has an event.
+    if path == "/apis/keelson.dev/v1/apply" { return [] }
+
     let subresource = object.string("subresource")
     let target = Right.Target(
       namespace: object.string("namespace"), group: object.string("apiGroup"),

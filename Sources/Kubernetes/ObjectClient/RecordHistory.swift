@@ -1,3 +1,4 @@
+package import Documents
 package import Primitives
 public import Serialization
 
@@ -42,6 +43,22 @@ package struct RecordVersion {
   ) {
     (self.record, self.number, self.author) = (record, number, author)
     (self.isCompacted, self.seconds) = (isCompacted, seconds)
+  }
+}
+
+/// An author in the JSON of the history API.
+extension ChangeAuthor {
+  package init?(_ value: Value?) {
+    guard let value else { return nil }
+    self.init(
+      user: value.string("user"), impersonator: value.string("impersonator"),
+      manager: value.string("manager"))
+  }
+
+  package var value: Value {
+    Value.object(["user": .string(user)])
+      .with("impersonator", impersonator.isEmpty ? nil : .string(impersonator))
+      .with("manager", manager.isEmpty ? nil : .string(manager))
   }
 }
 

@@ -20,6 +20,7 @@ public struct RecoveryPlan: Sendable {
 
   public struct Item: Sendable {
     let past: PastObject
+    package let deletedBy: ChangeAuthor?
     var live: StoredRecord?
     public internal(set) var action = Action.create
 
@@ -64,7 +65,7 @@ public struct RecoveryPlan: Sendable {
     async throws(StoreFailure)
   {
     items = search.objects.sorted { isOrdered($0.record.key, before: $1.record.key) }.map {
-      Item(past: $0)
+      Item(past: $0, deletedBy: search.deleters[$0.record.key])
     }
     let required = items.flatMap { item in
       [Self.namespaceKey(of: item), Self.volumeKey(of: item)]

@@ -52,6 +52,8 @@ public struct RecoverySearch {
   private(set) var lostCRDs: Set<ByteString> = []
   /// The keys of encrypted objects that may match the filter, or have a recovered owner.
   package private(set) var undecided: Set<Bytes> = []
+  /// Who began the last deletion of each selected object, if that is recorded.
+  private(set) var deleters: [Bytes: ChangeAuthor] = [:]
   private(set) var table: ResourceTable
   private let filter: ((Value) -> Bool)?
   private var keys: Set<Bytes> = []
@@ -77,14 +79,18 @@ public struct RecoverySearch {
   {
     var alive: [Bytes: StoredRecord] = [:]
     var deleted: [Bytes: (record: StoredRecord, lastRevision: Revision)] = [:]
+    var deleters: [Bytes: ChangeAuthor] = [:]
     try await source.forEachVersion(of: missing.map(\.key)) {
       let version = $0.record
       if !version.value.isEmpty, ObjectMetadata(version.value)?.isDeleted != true {
         alive[version.key] = version
       } else if let record = alive.removeValue(forKey: version.key) {
         deleted[version.key] = (record, Revision(version.modRevision.rawValue - 1))
+        deleters[version.key] = $0.author
       }
     }
+    // Sources are searched from the newest to the oldest.
+    self.deleters.merge(deleters) { newer, _ in newer }
     let roots = deleted.values.compactMap { entry in
       selected(entry.record).map { (object: $0, last: entry.lastRevision) }
     }

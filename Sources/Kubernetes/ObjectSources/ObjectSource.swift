@@ -24,9 +24,12 @@ package protocol ObjectSource: AnyObject {
   func list(_ selection: ObjectSelection, _ body: (SourceObject) async throws -> Void) async throws
 
   /// Calls `body` for each version of an object, oldest first.
-  /// - Returns: the revision up to which the history is compacted, or zero.
-  func versions(of object: ObjectReference, _ body: (ObjectVersion) throws -> Void) async throws
-    -> Revision
+  func versions(
+    of object: ObjectReference, _ query: HistoryQuery, _ body: (ObjectVersion) throws -> Void
+  ) async throws -> HistoryGaps
+
+  /// Calls `body` for each change but those of Leases, Events and status, newest first, until it returns false.
+  func changes(_ query: HistoryQuery, _ body: (StoreChange) -> Bool) async throws -> HistoryGaps
 
   /// Applies files. The result has the objects and errors that were not passed to `report`.
   func apply(
@@ -126,13 +129,15 @@ package struct ObjectVersion {
   package let number: Int64
   /// The Unix time of the write, if it is known.
   package let seconds: Int64?
+  package let author: ChangeAuthor?
   /// Nil for a deletion.
   package let object: StoredObject?
 
   package init(
     _ object: StoredObject?, at revision: Revision, number: Int64, seconds: Int64?,
-    isCompacted: Bool
+    by author: ChangeAuthor?, isCompacted: Bool
   ) {
+    self.author = author
     (self.object, self.revision, self.number, self.seconds) = (object, revision, number, seconds)
     change = object == nil ? .deleted : isCompacted ? .existing : number == 1 ? .created : .modified
   }

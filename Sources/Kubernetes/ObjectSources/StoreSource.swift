@@ -4,6 +4,7 @@ internal import Authorization
 internal import Documents
 package import Manifests
 package import ObjectClient
+internal import ObjectPrinting
 package import Primitives
 internal import Requests
 internal import Serialization
@@ -69,20 +70,57 @@ package final class StoreSource: ObjectSource {
     }
   }
 
-  package func versions(of object: ObjectReference, _ body: (ObjectVersion) throws -> Void)
-    async throws -> Revision
-  {
-    guard let history else { throw SourceFailure("manifests have no history") }
-    let last = traits.moment == nil ? .zero : revision
-    return try await history.forEachVersion(of: [object.key]) { version in
+  package func versions(
+    of object: ObjectReference, _ query: HistoryQuery, _ body: (ObjectVersion) throws -> Void
+  ) async throws -> HistoryGaps {
+    try await forEachVersion(of: object.key, query) { version in
       let record = version.record
-      if last != .zero, record.modRevision > last { return }
       try body(
         ObjectVersion(
           record.value.isEmpty ? nil : StoredObject(record, type: object.type),
           at: record.modRevision, number: version.number, seconds: version.seconds,
-          isCompacted: version.isCompacted))
+          by: version.author, isCompacted: version.isCompacted))
     }
+  }
+
+  package func changes(_ query: HistoryQuery, _ body: (StoreChange) -> Bool) async throws
+    -> HistoryGaps
+  {
+    let prefix = query.type?.prefix(namespace: query.namespace) ?? Bytes(ResourceType.root.utf8)
+    let table = try await kinds().table
+    var (found, hasAuthors) = ([StoreChange](), false)
+    let gaps = try await forEachVersion(of: prefix, query) { version in
+      let (key, author) = (version.record.key, version.author)
+      hasAuthors = hasAuthors || author != nil
+      guard !version.isCompacted, query.matches(version.seconds, author),
+        let type = table.type(ofKey: key), let identity = type.identity(ofKey: key),
+        query.namespace == nil || query.namespace == identity.namespace,
+        query.type != nil || !ObjectChange.isRoutine(type)
+      else { return }
+      // Once authors are recorded, a modification without one is a status update.
+      if hasAuthors, author == nil, version.number > 1, !ObjectChange.isRoutine(type) { return }
+      found.append(
+        StoreChange(
+          version.number == 0 ? "deleted" : version.number == 1 ? "created" : "modified",
+          of: type.qualifiedName + "/" + identity.name, in: identity.namespace,
+          at: version.record.modRevision, seconds: version.seconds, by: author))
+    }
+    _ = found.reversed().allSatisfy(body)
+    return gaps
+  }
+
+  private func forEachVersion(
+    of key: Bytes, _ query: HistoryQuery, _ body: (RecordVersion) throws -> Void
+  ) async throws -> HistoryGaps {
+    guard let history else { throw SourceFailure("manifests have no history") }
+    if query.usesBackups {
+      throw SourceFailure("--from-backups needs --kubeconfig; --target reads a backup directly")
+    }
+    let last = traits.moment == nil ? .zero : revision
+    let compacted = try await history.forEachVersion(of: [key]) {
+      if last == .zero || $0.record.modRevision <= last { try body($0) }
+    }
+    return HistoryGaps(compacted: compacted)
   }
 
   package func apply(

@@ -3,7 +3,7 @@
 import { get, pause } from "./api.js";
 import { difference } from "./diff.js";
 import { namespaceField } from "./namespaces.js";
-import { badge, command, deferred, element, failure, filters, fullName, kindField, more, objectLink, state, time } from "./dom.js";
+import { badge, command, deferred, element, failure, field, filters, fullName, kindField, more, objectLink, state, time } from "./dom.js";
 
 const POLL_MILLISECONDS = 2000;
 const ENTRIES_MAX = 1000;
@@ -14,13 +14,13 @@ export const HISTORY_HINT = "History needs the verb “read” on history.keelso
 
 export async function changesView(parameters) {
   const { items: kinds } = await get("search", { kinds: true });
-  const { resource, all } = parameters;
-  const filter = { resource, all, namespace: namespaceOf(parameters, kinds) };
+  const { resource, user, all } = parameters;
+  const filter = { resource, user, all, namespace: namespaceOf(parameters, kinds) };
   const checkbox = element("input", { type: "checkbox", name: "all", value: "true", checked: Boolean(all) });
   return [
     element("h1", "Changes"),
     filters("changes", "Filter", namespaceField(parameters), kindField(kinds, resource),
-      element("label.check", checkbox, "Leases, Events and status updates")),
+      field("Author", "user", parameters, "Anyone"), element("label.check", checkbox, "Leases, Events and status updates")),
     deferred(() => timeline(filter), HISTORY_HINT),
   ];
 }
@@ -34,16 +34,20 @@ async function timeline(filter) {
   const list = element("div.card.timeline");
   const [empty, end] = [state("No changes", "New ones appear here as they happen."), element("div")];
 
-  function append({ items, before, compactedRevision }, pages = 1, goal = list.children.length + SCREEN_ENTRIES) {
-    list.append(...items.map(entry));
-    if (!before) return element("p.muted", compactedRevision ? "Earlier changes are compacted." : "The history begins here.");
+  function append({ items, before, compactedRevision, backupsBefore, backups, gap }, pages = 1, goal = list.children.length + SCREEN_ENTRIES) {
+    list.append(...items.map((item) => entry({ ...item, backups })));
+    if (!before && !backupsBefore) {
+      return [warning(gap), element("p.muted", compactedRevision ? "Earlier changes are compacted." : "The history begins here.")];
+    }
 
+    const source = { before: before ?? backupsBefore, backups: backups || !before };
     const older = (...progress) => async () => {
       const last = list.lastChild;
-      const page = await get("history", { ...filter, before });
+      const page = await get("history", { ...filter, ...source });
       // The list may have started over meanwhile.
-      return (!last || last.isConnected) && append(page, ...progress);
+      return (!last || last.isConnected) && append({ ...page, backups: source.backups }, ...progress);
     };
+    if (source.backups) return [warning(gap), more("Show older changes from the backups", older(PAGES_MAX))];
     return pages < PAGES_MAX && list.children.length < goal ? deferred(older(pages + 1, goal)) : more("Show older changes", older());
   }
 
@@ -60,26 +64,36 @@ async function timeline(filter) {
       if (page.before) list.replaceChildren();
       list.prepend(...page.items.map(entry));
 
-      let { before } = page;
+      let { before, backups } = page;
       while (page.items.length && list.children.length > ENTRIES_MAX) {
-        before = list.lastChild.revision + 1;
+        [before, backups] = [list.lastChild.revision + 1, list.lastChild.backups];
         list.lastChild.remove();
       }
-      if (before) end.replaceChildren(append({ items: [], before }, PAGES_MAX));
+      if (before) end.replaceChildren(element("div", append({ items: [], before, backups }, PAGES_MAX)));
     }
   }
 
   const first = await get("history", filter);
-  end.append(append(first));
+  end.append(element("div", append(first)));
   follow(first.revision).catch((error) => list.before(failure(error, HISTORY_HINT)));
   return [list, empty, end];
+}
+
+/** Says that the backups lack some revisions. */
+export function warning(gap) {
+  return gap && element("p.muted", `Some changes may be missing: ${gap}.`);
+}
+
+/** Returns a name such as “ann as deployer (kubectl-edit)”. */
+export function authorName({ user, impersonator, manager }) {
+  return `${impersonator ? `${impersonator} as ` : ""}${user}${manager ? ` (${manager})` : ""}`;
 }
 
 function entry({ changes, count, applySet, tooLarge, ...stamp }) {
   if (count === 1 && !applySet) return change(changes[0], stamp);
   const size = tooLarge ? "too large to list" : `${count} ${count === 1 ? "object" : "objects"}`;
   const title = applySet
-    ? [badge("applied"), element("span.title", element("span.muted", "Apply set "), applySet.name, element("span.muted", ` version ${applySet.version} by ${applySet.user}, ${size}`))]
+    ? [badge("applied"), element("span.title", element("span.muted", "Apply set "), applySet.name, element("span.muted", ` version ${applySet.version}${stamp.author ? "" : ` by ${applySet.user}`}, ${size}`))]
     : [badge("batch"), element("span.title", `One transaction, ${size}`)];
   return row(title, stamp, async () => [
     element("div.card", changes.map((each) => change(each, stamp))),
@@ -90,18 +104,24 @@ function entry({ changes, count, applySet, tooLarge, ...stamp }) {
 /** Returns a row that opens to the diff of one change. */
 export function change(object, stamp) {
   const { action, kind, resource, namespace, name } = object;
-  const version = { resource, namespace, name, revision: object.revision ?? stamp.revision };
+  const version = { resource, namespace, name, revision: object.revision ?? stamp.revision, backups: stamp.backups };
   const title = [badge(action), element("span.title", element("span.muted", `${kind} `), fullName(object))];
   return row(title, stamp, async () => [
     action === "deleted" && command("keelsonctl", "kube", "recover", `${resource}/${name}`, ...(namespace ? ["-n", namespace] : [])),
-    difference(await get("history", version)),
+    changeDifference(await get("history", version), version),
     element("p.links", objectLink(version, "This version"), action !== "deleted" && objectLink({ resource, namespace, name }, "Current object")),
   ]);
 }
 
-function row(title, { revision, time: moment }, load) {
-  const summary = element("summary", title, element("span.muted.stamp", time(moment), ` · revision ${revision}`));
-  const node = element("details", { revision }, summary);
+/** Returns the diff of a change, or a button that reads it from the backups if the store lacks the previous version. */
+export function changeDifference(found, version) {
+  if (!found.backupsBefore) return difference(found);
+  return more("Read the change from the backups", async () => difference(await get("history", { ...version, backups: true })));
+}
+
+function row(title, { revision, time: moment, author, backups }, load) {
+  const stamp = element("span.muted.stamp", author && element("span.author", authorName(author), " · "), time(moment), ` · revision ${revision}`);
+  const node = element("details", { revision, backups }, element("summary", title, stamp));
   node.addEventListener("toggle", () => node.append(deferred(load)), { once: true });
   return node;
 }

@@ -19,8 +19,8 @@ export const badge = (text, tone = text) => element(`span.badge.${tone}`, text);
 export const fullName = ({ namespace, name }) => (namespace ? `${namespace}/${name}` : name);
 export const state = (title, ...contents) => element("div.state", { role: "status" }, element("strong", title), contents.map((text) => text && element("p", text)));
 
-export function objectLink({ resource, namespace, name, revision }, text = name) {
-  return link("objects", { resource, namespace, name, revision }, text);
+export function objectLink({ resource, namespace, name, revision, backups }, text = name) {
+  return link("objects", { resource, namespace, name, revision, backups }, text);
 }
 
 export function time(text) {

@@ -1,8 +1,7 @@
 // The search, and the page of one object.
 
 import { get } from "./api.js";
-import { HISTORY_HINT, change, namespaceOf } from "./changes.js";
-import { difference } from "./diff.js";
+import { HISTORY_HINT, authorName, change, changeDifference, namespaceOf, warning } from "./changes.js";
 import { namespaceField } from "./namespaces.js";
 import { badge, deferred, element, field, filters, fullName, kindField, link, more, objectLink, state, table, time } from "./dom.js";
 
@@ -34,7 +33,7 @@ async function search(filter, empty) {
   ];
 }
 
-function objectPage({ resource, namespace, name, revision }, kinds) {
+function objectPage({ resource, namespace, name, revision, backups }, kinds) {
   const type = kinds.find((kind) => kind.resource === resource);
   if (!type) return state("Not found", `The cluster has no resource “${resource}”.`);
   const object = { resource, namespace, name };
@@ -42,16 +41,17 @@ function objectPage({ resource, namespace, name, revision }, kinds) {
     element("h1", element("span.muted", `${type.kind} `), fullName(object)),
     element("p.links", link("access", { verb: "read", resource: `${resource}/${name}/`, namespace }, "Who can read it?"),
       revision && objectLink(object, "Current object")),
-    revision ? deferred(() => past({ ...object, revision }), HISTORY_HINT) : deferred(() => current(object, type, kinds)),
+    revision ? deferred(() => past({ ...object, revision, backups }), HISTORY_HINT) : deferred(() => current(object, type, kinds)),
     element("h2", revision ? "Earlier versions" : "Versions"),
-    deferred(() => versions(object, type.kind, revision), HISTORY_HINT),
+    deferred(() => versions(object, type.kind, revision, backups), HISTORY_HINT),
   ];
 }
 
 async function past(version) {
   const found = await get("history", version);
   return [
-    element("h2", `The change in revision ${found.revision}, `, time(found.time)), difference(found),
+    element("h2", `The change in revision ${found.revision}, `, time(found.time), found.author && `, by ${authorName(found.author)}`),
+    changeDifference(found, version),
     element("h2", "YAML"), element("pre", found.yaml),
   ];
 }
@@ -75,11 +75,16 @@ async function current({ resource, namespace, name }, { apiVersion }, kinds) {
   ];
 }
 
-async function versions(object, kind, before) {
-  const page = await get("history", { ...object, before });
-  if (!page.items.length) return element("p.muted", "None. Deleted objects are under ", link("changes", { ...object, name: "" }, "Changes"), ".");
+async function versions(object, kind, before, backups) {
+  const page = await get("history", { ...object, before, backups });
+  const next = page.before ?? (page.backupsBefore && Math.min(page.backupsBefore, page.items.at(-1)?.revision ?? before ?? Infinity));
+  if (!page.items.length && !next) {
+    return element("p.muted", "None. Deleted objects are under ", link("changes", { ...object, name: "" }, "Changes"), ".");
+  }
+  const usesBackups = backups || !page.before;
   return [
-    element("div.card", page.items.map((version) => change({ ...object, kind, action: version.action }, version))),
-    page.before && more("Show older versions", () => versions(object, kind, page.before)),
+    element("div.card", page.items.map((version) => change({ ...object, kind, action: version.action }, { ...version, backups }))),
+    warning(page.gap),
+    next && more(`Show older versions${usesBackups ? " from the backups" : ""}`, () => versions(object, kind, next, usesBackups)),
   ];
 }

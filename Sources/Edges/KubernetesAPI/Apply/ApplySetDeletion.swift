@@ -33,10 +33,8 @@ final class ApplySetDeletion: Sendable {
         let history = try? await ApplySetHistory(
           of: set, in: MemberObjectStore(call.context), for: DirectAdmission())
         let warning = try? await history?.deletionWarning { member in
-          let get = AuthorizationAttributes(
-            "get", member.type.plural, apiGroup: member.type.group, name: member.name,
-            namespace: member.authorizationScope)
-          return call.requester.isAdministrator || call.authorizer.allows(get, to: call.requester)
+          call.requester.isAdministrator
+            || call.authorizer.allows(member.access("get"), to: call.requester)
         }
         text.withLock { $0 = warning }
         done()

@@ -34,21 +34,12 @@ struct ServerAdmission: WriteAdmission {
     policies = try apply.store.context.policies.refresh()
   }
 
-  private func attributes(_ verb: ByteString, _ object: ObjectReference) -> AuthorizationAttributes
-  {
-    // A POST has no name in its path, so rules with resourceNames do not allow it.
-    var object = object
-    if verb == "create" { object.name = "" }
-    return AuthorizationAttributes(
-      verb, object.type.plural, apiGroup: object.type.group, name: object.name,
-      namespace: object.authorizationScope)
-  }
-
   func authorize(_ verb: ByteString, _ object: ObjectReference) throws(APIError) {
-    do throws(APIError) { try apply.check(attributes(verb, object)) } catch {
+    do throws(APIError) { try apply.check(object.access(verb)) } catch {
       apply.audit?.recordDenial(of: verb, object, error)
       throw error
     }
+    if ObjectAudit.isRead(verb) { try apply.audit?.recordRead(verb, object) }
   }
 
   func prepare(
@@ -90,12 +81,12 @@ struct ServerAdmission: WriteAdmission {
     }
 
     let verb = write.body == nil ? "delete" : exists ? "patch" : "create"
-    let access = attributes(verb, write.object)
+    let access = write.object.access(verb)
     if (try? apply.check(access)) == nil {
       // kubectl sends no patch for an unchanged object, and so needs no right to.
       if verb == "patch", let plan = try? makePlan(), plan.change == .none, plan.pendingCalls == nil
       {
-        try apply.audit?.record(write, attributes("get", write.object), .success(plan), nil)
+        try apply.audit?.record(write, write.object.access("get"), .success(plan), nil)
         return plan
       }
       try authorize(verb, write.object)
@@ -107,7 +98,7 @@ struct ServerAdmission: WriteAdmission {
     if let plan, plan.pendingCalls != nil { return plan }
     if let annotations = write.request.auditAnnotations { noteWithdrawals(write, in: annotations) }
     try apply.audit?.record(
-      write, plan?.change == WritePlan.Change.none ? attributes("get", write.object) : access,
+      write, plan?.change == WritePlan.Change.none ? write.object.access("get") : access,
       outcome,
       write.request.auditAnnotations)
     return try outcome.get()
@@ -184,5 +175,17 @@ private struct StagedRoles: Authorizer {
       return before
     }
     return (before ?? []) + PolicyRule.all(of: role)
+  }
+}
+
+extension ObjectReference {
+  /// Returns what RBAC checks for a request to the object or collection.
+  func access(_ verb: ByteString) -> AuthorizationAttributes {
+    // A POST has no name in its path, so rules with resourceNames do not allow it.
+    var object = self
+    if verb == "create" { object.name = "" }
+    return AuthorizationAttributes(
+      verb, type.plural, apiGroup: type.group, name: object.name,
+      namespace: object.authorizationScope)
   }
 }

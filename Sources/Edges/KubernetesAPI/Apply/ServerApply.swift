@@ -10,7 +10,7 @@ internal import ObjectClient
 struct ServerApply: Sendable {
   let store: MemberObjectStore
   let user: UserInfo
-  let audit: ApplyAudit?
+  let audit: ObjectAudit?
   /// Throws unless the user may make a request.
   var check: @Sendable (AuthorizationAttributes) throws(APIError) -> Void = { _ in }
   /// The request's authorizer, if there is a request.
@@ -47,6 +47,7 @@ struct ServerApply: Sendable {
   func versions(of set: ApplySet) async throws(APIError) -> [ApplySetHistory.Version] {
     try await store.catchUp()
     let admission = try ServerAdmission(self, StagedStore(over: store))
+    defer { audit?.finishAtOnce() }
     return try await ApplySetHistory(of: set, in: store, for: admission).versions
   }
 }

@@ -12,7 +12,7 @@ internal import Serialization
 /// A recovery by a member, with its own keys and backup target.
 struct ServerRecovery: Sendable {
   let store: MemberObjectStore
-  let audit: ApplyAudit?
+  let audit: ObjectAudit?
 
   func run(_ request: RecoveryRequest) async throws(APIError) -> RecoveryReport {
     try await store.catchUp()
@@ -21,7 +21,12 @@ struct ServerRecovery: Sendable {
         request, in: store, history: MemberHistory(store: store),
         keys: store.context.store.encryption.keys ?? .none, olderStates: "--from-backups")
       var preparation = try await recovery.prepare(from: request.usesBackups ? backups() : .history)
-      if request.isDryRun || preparation.report.refusal != nil { return preparation.report }
+      // The report can show the contents of each object.
+      for item in preparation.plan.items { try audit?.recordRead("get", item.reference) }
+      if request.isDryRun || preparation.report.refusal != nil {
+        await audit?.finish(failure: nil)
+        return preparation.report
+      }
       return try await execute(&preparation, recovery)
     } catch {
       throw store.failure ?? error as? APIError ?? APIError(422, "Invalid", "\(error)")
@@ -47,12 +52,18 @@ struct ServerRecovery: Sendable {
   }
 
   private func backups() throws -> StoreRecovery.Origin {
-    guard let archive = try store.context.options.archive() else {
+    let (archive, own) = try store.context.openBackups()
+    return .archive(archive, own: own)
+  }
+}
+
+extension KubernetesContext {
+  /// Opens the member's backup target, and returns it with the timeline under which the store is archived.
+  func openBackups() throws -> (archive: Archive, own: TimelineID?) {
+    guard let archive = try options.archive() else {
       throw APIError.badRequest("this member has no --backup-target")
     }
-    let branch = try store.records(at: [ArchiveBranch.key]).first?.value
-    return .archive(
-      archive,
-      own: store.context.member.timeline.map { ArchiveBranch.timeline(of: $0, value: branch) })
+    let branch = try store.readRecords(at: [ArchiveBranch.key]).first?.value
+    return (archive, member.timeline.map { ArchiveBranch.timeline(of: $0, value: branch) })
   }
 }

@@ -222,7 +222,7 @@ package struct ManifestSync: Sendable {
     in store: MemberObjectStore, beforePlan: @escaping @Sendable () throws(APIError) -> Void
   ) async throws -> ApplyResult {
     let origin = AuditOrigin(id: RequestIdentifier.make(), sender: Self.user)
-    let audit = ApplyAudit(origin, isDryRun: false, logsReads: false, in: context)
+    let audit = ObjectAudit(origin, isDryRun: false, logsReads: false, in: context)
     let result = try await ApplyExecutor.run(guarding: Bytes("--manifests-dir \(name)".utf8)) {
       try await ServerApply(store: store, user: Self.user, audit: audit)
         .run(request, files, beforePlan: beforePlan)

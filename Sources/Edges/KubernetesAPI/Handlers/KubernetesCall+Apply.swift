@@ -46,13 +46,13 @@ extension KubernetesCall {
     }
   }
 
-  private func objectAudit(isDryRun: Bool) -> ApplyAudit? {
+  func objectAudit(isDryRun: Bool) -> ObjectAudit? {
     let origin = audit?.origin(of: sender, impersonating: fields.isImpersonating ? requester : nil)
-    return ApplyAudit(origin, isDryRun: isDryRun, logsReads: true, in: context)
+    return ObjectAudit(origin, isDryRun: isDryRun, logsReads: true, in: context)
   }
 
   /// Runs `body` on an apply thread when it is the user's turn.
-  private func enqueue(
+  func enqueue(
     on store: MemberObjectStore, _ body: @escaping @Sendable () async throws(APIError) -> Void
   ) throws(APIError) {
     guard ApplyExecutor.shared != nil else { throw .unavailable("no thread can be started") }

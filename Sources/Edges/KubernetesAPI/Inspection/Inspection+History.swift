@@ -14,11 +14,12 @@ internal import Serialization
 extension Inspection {
   /// Returns the timeline; with `at`, a list as it was; with `name`, an object's versions; and with
   /// `revision` too, one change. With `complete`, lists and versions have whole objects. The values
-  /// of Secrets are always masked.
+  /// of Secrets are always masked. With `backups`, the source is the member's backup target.
   func history() throws(APIError) -> Value {
     let name = query["name"] ?? ""
     if name.isEmpty, query["at"] == nil { return try timeline() }
     guard let type else { throw .badRequest("name and at need resource") }
+    if usesBackups, query["at"] != nil { throw .badRequest("backups cannot be combined with at") }
     if name.isEmpty { return try pastList(type) }
 
     guard type.isNamespaced == (namespace != nil), !name.utf8.contains(UInt8(ascii: "/")) else {
@@ -26,22 +27,34 @@ extension Inspection {
     }
     try authorize("get", type, in: namespace, name: name)
     let key = type.key(namespace: namespace, name: name)
+    if usesBackups { return try historyInBackups(of: (key, type)) }
     if isComplete { return try completeVersions(of: key, type) }
-    guard let revision = try revision("revision") else { return try versions(of: key) }
+    guard let revision = try revision("revision") else { return try versions(of: key, type) }
 
     let after = try record(key, at: revision)
     let before = try record(key, at: Revision(revision.rawValue - 1))
     if before == nil, after == nil { throw .notFound(type, name) }
+    // The right to read one object must not reveal who has changed the others.
+    let isOwn = context.member.store.hasVersion(of: key, at: revision)
+    let stamp = isOwn ? try stamp(revision) : try stamp(revision).with("author", nil)
+    let compacted = context.member.store.compactedRevision
+    return try change(type, from: before, to: after, stamp, lacksPrevious: revision <= compacted)
+      .with("backupsBefore", revision <= compacted ? backupsBefore(compacted) : nil)
+  }
+
+  func change(
+    _ type: ResourceType, from before: Record?, to after: Record?, _ stamp: Value,
+    lacksPrevious: Bool
+  ) throws(APIError) -> Value {
     let states = try [before, after].map { record throws(APIError) -> Value? in
-      guard let record else { return nil }
+      guard let record, !record.isTombstone else { return nil }
       guard let object = object(record) else {
         throw .internalError("this version cannot be decrypted or decoded")
       }
       return object
     }
     let change = ObjectChange(type, from: states[0], to: states[1])
-    let lacksPrevious = revision <= context.member.store.compactedRevision
-    return stamp(revision).with("yaml", .string(change.yaml)).with(
+    return stamp.with("yaml", .string(change.yaml)).with(
       "diff", lacksPrevious ? nil : .string(change.diff))
   }
 
@@ -57,9 +70,14 @@ extension Inspection {
     } catch { throw APIError(reading: error) }
   }
 
-  func stamp(_ revision: Revision) -> Value {
+  func stamp(_ revision: Revision) throws(APIError) -> Value {
+    Self.stamp(
+      revision, context.member.time(of: revision)?.seconds, try context.member.author(of: revision))
+  }
+
+  static func stamp(_ revision: Revision, _ seconds: Int64?, _ author: ChangeAuthor?) -> Value {
     Value.object(["revision": .integer(revision.rawValue)])
-      .with("time", context.member.time(of: revision).map { .string(Timestamp.text($0.seconds)) })
+      .with("time", seconds.map { .string(Timestamp.text($0)) }).with("author", author?.value)
   }
 
   /// The newest revision that the request asks for.
@@ -68,20 +86,47 @@ extension Inspection {
     return try revision("before").map { min(current, Revision($0.rawValue - 1)) } ?? current
   }
 
-  private func versions(of key: Bytes) throws(APIError) -> Value {
+  private func versions(of key: Bytes, _ type: ResourceType) throws(APIError) -> Value {
     var (items, next) = ([Value](), try newestRevision())
     while let record = try record(key, at: next, keysOnly: true) {
       if items.count == KubernetesLimits.inspectionItems {
         return .object(["before": .integer(next.next.rawValue), "items": .array(items)])
       }
-      items.append(
-        stamp(record.revision.main).with("action", record.version == 1 ? "created" : "modified"))
+      items.append(try item(record, type, stamp(record.revision.main)))
       next = Revision(record.revision.main.rawValue - 1)
     }
-    return .object(["items": .array(items)])
+    return Value.object(["items": .array(items)])
+      .with("backupsBefore", try backupsBefore(context.member.store.compactedRevision))
   }
 
-  private var isComplete: Bool { query.flag("complete") == true }
+  var isComplete: Bool { query.flag("complete") == true }
+  var usesBackups: Bool { query.flag("backups") == true }
+
+  func sinceTime() throws(APIError) -> WallTime? {
+    guard let text = query["since"], !text.isEmpty else { return nil }
+    guard case .time(let time, _)? = try? PastMoment(text) else {
+      throw .badRequest("since must be an RFC 3339 time")
+    }
+    return WallTime(nanoseconds: time.saturatingNanoseconds)
+  }
+
+  /// Returns the last revision before `since`, or nil without it or if the store does not reach back that far.
+  func sinceRevision() throws(APIError) -> Revision? {
+    let found = try sinceTime().flatMap(context.member.revision(at:))
+    return found.flatMap { $0 >= context.member.store.compactedRevision ? $0 : nil }
+  }
+
+  /// Describes a version of an object, and with `complete` includes it.
+  func item(_ record: Record, _ type: ResourceType, _ stamp: Value) throws(APIError) -> Value {
+    let item = stamp.with("action", record.action)
+    guard isComplete, !record.isTombstone else { return item }
+    let stored = StoredRecord(try context.store.decrypted(record))
+    guard let object = StoredObject(stored, type: type)?.stored.object else {
+      throw .internalError("revision \(record.revision.main) cannot be decoded")
+    }
+    return item.with("object", ObjectChange.masked(object, type))
+      .with("version", .integer(record.version)).with("bytes", .integer(Int64(stored.value.count)))
+  }
 
   /// The revision that `at` selects, or else the newest.
   private func selectedRevision() throws(APIError) -> Revision {
@@ -97,18 +142,8 @@ extension Inspection {
     let (last, compacted) = (try selectedRevision(), context.member.store.compactedRevision)
     var (items, bytes) = ([Value](), 0)
     func add(_ record: Record) throws(APIError) {
-      var item = stamp(record.revision.main)
-      if !record.isTombstone {
-        let stored = StoredRecord(try context.store.decrypted(record))
-        guard let object = StoredObject(stored, type: type)?.stored.object else {
-          throw .internalError("revision \(record.revision.main) cannot be decoded")
-        }
-        item = item.with("object", ObjectChange.masked(object, type))
-          .with("version", .integer(record.version)).with(
-            "bytes", .integer(Int64(stored.value.count)))
-        bytes += stored.value.count
-      }
-      items.append(item)
+      items.append(try item(record, type, stamp(record.revision.main)))
+      bytes += record.byteCount
     }
 
     let resumed = try revision("continue")
@@ -123,6 +158,7 @@ extension Inspection {
       if !hasTimeLeft || bytes > KubernetesLimits.inspectionBytes { break }
     }
     return Value.object(["compactedRevision": .integer(compacted.rawValue), "items": .array(items)])
+      .with("backupsBefore", resumed == nil ? try backupsBefore(compacted) : nil)
       .withMetadata { $0["continue"] = next <= last ? .string("\(next)") : nil }
   }
 

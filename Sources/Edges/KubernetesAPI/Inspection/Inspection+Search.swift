@@ -23,7 +23,7 @@ extension Inspection {
     if query.flag("namespaces") == true {
       let bound = context.roles?.query { $0.candidateNamespaces(for: .init("list", "*"), of: user) }
       let usable = (bound ?? []).sorted().prefix(KubernetesLimits.inspectionItems).filter { name in
-        types.contains { $0.isNamespaced && mayList($0, in: name) }
+        types.contains { $0.isNamespaced && isAllowed("list", $0, in: name) }
       }
       return .object(["items": .array(usable.map { .object(["name": .string($0)]) })])
     }
@@ -32,7 +32,8 @@ extension Inspection {
     let wanted =
       type.map { [$0] }
       ?? types.filter { ($0.isNamespaced || namespace == nil) && !ObjectChange.isRoutine($0) }
-    let allowed = wanted.filter { mayList($0, in: namespace) }
+    var allowed: [ResourceType] = []
+    for type in wanted where try mayRead(type, in: namespace) { allowed.append(type) }
     var (items, next) = ([Value](), Bytes?.none)
     for type in allowed where next == nil { next = try scan(type, into: &items) }
     return Value.object([

@@ -12,7 +12,7 @@ internal import Requests
 
 extension Inspection {
   /// A new version of an apply set, whose batch has one revision for each write.
-  private struct AppliedVersion {
+  struct AppliedVersion {
     var first: Revision
     var parent: Bytes
     var version: Value
@@ -22,32 +22,69 @@ extension Inspection {
   /// objects that the user may list.
   func timeline() throws(APIError) -> Value {
     if let type { try authorize("list", type, in: namespace) }
+    if usesBackups { return try historyInBackups(of: nil) }
     let (newest, compacted) = (try newestRevision(), context.member.store.compactedRevision)
-    let floor = max(try revision("after") ?? .zero, compacted)
+    let start = max(try revision("after") ?? .zero, try sinceRevision() ?? .zero)
+    let floor = max(start, compacted)
 
     var (items, last, changes) = ([Value](), newest, 0)
     while last > floor, changes < KubernetesLimits.timelineChanges,
       last == newest || hasTimeLeft && items.count < KubernetesLimits.inspectionItems
     {
+      let candidate = try newestCandidate(through: last)
+      if candidate < last {
+        last = candidate
+        continue
+      }
       var found = try events(last...last)
       let applied = found?.last.flatMap(appliedVersion)
       let first = max(floor.next, applied?.first ?? last)
       if first < last { found = try events(first...last) }
 
       if let found {
-        if let entry = entry(found, applied) {
+        if let entry = try entry(found, stamp(last), applied) {
           items.append(entry)
           changes += entry.list("changes").count
         }
       } else {
-        items.append(stamp(last).with("changes", .array([])).with("tooLarge", true))
+        // The transaction may be outside the user's namespace.
+        let shown = namespace == nil ? try stamp(last) : try stamp(last).with("author", nil)
+        items.append(shown.with("changes", .array([])).with("tooLarge", true))
       }
       last = Revision(first.rawValue - 1)
     }
-    return Value.object([
+    let page = Value.object([
       "compactedRevision": .integer(compacted.rawValue), "items": .array(items),
       "revision": .integer(newest.rawValue),
-    ]).with("before", last > floor ? .integer(last.next.rawValue) : nil)
+    ])
+    if last > floor { return page.with("before", .integer(last.next.rawValue)) }
+    if start >= compacted { return page.with("isComplete", true) }
+    return page.with("backupsBefore", try backupsBefore(compacted))
+  }
+
+  /// Whether the timeline includes the routine changes, which have no author.
+  private var showsRoutine: Bool {
+    query.flag("all") == true || type.map(ObjectChange.isRoutine) == true
+  }
+
+  private var wantedUser: ByteString? { query["user"].flatMap { $0.isEmpty ? nil : $0 } }
+
+  /// Returns whether the timeline may show a revision with this author.
+  func isWanted(_ author: ChangeAuthor?) -> Bool {
+    wantedUser.map { author?.involves($0) == true } ?? (author != nil || showsRoutine)
+  }
+
+  /// Skips revisions that the timeline does not show. The authors are its index, so it reads no record.
+  private func newestCandidate(through last: Revision) throws(APIError) -> Revision {
+    let hasIndex = !showsRoutine && context.member.level >= .authors
+    guard hasIndex || wantedUser != nil else { return last }
+    let newest: AuthoredRevision?
+    do throws(StoreError) {
+      newest = try context.member.store.authors(in: Revision(1)...last, limit: 1).first
+    } catch { throw APIError(reading: error) }
+    // The revisions from before the first author must be read one by one.
+    guard let newest else { return wantedUser == nil ? last : .zero }
+    return isWanted(newest.author) ? newest.revision : Revision(newest.revision.rawValue - 1)
   }
 
   /// Returns nil if there are too many.
@@ -68,7 +105,10 @@ extension Inspection {
   }
 
   /// Describes one transaction, or returns nil if it has nothing to show.
-  private func entry(_ events: [WatchEvent], _ applied: AppliedVersion?) -> Value? {
+  func entry(_ events: [WatchEvent], _ stamp: Value, _ applied: AppliedVersion? = nil)
+    throws(APIError) -> Value?
+  {
+    let limit = isComplete ? KubernetesLimits.inspectedChanges : KubernetesLimits.inspectionItems
     let showsAll = query.flag("all") == true
     var (changes, count) = ([Value](), Int64(0))
     for event in events {
@@ -77,10 +117,11 @@ extension Inspection {
         self.type.map({ $0.storagePath == type.storagePath })
           ?? (showsAll || !ObjectChange.isRoutine(type)),
         let identity = type.identity(ofKey: key),
-        namespace == nil || identity.namespace == namespace, mayList(type, in: identity.namespace)
+        namespace == nil || identity.namespace == namespace,
+        try mayRead(type, in: identity.namespace)
       else { continue }
 
-      if changes.count < KubernetesLimits.inspectionItems {
+      if changes.count < limit {
         let action = action(event, type)
         if action == "status", !showsAll { continue }
         changes.append(
@@ -89,17 +130,15 @@ extension Inspection {
       }
       count += 1
     }
-    guard count > 0, let revision = events.last?.revision.main else { return nil }
-    return stamp(revision).with("changes", .array(changes)).with("count", .integer(count)).with(
-      "applySet", applied.flatMap(describe))
+    guard count > 0 else { return nil }
+    return stamp.with("changes", .array(changes)).with("count", .integer(count)).with(
+      "applySet", try applied.flatMap(describe))
   }
 
   private func action(_ event: WatchEvent, _ type: ResourceType) -> Value {
-    if event.record.isTombstone { return "deleted" }
-    if event.record.version == 1 { return "created" }
-    guard let before = event.previous.flatMap(object), let after = object(event.record) else {
-      return "modified"
-    }
+    guard event.record.version > 1, let before = event.previous.flatMap(object),
+      let after = object(event.record)
+    else { return event.record.action }
     return ObjectChange(type, from: before, to: after).isStatusUpdate ? "status" : "modified"
   }
 
@@ -126,11 +165,16 @@ extension Inspection {
   }
 
   /// Returns nil unless the user may get the set's parent.
-  private func describe(_ applied: AppliedVersion) -> Value? {
+  private func describe(_ applied: AppliedVersion) throws(APIError) -> Value? {
     guard let type = table.type(ofKey: applied.parent),
       let identity = type.identity(ofKey: applied.parent),
-      (try? authorize("get", type, in: identity.namespace, name: identity.name)) != nil
+      try mayRead(type, in: identity.namespace, name: identity.name)
     else { return nil }
     return applied.version.with("name", .string(identity.name))
   }
+}
+
+extension Record {
+  /// What the write did, in the words of the history API.
+  var action: Value { isTombstone ? "deleted" : version == 1 ? "created" : "modified" }
 }

@@ -4,6 +4,7 @@ internal import Documents
 internal import KubernetesCaches
 internal import KubernetesRuntime
 internal import MVCC
+internal import ObjectClient
 internal import Primitives
 internal import Requests
 internal import Serialization
@@ -17,15 +18,16 @@ struct Inspection {
   /// If set, the response has only objects in this namespace, for which the request was authorized.
   let namespace: ByteString?
   let type: ResourceType?
+  private let audit: ObjectAudit?
   private let check: (AuthorizationAttributes) throws(APIError) -> Void
   private let deadline =
     ContinuousClock.now + .milliseconds(KubernetesLimits.inspectionMilliseconds)
 
   init(
-    _ query: QueryParameters, in context: KubernetesContext,
+    _ query: QueryParameters, in context: KubernetesContext, audit: ObjectAudit?,
     check: @escaping (AuthorizationAttributes) throws(APIError) -> Void
   ) throws(APIError) {
-    (self.context, self.query, self.check) = (context, query, check)
+    (self.context, self.query, self.audit, self.check) = (context, query, audit, check)
     table = try context.kinds.refresh().table
     namespace = query["namespace"].flatMap { $0.isEmpty ? nil : $0 }
     if let complaint = namespace.flatMap(NamespaceName.errorMessage) {
@@ -49,13 +51,28 @@ struct Inspection {
   )
     throws(APIError)
   {
-    try check(
-      AuthorizationAttributes(
-        verb, type.plural, apiGroup: type.group, name: name, namespace: namespace ?? ""))
+    let object = ObjectReference(type, namespace: namespace, name: name)
+    do throws(APIError) { try check(object.access(verb)) } catch {
+      audit?.recordDenial(of: verb, object, error)
+      throw error
+    }
+    try audit?.recordRead(verb, object)
   }
 
-  func mayList(_ type: ResourceType, in namespace: ByteString?) -> Bool {
-    (try? authorize("list", type, in: namespace)) != nil
+  /// Filters a response by the user's rights. A denial is not audited, because the user did not ask for those objects.
+  func mayRead(_ type: ResourceType, in namespace: ByteString?, name: ByteString = "")
+    throws(APIError) -> Bool
+  {
+    let verb = name.isEmpty ? "list" : "get"
+    guard isAllowed(verb, type, in: namespace, name: name) else { return false }
+    try audit?.recordRead(verb, ObjectReference(type, namespace: namespace, name: name))
+    return true
+  }
+
+  func isAllowed(
+    _ verb: ByteString, _ type: ResourceType, in namespace: ByteString?, name: ByteString = ""
+  ) -> Bool {
+    (try? check(ObjectReference(type, namespace: namespace, name: name).access(verb))) != nil
   }
 
   func revision(_ parameter: ByteString) throws(APIError) -> Revision? {

@@ -21,17 +21,33 @@ extension KubernetesCall {
       return onReaderThread { self.respond(200, self.context.options.health().json) }
     }
 
+    if endpoint == .history, query.flag("backups") == true {
+      return try enqueue(on: MemberObjectStore(context)) { () throws(APIError) in
+        try self.inspect(endpoint, check)
+      }
+    }
     afterReadBarrier { [self] in
       inListQueue { [self] in
         rejectingErrors { () throws(APIError) in
           if endpoint == .usage { return try serveUsage() }
-          let inspection = try Inspection(query, in: context, check: check)
-          let response =
-            endpoint == .search ? try inspection.search(by: requester) : try inspection.history()
-          if !restartsAfterWebhook() { respond(200, response.json) }
+          try inspect(endpoint, check)
         }
       }
     }
+  }
+
+  private func inspect(
+    _ endpoint: InspectionEndpoint,
+    _ check: @escaping (AuthorizationAttributes) throws(APIError) -> Void
+  ) throws(APIError) {
+    let audit = objectAudit(isDryRun: false)
+    let inspection = try Inspection(query, in: context, audit: audit, check: check)
+    let response = Result { () throws(APIError) in
+      endpoint == .search ? try inspection.search(by: requester) : try inspection.history()
+    }
+    if restartsAfterWebhook() { return }
+    audit?.finishAtOnce()
+    respond(200, try response.get().json)
   }
 
   private func serveUsage() throws(APIError) {

@@ -1,6 +1,7 @@
 internal import APIMachinery
 internal import ArgumentParser
 internal import Documents
+internal import KubernetesConnection
 internal import ObjectClient
 internal import ObjectPrinting
 internal import ObjectSources
@@ -10,18 +11,28 @@ internal import Serialization
 struct KubeHistory: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "history",
-    abstract: "Shows how an object has changed.",
-    usage: "keelsonctl kube history [options] <kind> <name> | <kind>/<name>",
+    abstract: "Shows who has changed an object or the store, when, and how.",
+    usage: """
+      keelsonctl kube history [options] <kind> <name> | <kind>/<name>
+      keelsonctl kube history [options] [<kind>] --since <time> | --user <name>
+      """,
     discussion: """
-      The command shows all versions since the last compaction, the oldest first, and what \
-      changed between them. This also works for deleted objects. The times are the leader's. \
-      If the store has none, as etcd, they come from the object's metadata.
+      For an object, the command shows all versions since the last compaction, the oldest first, \
+      and what changed between them. This also works for deleted objects. The times are the \
+      leader's. If the store has none, as etcd, they come from the object's metadata.
+
+      Without a name, it lists the changes in all namespaces, except those of Leases, Events and \
+      status. There, --user means --author, unless --author or a password is given too.
 
       Example:
         keelsonctl kube history deployment web -n shop
         keelsonctl kube history deploy/web -o table
+        keelsonctl kube history --since 1h --user ann
         keelsonctl kube get deploy/web -o yaml --revision 1200
       """)
+
+  /// The number of changes at which a list ends.
+  private static let changesMax = 10_000
 
   enum Style: String, ExpressibleByArgument, CaseIterable {
     case diff, table, yaml
@@ -39,6 +50,22 @@ struct KubeHistory: AsyncParsableCommand {
   @Flag(help: "Also show metadata.managedFields.")
   var showManagedFields = false
 
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "Only the changes of this period (1h), or since this time (2026-01-31T12:00:00Z).",
+      valueName: "time"))
+  var since: String?
+
+  @Option(
+    parsing: .unconditional,
+    help: ArgumentHelp(
+      "Only the changes by this user, also while impersonating another.", valueName: "name"))
+  var author: String?
+
+  @Flag(help: "Also read the member's backup target. --since does that by itself if it must.")
+  var fromBackups = false
+
   @Argument(help: "A kind and a name.", completion: KubeQuery.kindCompletion)
   var words: [String] = []
 
@@ -51,6 +78,14 @@ struct KubeHistory: AsyncParsableCommand {
         .badFeature, "unsupported output format \"\(output ?? "")\": there are diff, table, yaml")
     }
     try scope.check()
+    var selection = HistoryQuery()
+    (selection.author, selection.usesBackups) = (author.map(ByteString.init), fromBackups)
+    if let since, case .time(let time, _) = try PastMoment(at: since, flag: "--since") {
+      if source.snapshot != nil { throw Failure.badArguments("a snapshot has no times") }
+      // Times are shown in whole seconds, and the first of them is included.
+      selection.since = .seconds(time.components.seconds)
+    }
+    if words.count < 2, words.first?.contains("/") != true { return try await list(selection) }
     if scope.allNamespaces {
       throw Failure.badArguments("names cannot be combined with --all-namespaces")
     }
@@ -63,22 +98,98 @@ struct KubeHistory: AsyncParsableCommand {
     let object = ObjectReference(
       type, namespace: scope.namespace(in: source).map(ByteString.init), name: ByteString(name))
     var printer = VersionPrinter(style: style, keepsManagedFields: showManagedFields)
-    var isComplete = false
-    let compacted = try await source.versions(of: object) { version in
-      isComplete = printer.count == 0 && version.change == .existing && version.number == 1
-      printer.print(version)
+    var (count, isComplete) = (0, false)
+    let gaps = try await source.versions(of: object, selection) { version in
+      isComplete = count == 0 && version.change == .existing && version.number == 1
+      count += 1
+      printer.print(version, isShown: selection.matches(version.seconds, version.author))
     }
     printer.finish()
-    if printer.count == 0 {
+    let compacted = gaps.compacted
+    if count == 0 {
       let limit =
         ", and no trace of it after revision \(compacted), up to which history is compacted"
+        + gaps.hint
       throw Failure(
         .error, "\(type.qualifiedName) \"\(name)\" not found" + (compacted == .zero ? "" : limit))
     }
-    if compacted != .zero, !isComplete {
-      Output.writeError("earlier versions are compacted: history begins at revision \(compacted)\n")
-    }
+    if printer.count == 0 { Output.writeError("No changes match.\n") }
+    gaps.report(of: isComplete ? nil : "versions")
   }
+
+  /// Lists the changes of all objects, or of one kind.
+  private func list(_ given: HistoryQuery) async throws {
+    var (selection, global, flags) = (given, global, Plugin.flags)
+    if author == nil, let name = flags?.selection.userName.take() ?? takeAuthor(from: &global) {
+      selection.author = ByteString(name)
+    }
+    guard selection.author != nil || selection.since != nil else {
+      throw Failure.badArguments(
+        "kube history command needs the kind and the name of one object, --since or --user")
+    }
+    guard output ?? "table" == "table",
+      try self.source.moment() == nil || self.source.archive.target != nil
+    else {
+      throw Failure.badArguments(
+        "a list of changes is a table up to now; -o, --at and --revision need an object")
+    }
+    let source = try await Plugin.$flags.withValue(flags) { try await self.source.open(global) }
+    if !words.isEmpty {
+      let requests = try await KubeQuery(words, command: "history", in: source).requests
+      guard requests.count == 1 else {
+        throw Failure.badArguments("kube history command takes one kind")
+      }
+      selection.type = requests[0].type
+    }
+    if selection.type?.isNamespaced != false {
+      selection.namespace = scope.namespace.map(ByteString.init)
+    }
+
+    var rows: [[ByteString]] = []
+    var gaps = try await source.changes(selection) { [selection] change in
+      guard selection.matches(change.seconds, change.author) else { return true }
+      rows.append([
+        change.seconds.map(Timestamp.text) ?? "<unknown>", ByteString(change.revision.rawValue),
+        change.action, change.namespace ?? "-", change.title, change.author.cell,
+      ])
+      return rows.count < Self.changesMax
+    }
+    if rows.count == Self.changesMax {
+      gaps.warnings.append("only the newest \(rows.count) changes are shown")
+    }
+    var layout = TableText(["TIME", "REVISION", "CHANGE", "NAMESPACE", "OBJECT", "AUTHOR"])
+    if rows.isEmpty {
+      Output.writeError("No changes match.\n")
+    } else {
+      Output.write(
+        layout.lines(rows.reversed().map { $0.map(TerminalText.printable) }, withTitles: true))
+    }
+    gaps.report(of: "changes")
+  }
+
+  /// Removes and returns the value of `--user`, unless it is a login for the etcd API.
+  private func takeAuthor(from global: inout ConnectionOptions) -> String? {
+    guard let user = global.user else { return nil }
+    let hasPassword = global.password != nil || user.contains(":") && !user.hasPrefix("system:")
+    let usesEtcd = source.server.kube.kubeconfig == nil && source.archive.target == nil
+    return usesEtcd && hasPassword ? nil : global.user.take()
+  }
+}
+
+extension HistoryGaps {
+  fileprivate var hint: String { hasBackups ? "; --from-backups reaches further" : "" }
+
+  /// - Parameter items: what the compaction has removed, if anything.
+  fileprivate func report(of items: String?) {
+    for warning in warnings { Output.writeError("Warning: \(TerminalText.printable(warning))\n") }
+    guard compacted != .zero, let items else { return }
+    Output.writeError(
+      "earlier \(items) are compacted: history begins at revision \(compacted)\(hint)\n")
+  }
+}
+
+extension ChangeAuthor? {
+  fileprivate var cell: ByteString { map { ByteString($0.description) } ?? "-" }
 }
 
 /// Prints an object's versions in order.
@@ -93,8 +204,7 @@ private struct VersionPrinter {
     (self.style, self.keepsManagedFields) = (style, keepsManagedFields)
   }
 
-  mutating func print(_ version: ObjectVersion) {
-    count += 1
+  mutating func print(_ version: ObjectVersion, isShown: Bool) {
     let object = version.object
     let time =
       version.seconds.map(Timestamp.text)
@@ -104,11 +214,15 @@ private struct VersionPrinter {
       text =
         object.stored.object.map(yaml) ?? "(\(object.stored.name), \(object.byteCount) bytes)\n"
     }
+    defer { before = version.change == .deleted ? nil : (text, version.revision) }
+    guard isShown else { return }
+    count += 1
     switch style {
     case .table:
       rows.append([
         version.revision.description, version.number == 0 ? "-" : String(version.number),
         version.change.rawValue, String(time ?? "<unknown>"), String(object?.byteCount ?? 0),
+        String(TerminalText.printable(version.author.cell)),
       ])
     case .yaml:
       Output.write("\(count > 1 ? "---\n" : "")# \(title(version, time.map(String.init)))\n\(text)")
@@ -121,12 +235,11 @@ private struct VersionPrinter {
         Output.write(difference.isEmpty ? "(no difference that is shown)\n" : difference)
       }
     }
-    before = version.change == .deleted ? nil : (text, version.revision)
   }
 
   func finish() {
     guard style == .table, count > 0 else { return }
-    var layout = TableText(["REVISION", "VERSION", "CHANGE", "TIME", "BYTES"])
+    var layout = TableText(["REVISION", "VERSION", "CHANGE", "TIME", "BYTES", "AUTHOR"])
     Output.write(layout.lines(rows.map { $0.map(ByteString.init) }, withTitles: true))
   }
 
@@ -134,6 +247,7 @@ private struct VersionPrinter {
     "revision \(version.revision) \(version.change.rawValue)"
       + (version.number > 0 ? ", version \(version.number)" : "")
       + (time.map { ", \(TerminalText.printable($0))" } ?? "")
+      + (version.author.map { ", by \(TerminalText.printable($0.description))" } ?? "")
   }
 
   /// Formats the object without its resourceVersion, which differs in every version.

@@ -147,6 +147,11 @@ struct KubeRecover: AsyncParsableCommand {
       Output.write(line(object))
       Output.write(object.difference)
     }
+    for author in Set(plan.objects.compactMap(\.deletedBy?.description)).sorted() {
+      let titles = plan.objects.filter { $0.deletedBy?.description == author }.map(\.title)
+      let objects = titles.count == 1 ? "\(titles[0])" : counted(titles.count, "object")
+      Output.write(TerminalText.printable("note: \(author) deleted \(objects)") + "\n")
+    }
     for omission in plan.omissions { Output.write("! \(TerminalText.printable(omission))\n") }
     for note in plan.notes { Output.write("note: \(TerminalText.printable(note))\n") }
     if let refusal = plan.refusal { throw Failure(.error, refusal) }

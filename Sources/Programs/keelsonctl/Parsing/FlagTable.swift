@@ -63,7 +63,7 @@ enum FlagTable {
     "timeline",
     "to-revision", "to-time", "backup", "retention", "thinning", "encryption-provider-config",
     "kube-ca-file", "kube-ca-key-file", "certificate-authority", "kubeconfig", "context",
-    "etcd-prefix", "exclude", "by",
+    "etcd-prefix", "exclude", "by", "since", "author",
   ]
 
   /// The flags for which an empty value means none, as in etcdctl.

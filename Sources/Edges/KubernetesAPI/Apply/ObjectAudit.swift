@@ -8,9 +8,9 @@ internal import Registry
 internal import Requests
 internal import Synchronization
 
-/// Audits each object of an apply as a request of its own, so that the policy's rules for its
-/// resource apply. All events have the audit ID of the apply.
-final class ApplyAudit: Sendable {
+/// Audits each object or collection that a request reads or writes as a request of its own, so
+/// that the policy's rules for its resource apply. All events have the request's audit ID.
+final class ObjectAudit: Sendable {
   private let log: AuditLog
   private let authorizer: any Authorizer
   private let origin: AuditOrigin
@@ -24,7 +24,7 @@ final class ApplyAudit: Sendable {
     "create": "POST", "update": "PUT", "patch": "PATCH", "delete": "DELETE",
   ]
 
-  /// - Parameter logsReads: whether an unchanged object is logged, as a `get`.
+  /// - Parameter logsReads: whether reads are logged. An unchanged object counts as a `get`.
   init?(_ origin: AuditOrigin?, isDryRun: Bool, logsReads: Bool, in context: KubernetesContext) {
     guard let log = context.auditLog, let origin else { return nil }
     (self.log, authorizer, self.origin) = (log, context.authorizer, origin)
@@ -43,9 +43,25 @@ final class ApplyAudit: Sendable {
       target: path + (isDryRun ? "?dryRun=All" : ""), log.policy)
   }
 
-  /// Returns the key in `records`. A replaced object has two events, and its deletion sorts first.
+  /// Returns the key in `records`. An object's read sorts first, and then its deletion if it is replaced.
   private static func slot(_ verb: ByteString, _ object: ObjectReference) -> Bytes {
-    object.key + (verb == "delete" ? [] : [0])
+    object.key + [0, isRead(verb) ? 0 : verb == "delete" ? 1 : 2]
+  }
+
+  static func isRead(_ verb: ByteString) -> Bool { verb == "get" || verb == "list" }
+
+  /// Records a read that was authorized.
+  /// - Throws: if the log is in blocking mode and cannot be written.
+  func recordRead(_ verb: ByteString, _ object: ObjectReference) throws(APIError) {
+    let key = Self.slot(verb, object)
+    guard logsReads, records.withLock({ $0[key] == nil }), var record = makeRecord(verb, object)
+    else { return }
+    if !log.addAhead(record) { throw AuditedRequest.unlogged }
+
+    let user = origin.impersonated ?? origin.sender
+    record.setDecision(true, because: authorizer.reason(for: object.access(verb), of: user))
+    record.setStatusCode(200)
+    records.withLock { $0[key] = (verb, record, false) }
   }
 
   func recordDenial(of verb: ByteString, _ object: ObjectReference, _ error: APIError) {
@@ -63,9 +79,8 @@ final class ApplyAudit: Sendable {
     _ annotations: AuditAnnotations?
   ) throws(APIError) {
     let (key, verb) = (Self.slot(access.verb, write.object), access.verb)
+    if verb == "get" { return try recordRead(verb, write.object) }
     let earlier = records.withLock { $0[key]?.verb }
-    // An object that occurs twice must not hide its write behind a read.
-    if verb == "get", !logsReads || earlier != nil { return }
     guard var record = makeRecord(verb, write.object) else { return }
     record.setRequestName(write.object.name)
     if earlier != verb, !log.addAhead(record) { throw AuditedRequest.unlogged }
@@ -73,7 +88,7 @@ final class ApplyAudit: Sendable {
     record.annotations = annotations
     let user = origin.impersonated ?? origin.sender
     record.setDecision(true, because: authorizer.reason(for: access, of: user))
-    if let body = write.body, verb != "get" { record.setRequestObject(body) }
+    if let body = write.body { record.setRequestObject(body) }
     switch outcome {
     case .success(let plan):
       record.setStatusCode(plan.status)
@@ -100,26 +115,36 @@ final class ApplyAudit: Sendable {
     }
     if !isCommitted { record.setError(APIError(409, "Conflict", "the write was not confirmed")) }
     record.setStatusCode(!isCommitted ? 409 : item.action == .create ? 201 : 200)
-    records.withLock { $0[object.key] = (verb, record, !isCommitted) }
+    records.withLock { $0[Self.slot(verb, object)] = (verb, record, !isCommitted) }
   }
 
   /// Logs the outcomes. After a `failure`, the admitted writes have failed too.
   func finish(failure: APIError?) async {
-    let entries = records.withLock { $0 }
     let deadline = ContinuousClock.now + .seconds(10)
-    for (key, entry) in entries.sorted(by: { isOrdered($0.key, before: $1.key) }) {
+    for record in outcomes(after: failure) {
+      await log.waitForRoom(until: deadline)
+      log.add(record, .responseComplete)
+    }
+  }
+
+  /// Logs the outcomes of a request that has few, without waiting for room in the log's queue.
+  func finishAtOnce() { for record in outcomes(after: nil) { log.add(record, .responseComplete) } }
+
+  private func outcomes(after failure: APIError?) -> [AuditRecord] {
+    let entries = records.withLock { $0 }
+    return entries.sorted { isOrdered($0.key, before: $1.key) }.map { key, entry in
       var record = entry.record
-      if entries[key + [0]]?.isRejected == true, !entry.isRejected {
+      if entry.isRejected || Self.isRead(entry.verb) { return record }
+      if entry.verb == "delete", entries[Bytes(key.dropLast()) + [2]]?.isRejected == true {
         record.setError(APIError(409, "Conflict", "the object's replacement was rejected"))
         record.setStatusCode(409)
       }
-      if let failure, !entry.isRejected, entry.verb != "get" {
+      if let failure {
         // Its message may quote an object whose contents the policy keeps out of the log.
         record.setError(APIError(failure.code, failure.reason, "the apply failed as a whole"))
         record.setStatusCode(failure.code)
       }
-      await log.waitForRoom(until: deadline)
-      log.add(record, .responseComplete)
+      return record
     }
   }
 }

@@ -1,0 +1,146 @@
+internal import APIMachinery
+internal import Archive
+internal import DequeModule
+internal import Documents
+internal import Environment
+internal import KubernetesRuntime
+internal import MVCC
+internal import Member
+internal import ObjectClient
+internal import Primitives
+internal import Recovery
+internal import Serialization
+internal import SnapshotFile
+
+/// The history that the store has compacted, from the member's backup target. Reads wait for the
+/// target, so they run on the `ApplyExecutor`.
+extension Inspection {
+  /// Returns the value of `before` with which the backups continue the store's history, unless
+  /// there are none or the request does not need them.
+  func backupsBefore(_ compacted: Revision) throws(APIError) -> Value? {
+    guard compacted != .zero, try sinceRevision() == nil, (try? context.options.archive()) != nil
+    else { return nil }
+    return .integer(compacted.next.rawValue)
+  }
+
+  /// Returns a page of the timeline, or of the versions of the object with a key.
+  func historyInBackups(of object: (key: Bytes, type: ResourceType)?) throws(APIError) -> Value {
+    do {
+      let (archive, own) = try context.openBackups()
+      guard let own else { throw APIError.unavailable("the store has no timeline yet") }
+      let catalog = try archive.catalog(of: own)
+      guard let (key, type) = object else { return try timeline(in: archive, catalog) }
+      return try versions(of: key, type, in: archive, catalog)
+    } catch {
+      throw error as? APIError ?? .internalError("the backups cannot be read: \(error)")
+    }
+  }
+
+  /// Reads segments from the newest to the oldest, and no full backup.
+  private func timeline(in archive: Archive, _ catalog: TimelineCatalog) throws -> Value {
+    var (items, last, gap) = ([Value](), try newestRevision(), Value?.none)
+    let (newest, since) = (last, try sinceTime() ?? WallTime(nanoseconds: 0))
+    while last == newest || hasTimeLeft && items.isEmpty && gap == nil {
+      // Of segments that overlap, the one that starts last is the shortest.
+      let earlier = catalog.segments.filter { $0.start.revision < min(last, $0.end.revision) }
+      guard let end = earlier.map({ min(last, $0.end.revision) }).max(),
+        let segment = earlier.last(where: { $0.end.revision >= end })
+      else { return .object(["items": .array(items)]) }
+      gap = Self.gap(after: end, through: last)
+      if segment.time < since { return Value.object(["items": .array(items)]).with("gap", gap) }
+
+      var (found, events, stamp) = (Deque<Value>(), [WatchEvent](), Value.null)
+      var next = segment.start.revision
+      func endTransaction() throws {
+        if let entry = try entry(events, stamp) { found.append(entry) }
+        events = []
+        if found.count > KubernetesLimits.timelineChanges {
+          next = Revision(found.removeFirst().number("revision"))
+        }
+      }
+      try archive.forEachRecord(in: segment, of: catalog.timeline) { stored, time in
+        let revision = stored.revision.main
+        guard revision <= last, time >= since, isWanted(stored.author) else { return }
+        if events.first?.revision.main != revision {
+          try endTransaction()
+          stamp = Self.stamp(revision, time.seconds, stored.author)
+        }
+        let record = try Record.decode(revision: stored.revision, stored: stored.stored)
+        events.append(WatchEvent(record: record, previous: nil))
+      }
+      try endTransaction()
+      items += found.reversed()
+      last = next
+    }
+    return Value.object(["before": .integer(last.next.rawValue), "items": .array(items)])
+      .with("gap", gap)
+  }
+
+  /// Reads one full backup and its segments. Returns versions newest first, or with `revision` one change.
+  private func versions(
+    of key: Bytes, _ type: ResourceType, in archive: Archive, _ catalog: TimelineCatalog
+  ) throws -> Value {
+    let wanted = try revision("revision")
+    let last = try wanted ?? newestRevision()
+    guard
+      let base = catalog.backups.last(where: { $0.position.revision < last })
+        ?? catalog.backups.first
+    else { throw APIError(404, "NotFound", "the backup target has no full backup of this store") }
+    let (plan, start) = (
+      catalog.chain(from: base).stopping(at: .revision(last)), base.position.revision
+    )
+
+    var (found, bytes) = (Deque<RecordVersion>(), 0)
+    // The earlier backup has the times of the versions in this one, so continue at the newest of them.
+    var (next, inBase) = (start < last ? start : nil, RecordVersion?.none)
+    _ = try BackupHistory(plan, in: archive).forEachVersion(of: [key]) { version in
+      let revision = version.record.modRevision
+      if revision > last { return }
+      if revision <= start, start < last {
+        (next, inBase) = (revision, version)
+        return
+      }
+      found.append(version)
+      bytes += version.record.value.count
+      while found.count > 2,
+        found.count > KubernetesLimits.inspectionItems || bytes > KubernetesLimits.inspectionBytes
+      {
+        let dropped = found.removeFirst().record
+        (next, bytes) = (dropped.modRevision, bytes - dropped.value.count)
+      }
+    }
+
+    func stamp(_ version: RecordVersion) -> Value {
+      Self.stamp(version.record.modRevision, version.seconds, version.author)
+    }
+    guard let wanted else {
+      let items = try found.reversed().map { try item(Record($0), type, stamp($0)) }
+      return Value.object(["items": .array(items)])
+        .with("before", next.map { .integer($0.next.rawValue) })
+        .with("gap", Self.gap(after: plan.end.revision, through: last))
+    }
+    guard let version = found.popLast(), version.record.modRevision == wanted else {
+      throw APIError(404, "NotFound", "the backups have no such version")
+    }
+    let previous = found.last ?? inBase
+    return try change(
+      type, from: previous.map(Record.init), to: Record(version), stamp(version),
+      lacksPrevious: previous == nil && version.number != 1)
+  }
+
+  private static func gap(after end: Revision, through last: Revision) -> Value? {
+    end < last ? .string("the backups lack the revisions \(end.next) to \(last)") : nil
+  }
+}
+
+extension Record {
+  fileprivate init(_ version: RecordVersion) {
+    let (stored, revision) = (version.record, SubRevision(main: version.record.modRevision, sub: 0))
+    self =
+      version.number == 0
+      ? .makeTombstone(revision: revision, key: stored.key, previous: nil)
+      : .make(
+        revision: revision, createRevision: .zero, version: version.number, lease: .none,
+        key: stored.key, value: stored.value, previous: nil)
+  }
+}

@@ -1,0 +1,118 @@
+internal import APIMachinery
+internal import Documents
+package import ObjectClient
+package import ObjectSources
+internal import Primitives
+internal import Recovery
+
+extension APISource {
+  package func versions(
+    of object: ObjectReference, _ selection: HistoryQuery, _ body: (ObjectVersion) throws -> Void
+  ) async throws -> HistoryGaps {
+    var (items, gaps, backups) = ([Value](), HistoryGaps(), Int64?.none)
+    let query =
+      historyQuery(object.type, in: object.namespace) + [
+        ("name", object.name), selection.sinceParameter,
+      ]
+    try await pages(query: query) {
+      items.append($0)
+    } read: {
+      let page = try await history($0)
+      guard let floor = page["compactedRevision"]?.integerValue else {
+        throw SourceFailure("the member is an earlier release, whose history only the etcd API has")
+      }
+      if gaps.compacted == .zero {
+        (gaps.compacted, backups) = (Revision(floor), page["backupsBefore"]?.integerValue)
+      }
+      return page
+    }
+
+    var (compacted, older) = (gaps.compacted, [Value]())
+    try await readBackups(before: backups, query, selection, &gaps) {
+      older += $0
+      // The first version before the period is the base of a diff.
+      guard let since = selection.since, let oldest = older.last else { return true }
+      return Timestamp.seconds(oldest.string("time")) ?? 0 >= since.components.seconds
+    }
+    if let newest = older.first?.number("revision") {
+      items = older.reversed() + items.filter { $0.number("revision") > newest }
+      compacted = .zero
+    }
+
+    for item in items {
+      var found = item["object"].map { StoredObject(served: $0, type: object.type) }
+      found?.byteCount = Int(item.number("bytes"))
+      let revision = Revision(item.number("revision"))
+      try body(
+        ObjectVersion(
+          found, at: revision, number: item.number("version"),
+          seconds: Timestamp.seconds(item.string("time")), by: ChangeAuthor(item["author"]),
+          isCompacted: revision <= compacted))
+    }
+    return gaps
+  }
+
+  package func changes(_ selection: HistoryQuery, _ body: (StoreChange) -> Bool) async throws
+    -> HistoryGaps
+  {
+    let query =
+      historyQuery(selection.type, in: selection.namespace) + [
+        ("user", selection.author ?? ""), selection.sinceParameter,
+      ]
+    var (gaps, unlisted, wantsMore) = (HistoryGaps(), [ByteString](), true)
+    func pass(_ entries: [Value]) -> Bool {
+      for entry in entries {
+        if entry.number("count") != entry.list("changes").count || entry["tooLarge"] != nil {
+          unlisted.append("revision \(entry.number("revision")) has too many changes to list")
+        }
+        for change in entry.list("changes").reversed() where wantsMore {
+          wantsMore = body(
+            StoreChange(
+              change.string("action"), of: change.string("resource") + "/" + change.string("name"),
+              in: change["namespace"]?.string, at: Revision(change.number("revision")),
+              seconds: Timestamp.seconds(entry.string("time")), by: ChangeAuthor(entry["author"])))
+        }
+      }
+      return wantsMore
+    }
+
+    var page = try await history(query)
+    while pass(page.list("items")), let before = page["before"]?.integerValue {
+      page = try await history(query + [("before", ByteString(before))])
+    }
+    if wantsMore, page["isComplete"] == nil {
+      gaps.compacted = Revision(page.number("compactedRevision"))
+      try await readBackups(
+        before: page["backupsBefore"]?.integerValue, query, selection, &gaps, pass)
+    }
+    gaps.warnings += unlisted
+    return gaps
+  }
+
+  /// Passes pages from the member's backup target to `body`, newest first, until it returns false.
+  private func readBackups(
+    before start: Int64?, _ query: Parameters, _ selection: HistoryQuery, _ gaps: inout HistoryGaps,
+    _ body: ([Value]) -> Bool
+  ) async throws {
+    guard start != nil, selection.usesBackups || selection.since != nil else {
+      gaps.hasBackups = start != nil
+      if selection.usesBackups, gaps.compacted != .zero, selection.since == nil {
+        throw SourceFailure("--from-backups: the member has no --backup-target")
+      }
+      return
+    }
+    var next = start
+    gaps.compacted = .zero
+    while let before = next {
+      let page = try await history(query + [("backups", "true"), ("before", ByteString(before))])
+      if let gap = page["gap"]?.string { gaps.warnings.append(gap) }
+      next = body(page.list("items")) ? page["before"]?.integerValue : nil
+    }
+  }
+}
+
+extension HistoryQuery {
+  fileprivate var sinceParameter: (String, ByteString) {
+    ("since", since.map { PastMoment.time($0, text: "").parameter } ?? "")
+  }
+}
