@@ -9,20 +9,14 @@ internal import S3
 /// The flags that select a backup target.
 struct ArchiveOptions: ParsableArguments {
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The backup target: file:///PATH, or s3://BUCKET/PREFIX?endpoint=URL&region=NAME.",
-      valueName: "url"))
+    valueName: "url",
+    help: "The backup target: file:///PATH, or s3://BUCKET/PREFIX?endpoint=URL&region=NAME.")
   var target: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The file with the backups' keys.", valueName: "file"), completion: .file())
+  @Option(valueName: "file", help: "The file with the backups' keys.", completion: .file())
   var keyFile: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The timeline, if the target has several.", valueName: "id"))
+  @Option(valueName: "id", help: "The timeline, if the target has several.")
   var timeline: String?
 
   @Flag(help: "Also read objects from before encryption was turned on.")
@@ -65,21 +59,15 @@ struct ArchiveOptions: ParsableArguments {
 struct RestorePointOptions: ParsableArguments {
   @OptionGroup var archive: ArchiveOptions
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The state at this revision (default: the newest).", valueName: "revision"))
+  @Option(valueName: "revision", help: "The state at this revision (default: the newest).")
   var toRevision: Int64?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The state at this time, such as 2026-01-31T12:00:00Z, or so long ago, such as 10m.",
-      valueName: "time"))
+    valueName: "time",
+    help: "The state at this time, such as 2026-01-31T12:00:00Z, or so long ago, such as 10m.")
   var toTime: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Start from this full backup (default: the nearest).", valueName: "id"))
+  @Option(valueName: "id", help: "Start from this full backup (default: the nearest).")
   var backup: String?
 
   /// Opens the target, and finds the objects that make up the state.

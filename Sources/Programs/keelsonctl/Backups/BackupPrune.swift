@@ -24,19 +24,14 @@ struct BackupPrune: AsyncParsableCommand {
   @OptionGroup var archive: ArchiveOptions
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Keep this many scheduled backups, or this much time before the newest, such as 336h.",
-      valueName: "count|age"))
+    valueName: "count|age",
+    help: "Keep this many scheduled backups, or this much time before the newest, such as 336h.")
   var retention: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Also keep older ones, as in hourly=24,daily=7,weekly=4.", valueName: "rules"))
+  @Option(valueName: "rules", help: "Also keep older ones, as in hourly=24,daily=7,weekly=4.")
   var thinning: String?
 
-  @Option(parsing: .unconditional, help: ArgumentHelp("Delete this full backup.", valueName: "id"))
+  @Option(valueName: "id", help: "Delete this full backup.")
   var backup: String?
 
   @Flag(help: "Delete everything of the timeline.")

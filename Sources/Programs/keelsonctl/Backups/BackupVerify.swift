@@ -15,9 +15,7 @@ struct BackupVerify: AsyncParsableCommand {
 
   @OptionGroup var archive: ArchiveOptions
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Only this full backup, and the changes after it.", valueName: "id"))
+  @Option(valueName: "id", help: "Only this full backup, and the changes after it.")
   var backup: String?
 
   @OptionGroup(title: "Global options") var global: GlobalOptions

@@ -4,44 +4,32 @@ internal import Member
 /// The flags that describe the member that a restore creates.
 struct RestoredMemberOptions: ParsableArguments {
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The directory to create (default: <name>.etcd).", valueName: "dir"),
+    valueName: "dir", help: "The directory to create (default: <name>.etcd).",
     completion: .directory)
   var dataDir: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The directory for the log (default: in the data directory).", valueName: "dir"),
+    valueName: "dir", help: "The directory for the log (default: in the data directory).",
     completion: .directory)
   var walDir: String?
 
-  @Option(parsing: .unconditional, help: ArgumentHelp("The member's name.", valueName: "name"))
+  @Option(valueName: "name", help: "The member's name.")
   var name = "default"
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The member's peer URLs.", valueName: "urls"))
+  @Option(valueName: "urls", help: "The member's peer URLs.")
   var initialAdvertisePeerUrls = "http://localhost:2380"
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The members of the new cluster (default: those in the flags of its first start).",
-      valueName: "name=url,…")
-  )
+    valueName: "name=url,…",
+    help: "The members of the new cluster (default: those in the flags of its first start).")
   var initialCluster: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("A unique token for the cluster.", valueName: "token"))
+  @Option(valueName: "token", help: "A unique token for the cluster.")
   var initialClusterToken = "etcd-cluster"
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Raise the revision by exactly this much (default: above all earlier revisions).",
-      valueName: "count"))
+    valueName: "count",
+    help: "Raise the revision by exactly this much (default: above all earlier revisions).")
   var bumpRevision: Int64?
 
   @Flag(inversion: .prefixedNo, help: "Mark everything up to the new revision as compacted.")

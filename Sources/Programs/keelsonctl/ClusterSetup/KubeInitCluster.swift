@@ -31,17 +31,14 @@ struct KubeInitCluster: AsyncParsableCommand {
   var out: String
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Where nodes reach the Kubernetes API (default: as in the last run, or a member's address).",
-      valueName: "url"))
+    valueName: "url",
+    help:
+      "Where nodes reach the Kubernetes API (default: as in the last run, or a member's address).")
   var server: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The range of the pods' addresses (default: as in the first run, or 10.244.0.0/16).",
-      valueName: "cidr"))
+    valueName: "cidr",
+    help: "The range of the pods' addresses (default: as in the first run, or 10.244.0.0/16).")
   var podNetworkCidr: String?
 
   @Flag(help: "Enable and start the units with systemctl.")

@@ -25,10 +25,7 @@ struct BarrierHolding: AsyncParsableCommand {
       """,
     examples: ["keelsonctl barrier hold /barriers/migration -- ./migrate-the-database"])
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "With a command: the TTL of the barrier's lease.", valueName: "seconds"))
+  @Option(valueName: "seconds", help: "With a command: the TTL of the barrier's lease.")
   var ttl: Int64 = 10
 
   @Argument(
@@ -113,15 +110,10 @@ struct BarrierEnter: AsyncParsableCommand {
       """,
     examples: ["keelsonctl barrier enter --participants 3 /barriers/load -- ./load-one-third"])
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The number of participants.", valueName: "n"))
+  @Option(valueName: "n", help: "The number of participants.")
   var participants: Int = 0
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The TTL of this participant's lease.", valueName: "seconds"))
+  @Option(valueName: "seconds", help: "The TTL of this participant's lease.")
   var ttl: Int64 = 10
 
   @Argument(

@@ -35,36 +35,26 @@ struct ClusterBootstrap: AsyncParsableCommand {
           --dir new --install /etc/keelson
       """)
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The folder to write. It must not exist.", valueName: "dir"),
-    completion: .directory)
+  @Option(valueName: "dir", help: "The folder to write. It must not exist.", completion: .directory)
   var dir = "cluster"
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Where a member's folder will be on its machine (default: where it is written).",
-      valueName: "folder"), completion: .directory)
+    valueName: "folder",
+    help: "Where a member's folder will be on its machine (default: where it is written).",
+    completion: .directory)
   var install: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
+    valueName: "folder",
+    help:
       "The directory for a member's data (default: \"data\" in its folder, or /var/lib/keelson if"
-        + " --install names one in /etc).", valueName: "folder"), completion: .directory)
+      + " --install names one in /etc).", completion: .directory)
   var dataDir: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "A unique token for the cluster (default: random).",
-      valueName: "text"))
+  @Option(valueName: "text", help: "A unique token for the cluster (default: random).")
   var initialClusterToken: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("How many days the certificates are valid.", valueName: "days"))
+  @Option(valueName: "days", help: "How many days the certificates are valid.")
   var days = 365
 
   @Flag(help: "Encrypt Secrets and the cluster's own keys at rest, with a new key.")
@@ -91,14 +81,11 @@ struct ClusterAdd: AsyncParsableCommand {
     examples: ["keelsonctl cluster add m4=10.0.0.4 --dir new"])
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The folder that cluster bootstrap has written.", valueName: "dir"),
-    completion: .directory)
+    valueName: "dir", help: "The folder that cluster bootstrap has written.", completion: .directory
+  )
   var dir = "cluster"
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("How many days the certificates are valid.", valueName: "days"))
+  @Option(valueName: "days", help: "How many days the certificates are valid.")
   var days = 365
 
   @Argument(help: ArgumentHelp("The new member.", valueName: "name=host"))
@@ -122,14 +109,11 @@ struct ClusterRenew: AsyncParsableCommand {
     examples: ["keelsonctl cluster renew --dir new"])
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The folder that cluster bootstrap has written.", valueName: "dir"),
-    completion: .directory)
+    valueName: "dir", help: "The folder that cluster bootstrap has written.", completion: .directory
+  )
   var dir = "cluster"
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("How many days the new certificates are valid.", valueName: "days"))
+  @Option(valueName: "days", help: "How many days the new certificates are valid.")
   var days = 365
 
   func run() async throws {

@@ -20,8 +20,7 @@ struct Defrag: AsyncParsableCommand {
   @OptionGroup var cluster: ClusterArguments
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The data directory of a member that is not running.", valueName: "dir"),
+    valueName: "dir", help: "The data directory of a member that is not running.",
     completion: .directory)
   var dataDir: String?
 

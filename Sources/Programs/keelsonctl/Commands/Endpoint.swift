@@ -95,9 +95,7 @@ struct EndpointHashKV: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterArguments
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Only the history up to this revision. 0 means all.", valueName: "revision"))
+  @Option(valueName: "revision", help: "Only the history up to this revision. 0 means all.")
   var rev: Int64 = 0
 
   @Argument(help: .hidden)

@@ -12,33 +12,19 @@ struct GetArguments: ParsableArguments {
   @Flag(help: "All keys from <key> on.")
   var fromKey = false
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Maximum number of records. 0 means all.", valueName: "count")
-  )
+  @Option(valueName: "count", help: "Maximum number of records. 0 means all.")
   var limit: Int64 = 0
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Read the data of this revision. 0 means the newest.", valueName: "revision"))
+  @Option(valueName: "revision", help: "Read the data of this revision. 0 means the newest.")
   var rev: Int64 = 0
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Sort order: ASCEND or DESCEND (default: ASCEND).", valueName: "order"))
+  @Option(valueName: "order", help: "Sort order: ASCEND or DESCEND (default: ASCEND).")
   var order = ""
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "What to sort by: CREATE, KEY, MODIFY, VALUE or VERSION.", valueName: "target"))
+  @Option(valueName: "target", help: "What to sort by: CREATE, KEY, MODIFY, VALUE or VERSION.")
   var sortBy = ""
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("l: linearizable, s: serializable.", valueName: "l|s"))
+  @Option(valueName: "l|s", help: "l: linearizable, s: serializable.")
   var consistency = "l"
 
   @Flag(help: "Leave out the values.")
@@ -48,27 +34,17 @@ struct GetArguments: ParsableArguments {
   var countOnly = false
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Only keys that were last changed at or after this revision.", valueName: "revision"))
+    valueName: "revision", help: "Only keys that were last changed at or after this revision.")
   var minModRev: Int64 = 0
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Only keys that were last changed at or before this revision.", valueName: "revision"))
+    valueName: "revision", help: "Only keys that were last changed at or before this revision.")
   var maxModRev: Int64 = 0
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Only keys that were created at or after this revision.", valueName: "revision"))
+  @Option(valueName: "revision", help: "Only keys that were created at or after this revision.")
   var minCreateRev: Int64 = 0
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Only keys that were created at or before this revision.", valueName: "revision"))
+  @Option(valueName: "revision", help: "Only keys that were created at or before this revision.")
   var maxCreateRev: Int64 = 0
 
   @Argument(

@@ -19,9 +19,7 @@ struct HashKV: AsyncParsableCommand {
   @Argument(help: ArgumentHelp("The file.", valueName: "filename"), completion: .file())
   var words: [String] = []
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Only the history up to this revision. 0 means all.", valueName: "revision"))
+  @Option(valueName: "revision", help: "Only the history up to this revision. 0 means all.")
   var rev: Int64 = 0
 
   @OptionGroup(title: "Global options") var global: GlobalOptions

@@ -21,9 +21,7 @@ struct Lock: AsyncParsableCommand {
       #"keelsonctl lock backup --ttl 60 -- sh -c 'echo "$ETCD_LOCK_KEY"'"#,
     ])
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The TTL of the lock's lease.", valueName: "seconds"))
+  @Option(valueName: "seconds", help: "The TTL of the lock's lease.")
   var ttl: Int64 = 10
 
   @Argument(

@@ -21,23 +21,16 @@ struct MakeMirror: AsyncParsableCommand {
       """,
     examples: ["keelsonctl make-mirror --prefix /config/ --dest-prefix /copy/ 10.0.0.9:2379"])
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Only keys with this prefix (default: all).", valueName: "prefix"))
+  @Option(valueName: "prefix", help: "Only keys with this prefix (default: all).")
   var prefix = ""
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The prefix in the destination.", valueName: "prefix"))
+  @Option(valueName: "prefix", help: "The prefix in the destination.")
   var destPrefix = ""
 
   @Flag(help: "Remove the prefix in the destination.")
   var noDestPrefix = false
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Copy only changes, from this revision on.", valueName: "revision"))
+  @Option(valueName: "revision", help: "Copy only changes, from this revision on.")
   var rev: Int64 = 0
 
   @Flag(
@@ -46,37 +39,25 @@ struct MakeMirror: AsyncParsableCommand {
   )
   var prune = false
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Maximum number of changes in one transaction.", valueName: "count"))
+  @Option(valueName: "count", help: "Maximum number of changes in one transaction.")
   var maxTxnOps = 128
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "CA bundle for verifying the destination's certificate.", valueName: "file"),
+    valueName: "file", help: "CA bundle for verifying the destination's certificate.",
     completion: .file())
   var destCacert: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The client certificate for the destination.", valueName: "file"),
-    completion: .file())
+    valueName: "file", help: "The client certificate for the destination.", completion: .file())
   var destCert: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The private key for --dest-cert.", valueName: "file"), completion: .file())
+  @Option(valueName: "file", help: "The private key for --dest-cert.", completion: .file())
   var destKey: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The user at the destination, or user:password.", valueName: "name"))
+  @Option(valueName: "name", help: "The user at the destination, or user:password.")
   var destUser: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The password for --dest-user.", valueName: "password"))
+  @Option(valueName: "password", help: "The password for --dest-user.")
   var destPassword: String?
 
   @Flag(help: "Connect to the destination without TLS; this is the default without certificates.")

@@ -22,9 +22,7 @@ struct MemberList: AsyncParsableCommand {
       """,
     examples: ["keelsonctl member list -w table"])
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("l: linearizable, s: serializable.", valueName: "l|s"))
+  @Option(valueName: "l|s", help: "l: linearizable, s: serializable.")
   var consistency = "l"
 
   @Argument(help: .hidden)

@@ -44,54 +44,36 @@ struct MigrateFrom: AsyncParsableCommand {
   var overwrite = false
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "With --cut-over: the time without writes after which the command exits.",
-      valueName: "duration"))
+    valueName: "duration",
+    help: "With --cut-over: the time without writes after which the command exits.")
   var quiet = "5s"
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "With --cut-over: maximum time to wait (default: no limit).", valueName: "duration"))
+  @Option(valueName: "duration", help: "With --cut-over: maximum time to wait (default: no limit).")
   var cutOverTimeout: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Maximum number of changes in one transaction. The new store must allow it, too.",
-      valueName: "count"))
+    valueName: "count",
+    help: "Maximum number of changes in one transaction. The new store must allow it, too.")
   var maxTxnOps = 128
 
   @Flag(help: "Do not copy users and roles.")
   var withoutUsers = false
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "CA bundle for verifying the source's certificate.", valueName: "file"), completion: .file())
+    valueName: "file", help: "CA bundle for verifying the source's certificate.",
+    completion: .file())
   var sourceCacert: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The client certificate for the source.", valueName: "file"),
-    completion: .file())
+  @Option(valueName: "file", help: "The client certificate for the source.", completion: .file())
   var sourceCert: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The private key for --source-cert.", valueName: "file"), completion: .file()
-  )
+  @Option(valueName: "file", help: "The private key for --source-cert.", completion: .file())
   var sourceKey: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The user at the source, or user:password.", valueName: "name"))
+  @Option(valueName: "name", help: "The user at the source, or user:password.")
   var sourceUser: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The password for --source-user.", valueName: "password"))
+  @Option(valueName: "password", help: "The password for --source-user.")
   var sourcePassword: String?
 
   @Argument(help: ArgumentHelp("The source's endpoints.", valueName: "endpoints"))

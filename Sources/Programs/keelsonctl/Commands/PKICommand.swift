@@ -19,26 +19,17 @@ struct PKICommand: AsyncParsableCommand {
 }
 
 struct PKIOptions: ParsableArguments {
-  @Option(
-    parsing: .unconditional, help: ArgumentHelp("The folder for the files.", valueName: "dir"),
-    completion: .directory)
+  @Option(valueName: "dir", help: "The folder for the files.", completion: .directory)
   var dir = "pki"
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The name of the files (default: ca, server, peer or client-USER).", valueName: "name")
-  )
+    valueName: "name", help: "The name of the files (default: ca, server, peer or client-USER).")
   var out: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "How many days the certificate is valid.", valueName: "days"))
+  @Option(valueName: "days", help: "How many days the certificate is valid.")
   var days: Int?
 
-  @Option(
-    parsing: .unconditional, help: ArgumentHelp("The subject's organization.", valueName: "name"))
+  @Option(valueName: "name", help: "The subject's organization.")
   var organization = ""
 }
 
@@ -65,8 +56,7 @@ struct PKIAuthority: AsyncParsableCommand {
 
   @OptionGroup var options: PKIOptions
 
-  @Option(
-    parsing: .unconditional, help: ArgumentHelp("The CA's common name.", valueName: "name"))
+  @Option(valueName: "name", help: "The CA's common name.")
   var commonName = "keelson CA"
 
   func run() async throws {
@@ -143,21 +133,15 @@ struct PKIClient: AsyncParsableCommand {
 
 /// The options of the commands that issue certificates from a CA.
 struct PKIIssueOptions: ParsableArguments {
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The name of the CA's files.", valueName: "name"))
+  @Option(valueName: "name", help: "The name of the CA's files.")
   var ca = "ca"
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The common name (default: the first host, or the user).", valueName: "name"))
+  @Option(valueName: "name", help: "The common name (default: the first host, or the user).")
   var commonName: String?
 
   @Option(
-    name: .customLong("san"), parsing: .unconditionalSingleValue,
-    help: ArgumentHelp(
-      "An additional subject alternative name; may be repeated.", valueName: "host"))
+    name: .customLong("san"), valueName: "host",
+    help: "An additional subject alternative name; may be repeated.")
   var names: [String] = []
 
   func make(

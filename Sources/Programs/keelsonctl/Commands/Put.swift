@@ -5,10 +5,8 @@ internal import Primitives
 /// The flags of a put, on the command line and in transactions.
 struct PutArguments: ParsableArguments {
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The lease of the key, in hexadecimal. When it expires, the key is deleted.", valueName: "id")
-  )
+    valueName: "id",
+    help: "The lease of the key, in hexadecimal. When it expires, the key is deleted.")
   var lease = "0"
 
   @Flag(help: "Also print the previous key-value pair.")

@@ -16,16 +16,10 @@ struct Register: AsyncParsableCommand {
       """,
     examples: ["keelsonctl register /services/web 10.0.0.1:8080 --instance web-1 -- ./web"])
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The name of the instance (default: its lease).", valueName: "name"))
+  @Option(valueName: "name", help: "The name of the instance (default: its lease).")
   var instance: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The TTL of the registration's lease.", valueName: "seconds"))
+  @Option(valueName: "seconds", help: "The TTL of the registration's lease.")
   var ttl: Int64 = 10
 
   @Flag(help: "Replace an instance with the same name.")

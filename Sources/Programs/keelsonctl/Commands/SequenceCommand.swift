@@ -13,9 +13,7 @@ struct SequenceCommand: AsyncParsableCommand {
       """,
     examples: ["keelsonctl sequence /jobs 'resize photo 17'"])
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The lease of the key, in hexadecimal.", valueName: "id"))
+  @Option(valueName: "id", help: "The lease of the key, in hexadecimal.")
   var lease = "0"
 
   @Argument(help: ArgumentHelp("The prefix, and a value.", valueName: "prefix> <value"))

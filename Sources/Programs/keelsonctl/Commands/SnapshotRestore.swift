@@ -45,9 +45,7 @@ struct SnapshotRestore: AsyncParsableCommand {
   @OptionGroup var member: RestoredMemberOptions
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The directory with etcd's log (default: in its data directory).", valueName: "dir"),
+    valueName: "dir", help: "The directory with etcd's log (default: in its data directory).",
     completion: .directory)
   var sourceWalDir: String?
 

@@ -27,16 +27,12 @@ struct SnapshotSave: AsyncParsableCommand {
   @Argument(help: ArgumentHelp("The file.", valueName: "filename"), completion: .file())
   var words: [String] = []
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Add a verified backup to this folder.", valueName: "dir"),
-    completion: .directory)
+  @Option(valueName: "dir", help: "Add a verified backup to this folder.", completion: .directory)
   var backupDir: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "How many backups to keep, or for how long, such as 336h (default: all).", valueName: "keep"))
+    valueName: "keep",
+    help: "How many backups to keep, or for how long, such as 336h (default: all).")
   var backupRetention: String?
 
   @OptionGroup(title: "Global options") var global: GlobalOptions

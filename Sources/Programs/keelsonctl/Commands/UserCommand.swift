@@ -30,7 +30,7 @@ struct UserAdd: AsyncParsableCommand {
   @Flag(help: "Add a user who can log in only with a certificate.")
   var noPassword = false
 
-  @Option(parsing: .unconditional, help: ArgumentHelp("The password.", valueName: "password"))
+  @Option(valueName: "password", help: "The password.")
   var newUserPassword: String?
 
   @Argument(help: ArgumentHelp("The user.", valueName: "user>[:<password>]"))

@@ -10,10 +10,7 @@ struct WatchArguments: ParsableArguments {
   @Flag(help: "All keys that begin with <key>.")
   var prefix = false
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Start watching at this revision. 0 means now.", valueName: "revision"))
+  @Option(valueName: "revision", help: "Start watching at this revision. 0 means now.")
   var rev: Int64 = 0
 
   @Flag(help: "Also print the previous key-value pair.")

@@ -14,14 +14,10 @@ struct UI: AsyncParsableCommand {
       The console listens on 127.0.0.1, and has the rights of the kubeconfig's user. Without \
       --kubeconfig, it takes the files in KUBECONFIG, or ~/.kube/config. Keep the printed URL \
       to yourself: its token gives these rights. The links in the console have no token.
+      """,
+    examples: ["keelsonctl ui --kubeconfig data/kube/admin.kubeconfig"])
 
-      Example:
-        keelsonctl ui --kubeconfig data/kube/admin.kubeconfig
-      """)
-
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The port, or 0 for any free one.", valueName: "number"))
+  @Option(valueName: "number", help: "The port, or 0 for any free one.")
   var port: UInt16 = 2390
 
   @OptionGroup var kube: KubeconfigOptions

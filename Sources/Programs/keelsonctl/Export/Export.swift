@@ -26,22 +26,19 @@ struct Export: AsyncParsableCommand {
     ])
 
   @Option(
-    name: [.customShort("o"), .long], parsing: .unconditional,
-    help: ArgumentHelp("A new folder, or one with only hidden files.", valueName: "dir"),
-    completion: .directory)
+    name: [.customShort("o"), .long], valueName: "dir",
+    help: "A new folder, or one with only hidden files.", completion: .directory)
   var output: String?
 
   @OptionGroup var scope: NamespaceOptions
 
   @Option(
-    name: [.customShort("l"), .long], parsing: .unconditional,
-    help: ArgumentHelp("Only objects with these labels.", valueName: "labels"))
+    name: [.customShort("l"), .long], valueName: "labels", help: "Only objects with these labels.")
   var selector: String?
 
   @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp(
-      "Leave out files and folders with such a name or path; may be repeated.", valueName: "glob"))
+    valueName: "glob",
+    help: "Leave out files and folders with such a name or path; may be repeated.")
   var exclude: [String] = []
 
   @Flag(help: "Also write Secrets, in clear text.")

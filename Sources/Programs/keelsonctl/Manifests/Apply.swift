@@ -48,9 +48,7 @@ struct Apply: AsyncParsableCommand {
   @OptionGroup var pruning: PruneOptions
   @OptionGroup var waiting: WaitOptions
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("How many objects to write at the same time.", valueName: "number"))
+  @Option(valueName: "number", help: "How many objects to write at the same time.")
   var concurrency = "16"
 
   @Argument(help: .hidden)

@@ -18,11 +18,11 @@ struct Diff: AsyncParsableCommand {
       roles or bindings change, comments at the end say who becomes cluster-admin or can newly \
       read Secrets, and who gains and loses which rights. As \
       with kubectl, the exit code is 0 without differences, 1 with some, and 2 after an error.
-
-      Example:
-        keelsonctl diff -R -f manifests/ --applyset shop --prune
-        keelsonctl diff -f shop.yaml --snapshot yesterday.db
-      """)
+      """,
+    examples: [
+      "keelsonctl diff -R -f manifests/ --applyset shop --prune",
+      "keelsonctl diff -f shop.yaml --snapshot yesterday.db",
+    ])
 
   @OptionGroup var input: InputOptions
   @OptionGroup var pruning: PruneOptions

@@ -9,41 +9,33 @@ internal import Processes
 /// The flags with which `validate`, `diff` and `apply` read manifests.
 struct InputOptions: ParsableArguments {
   @Option(
-    name: [.customShort("f"), .long], parsing: .unconditionalSingleValue,
-    help: ArgumentHelp(
-      "YAML or JSON: a file, a folder, or - for standard input; may be repeated.",
-      valueName: "file"), completion: .file())
+    name: [.customShort("f"), .long], valueName: "file",
+    help: "YAML or JSON: a file, a folder, or - for standard input; may be repeated.",
+    completion: .file())
   var filename: [String] = []
 
   @Option(
-    name: [.customShort("k"), .long], parsing: .unconditionalSingleValue,
-    help: ArgumentHelp("A folder to render with kustomize, or else kubectl.", valueName: "folder"),
-    completion: .directory)
+    name: [.customShort("k"), .long], valueName: "folder",
+    help: "A folder to render with kustomize, or else kubectl.", completion: .directory)
   var kustomize: [String] = []
 
   @Flag(name: [.customShort("R"), .long], help: "Also read subfolders.")
   var recursive = false
 
-  @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp("Skip the files and folders that match; may be repeated.", valueName: "glob")
-  )
+  @Option(valueName: "glob", help: "Skip the files and folders that match; may be repeated.")
   var exclude: [String] = []
 
   @Option(
-    name: [.customShort("n"), .long], parsing: .unconditional,
-    help: ArgumentHelp(
+    name: [.customShort("n"), .long], valueName: "name",
+    help:
       "The namespace for objects that name none. Objects of other namespaces are refused (default:"
-        + " default).",
-      valueName: "name"))
+      + " default).")
   var namespace: String?
 
   @Option(
-    name: .customLong("validate"), parsing: .unconditional,
-    help: ArgumentHelp(
-      "What to do with unknown fields. strict: report an error. warn: leave them out with a"
-        + " warning. ignore: leave them out.",
-      valueName: "mode"))
+    name: .customLong("validate"), valueName: "mode",
+    help: "What to do with unknown fields. strict: report an error. warn: leave them out with a"
+      + " warning. ignore: leave them out.")
   var mode = "strict"
 
   /// Returns these flags as parameters of an `AtomicRequest`.

@@ -6,19 +6,18 @@ internal import Primitives
 /// The flags with which `diff` and `apply` find the objects that have left the files.
 struct PruneOptions: ParsableArguments {
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
+    valueName: "name",
+    help:
       "Record the objects as a set with versions: NAME for a Secret, or configmap/NAME. It implies"
-        + " --atomic.", valueName: "name"))
+      + " --atomic.")
   var applyset: String?
 
   @Flag(help: "Delete objects that are no longer in the files. Needs --applyset or --selector.")
   var prune = false
 
   @Option(
-    name: [.customShort("l"), .long], parsing: .unconditional,
-    help: ArgumentHelp(
-      "A label selector for the objects that --prune may delete.", valueName: "selector"))
+    name: [.customShort("l"), .long], valueName: "selector",
+    help: "A label selector for the objects that --prune may delete.")
   var selector: String?
 
   @Flag(help: "Also prune Namespaces and CRDs that hold other objects, with those objects.")

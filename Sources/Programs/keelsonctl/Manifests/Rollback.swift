@@ -18,24 +18,18 @@ struct Rollback: AsyncParsableCommand {
       "keelsonctl rollback --applyset shop --to 3 --kubeconfig ~/.kube/config",
     ])
 
-  @Option(
-    parsing: .unconditional, help: ArgumentHelp("The set, as given to 'apply'.", valueName: "name"))
+  @Option(valueName: "name", help: "The set, as given to 'apply'.")
   var applyset: String?
 
   @Option(
-    name: [.customShort("n"), .long], parsing: .unconditional,
-    help: ArgumentHelp("The namespace of the set, as given to 'apply'.", valueName: "name"))
+    name: [.customShort("n"), .long], valueName: "name",
+    help: "The namespace of the set, as given to 'apply'.")
   var namespace: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The version to return to (default: the previous one).", valueName: "number")
-  )
+  @Option(valueName: "number", help: "The version to return to (default: the previous one).")
   var to: String?
 
-  @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp("An object to leave as it is; may be repeated.", valueName: "kind/name"))
+  @Option(valueName: "kind/name", help: "An object to leave as it is; may be repeated.")
   var skip: [String] = []
 
   @Flag(help: "Only list the versions.")

@@ -27,30 +27,26 @@ struct Validate: AsyncParsableCommand {
   @OptionGroup var input: InputOptions
 
   @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp(
-      "Manifests of what the cluster has already, such as CRDs and policies; may be repeated.",
-      valueName: "file"), completion: .file())
+    valueName: "file",
+    help: "Manifests of what the cluster has already, such as CRDs and policies; may be repeated.",
+    completion: .file())
   var with: [String] = []
 
-  @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp("Skip the objects of this kind; may be repeated.", valueName: "kind"))
+  @Option(valueName: "kind", help: "Skip the objects of this kind; may be repeated.")
   var skip: [String] = []
 
   @Flag(help: "Skip custom resources whose CRD is not given.")
   var ignoreMissingSchemas = false
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The release of the cluster that the manifests are for: 1.36 or 1.37.", valueName: "version"),
+    valueName: "version",
+    help: "The release of the cluster that the manifests are for: 1.36 or 1.37.",
     completion: .list(KubernetesRelease.allCases.map(\.description)))
   var kubernetesVersion = KubernetesRelease.newest.description
 
   @Option(
-    name: [.customShort("o"), .long], parsing: .unconditional,
-    help: ArgumentHelp("text, json, junit, sarif or github.", valueName: "format"),
+    name: [.customShort("o"), .long], valueName: "format",
+    help: "text, json, junit, sarif or github.",
     completion: .list(ValidationFormat.allCases.map { String($0.rawValue) }))
   var output = "text"
 

@@ -12,9 +12,7 @@ struct WaitOptions: ParsableArguments {
   @Flag(help: "Wait until the objects are ready, and exit with 1 if one fails.")
   var wait = false
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("How long to wait (default: 5m).", valueName: "duration"))
+  @Option(valueName: "duration", help: "How long to wait (default: 5m).")
   var timeout: String?
 
   @Flag(help: "If the wait fails, return the --applyset to its previous version.")

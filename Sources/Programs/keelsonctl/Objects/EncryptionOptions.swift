@@ -9,15 +9,12 @@ internal import SourceClients
 /// The flags of the commands that read or write objects or the cluster's own keys.
 struct EncryptionOptions: ParsableArguments {
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The members' EncryptionConfiguration, if objects are encrypted at rest.", valueName: "file"),
+    valueName: "file",
+    help: "The members' EncryptionConfiguration, if objects are encrypted at rest.",
     completion: .file())
   var encryptionProviderConfig: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The key prefix of objects, as in kube-apiserver.", valueName: "prefix"))
+  @Option(valueName: "prefix", help: "The key prefix of objects, as in kube-apiserver.")
   var etcdPrefix = "/registry"
 
   func store(_ client: StoreClient) throws(Failure) -> KeelsonStore {

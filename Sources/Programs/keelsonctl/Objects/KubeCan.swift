@@ -25,14 +25,10 @@ struct KubeCan: AsyncParsableCommand {
 
   @OptionGroup var scope: NamespaceOptions
 
-  @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp("A group that the user is in; may be repeated.", valueName: "name"))
+  @Option(valueName: "name", help: "A group that the user is in; may be repeated.")
   var group: [String] = []
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The subresource, such as log or scale.", valueName: "part"))
+  @Option(valueName: "part", help: "The subresource, such as log or scale.")
   var subresource: String?
 
   @Argument(help: "A user, a verb, and a resource or a path.")

@@ -35,14 +35,11 @@ struct KubeDecode: AsyncParsableCommand {
   }
 
   @Option(
-    name: [.customShort("o"), .long], parsing: .unconditional,
-    help: ArgumentHelp("yaml or json (default: yaml).", valueName: "format"))
+    name: [.customShort("o"), .long], valueName: "format", help: "yaml or json (default: yaml).")
   var output: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Read this snapshot file instead of a store.", valueName: "file"),
-    completion: .file())
+    valueName: "file", help: "Read this snapshot file instead of a store.", completion: .file())
   var snapshot: String?
 
   @Flag(help: "Accept a file without a hash, such as a copy from a data directory.")
@@ -51,10 +48,7 @@ struct KubeDecode: AsyncParsableCommand {
   @Flag(help: "All objects whose keys begin with the key.")
   var prefix = false
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Show the state at this revision. 0 means the newest.", valueName: "revision"))
+  @Option(valueName: "revision", help: "Show the state at this revision. 0 means the newest.")
   var rev: Int64 = 0
 
   @Argument(help: ArgumentHelp("The key.", valueName: "key"))

@@ -38,10 +38,9 @@ struct KubeDelete: AsyncParsableCommand {
   var all = false
 
   @Option(
-    name: [.customShort("f"), .long], parsing: .unconditionalSingleValue,
-    help: ArgumentHelp(
-      "The objects of manifests: a file, a folder, or - for standard input; may be repeated.",
-      valueName: "file"), completion: .file())
+    name: [.customShort("f"), .long], valueName: "file",
+    help: "The objects of manifests: a file, a folder, or - for standard input; may be repeated.",
+    completion: .file())
   var filename: [String] = []
 
   @Flag(name: [.customShort("R"), .long], help: "Also read subfolders.")

@@ -22,15 +22,13 @@ struct KubeEncode: AsyncParsableCommand {
     ])
 
   @Option(
-    name: [.customShort("f"), .long], parsing: .unconditional,
-    help: ArgumentHelp("The file. - means standard input.", valueName: "file"), completion: .file())
+    name: [.customShort("f"), .long], valueName: "file", help: "The file. - means standard input.",
+    completion: .file())
   var filename = "-"
 
   @Option(
-    name: [.customShort("o"), .long], parsing: .unconditional,
-    help: ArgumentHelp(
-      "storage, protobuf or json. storage is what a kube-apiserver would use.",
-      valueName: "form"))
+    name: [.customShort("o"), .long], valueName: "form",
+    help: "storage, protobuf or json. storage is what a kube-apiserver would use.")
   var output = "storage"
 
   @Flag(help: "Leave out unknown fields, and report them.")

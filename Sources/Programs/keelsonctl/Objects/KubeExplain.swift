@@ -23,9 +23,7 @@ struct KubeExplain: AsyncParsableCommand {
   @Flag(name: [.customShort("R"), .long], help: "Also show the fields inside fields.")
   var recursive = false
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The version of the kind, such as apps/v1.", valueName: "group/version"))
+  @Option(valueName: "group/version", help: "The version of the kind, such as apps/v1.")
   var apiVersion: String?
 
   @Argument(help: "A kind, and names of fields.", completion: KubeQuery.kindCompletion)

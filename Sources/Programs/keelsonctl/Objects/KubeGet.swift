@@ -35,10 +35,9 @@ struct KubeGet: AsyncParsableCommand {
   @OptionGroup var selectors: SelectorOptions
 
   @Option(
-    name: [.customShort("o"), .long], parsing: .unconditional,
-    help: ArgumentHelp(
-      "table, wide, name, json, yaml, jsonpath=..., jsonpath-as-json=..., jsonpath-file=..., "
-        + "custom-columns=... or custom-columns-file=... (default: table).", valueName: "format"),
+    name: [.customShort("o"), .long], valueName: "format",
+    help: "table, wide, name, json, yaml, jsonpath=..., jsonpath-as-json=..., jsonpath-file=..., "
+      + "custom-columns=... or custom-columns-file=... (default: table).",
     completion: .list(OutputStyle.completions))
   var output: String?
 
@@ -51,9 +50,7 @@ struct KubeGet: AsyncParsableCommand {
   @Flag(help: "In a watch: show whether an object was added, modified or deleted.")
   var outputWatchEvents = false
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Sort each kind by a field, such as .metadata.name.", valueName: "path"))
+  @Option(valueName: "path", help: "Sort each kind by a field, such as .metadata.name.")
   var sortBy: String?
 
   @Flag(help: "Do not print headers.")
@@ -63,8 +60,8 @@ struct KubeGet: AsyncParsableCommand {
   var showLabels = false
 
   @Option(
-    name: [.customShort("L"), .long], parsing: .unconditional,
-    help: ArgumentHelp("Show these labels in columns, separated by commas.", valueName: "labels"))
+    name: [.customShort("L"), .long], valueName: "labels",
+    help: "Show these labels in columns, separated by commas.")
   var labelColumns: String?
 
   @Flag(help: "Show the kind in front of each name.")

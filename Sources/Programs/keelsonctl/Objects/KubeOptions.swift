@@ -8,8 +8,8 @@ internal import Serialization
 
 struct NamespaceOptions: ParsableArguments {
   @Option(
-    name: [.customShort("n"), .long], parsing: .unconditional,
-    help: ArgumentHelp("The namespace (default: the context's, or default).", valueName: "name"))
+    name: [.customShort("n"), .long], valueName: "name",
+    help: "The namespace (default: the context's, or default).")
   var namespace: String?
 
   @Flag(name: [.customShort("A"), .long], help: "All namespaces.")
@@ -50,17 +50,13 @@ struct KubeUserArgument: ParsableArguments {
 
 struct SelectorOptions: ParsableArguments {
   @Option(
-    name: [.customShort("l"), .long], parsing: .unconditional,
-    help: ArgumentHelp(
-      "Label selector: a=b, c!=d, e in (x,y), f notin (z), g, !h; separated by commas.",
-      valueName: "labels"))
+    name: [.customShort("l"), .long], valueName: "labels",
+    help: "Label selector: a=b, c!=d, e in (x,y), f notin (z), g, !h; separated by commas.")
   var selector: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Field selector: status.phase=Running, spec.nodeName!=n1; any field is supported.",
-      valueName: "fields"))
+    valueName: "fields",
+    help: "Field selector: status.phase=Running, spec.nodeName!=n1; any field is supported.")
   var fieldSelector: String?
 
   var isEmpty: Bool { selector == nil && fieldSelector == nil }

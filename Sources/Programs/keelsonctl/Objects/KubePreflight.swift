@@ -26,9 +26,7 @@ struct KubePreflight: AsyncParsableCommand {
       """)
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Read this snapshot file instead of a store.", valueName: "file"),
-    completion: .file())
+    valueName: "file", help: "Read this snapshot file instead of a store.", completion: .file())
   var snapshot: String?
 
   @Flag(help: "Accept a file without a hash, such as a copy from a data directory.")

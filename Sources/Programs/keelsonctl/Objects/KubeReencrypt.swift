@@ -31,9 +31,7 @@ struct KubeReencrypt: AsyncParsableCommand {
   var dryRun = false
 
   @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp(
-      "Also look for old keys in this snapshot file; may be repeated.", valueName: "file"),
+    valueName: "file", help: "Also look for old keys in this snapshot file; may be repeated.",
     completion: .file())
   var snapshot: [String] = []
 

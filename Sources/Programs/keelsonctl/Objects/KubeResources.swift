@@ -18,8 +18,7 @@ struct KubeResources: AsyncParsableCommand {
     ])
 
   @Option(
-    name: [.customShort("o"), .long], parsing: .unconditional,
-    help: ArgumentHelp("table, wide or name.", valueName: "format"),
+    name: [.customShort("o"), .long], valueName: "format", help: "table, wide or name.",
     completion: .list(["table", "wide", "name"]))
   var output = "table"
 
@@ -27,25 +26,17 @@ struct KubeResources: AsyncParsableCommand {
     inversion: .prefixedNo, help: "Only namespaced kinds, or only cluster-scoped kinds.")
   var namespaced: Bool?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Only kinds of this group; '' is the core group.", valueName: "group"))
+  @Option(valueName: "group", help: "Only kinds of this group; '' is the core group.")
   var apiGroup: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Only kinds that have all these verbs.", valueName: "verbs"))
+  @Option(valueName: "verbs", help: "Only kinds that have all these verbs.")
   var verbs: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Only kinds that are in all these categories.", valueName: "categories"))
+  @Option(valueName: "categories", help: "Only kinds that are in all these categories.")
   var categories: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Sort by name or kind. Without this flag: by group and name.", valueName: "column"),
+    valueName: "column", help: "Sort by name or kind. Without this flag: by group and name.",
     completion: .list(["name", "kind"]))
   var sortBy: String?
 

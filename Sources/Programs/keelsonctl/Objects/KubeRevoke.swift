@@ -31,11 +31,11 @@ struct KubeRevoke: AsyncParsableCommand {
       five minutes slow, certificates that were issued just before stay valid; the command fails \
       if 'kube users' lists one. If it is fast, new ones are valid only when the other clocks have \
       caught up.
-
-      Example:
-        keelsonctl kube revoke ann
-        keelsonctl kube user ann --group devs    # a new certificate for ann
-      """)
+      """,
+    examples: [
+      "keelsonctl kube revoke ann",
+      "keelsonctl kube user ann --group devs    # a new certificate for ann",
+    ])
 
   @OptionGroup var user: KubeUserArgument
 

@@ -22,10 +22,7 @@ struct KubeRotateTokenKey: AsyncParsableCommand {
       "keelsonctl kube rotate-token-key --keep 0    # revokes all older tokens",
     ])
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "How many older keys to keep (default: all).", valueName: "count"))
+  @Option(valueName: "count", help: "How many older keys to keep (default: all).")
   var keep: Int?
 
   @Argument(help: .hidden)

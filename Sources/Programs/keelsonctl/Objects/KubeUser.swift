@@ -21,27 +21,20 @@ struct KubeUser: AsyncParsableCommand {
       "kubectl --kubeconfig ann.kubeconfig auth whoami",
     ])
 
-  @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp("A group that the user is in; may be repeated.", valueName: "name"))
+  @Option(valueName: "name", help: "A group that the user is in; may be repeated.")
   var group: [String] = []
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The address of the Kubernetes API (default: port 6443 on the host of the first endpoint).",
-      valueName: "url"))
+    valueName: "url",
+    help:
+      "The address of the Kubernetes API (default: port 6443 on the host of the first endpoint).")
   var server: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("How many days the certificate is valid (default: 365).", valueName: "days"))
+  @Option(valueName: "days", help: "How many days the certificate is valid (default: 365).")
   var days: Int?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "A new file, or - for standard output (default: <name>.kubeconfig).", valueName: "file"),
+    valueName: "file", help: "A new file, or - for standard output (default: <name>.kubeconfig).",
     completion: .file())
   var out: String?
 

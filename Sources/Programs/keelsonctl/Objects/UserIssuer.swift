@@ -8,21 +8,14 @@ internal import SourceClients
 /// The flags that name the CAs for a new kubeconfig.
 struct SigningOptions: ParsableArguments {
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The members' own CA, if they have this flag.", valueName: "file"),
-    completion: .file())
+    valueName: "file", help: "The members' own CA, if they have this flag.", completion: .file())
   var kubeCaFile: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The private key for --kube-ca-file.", valueName: "file"),
-    completion: .file())
+  @Option(valueName: "file", help: "The private key for --kube-ca-file.", completion: .file())
   var kubeCaKeyFile: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The CA that verifies the server, if members have --tls-cert-file.", valueName: "file"),
+    valueName: "file", help: "The CA that verifies the server, if members have --tls-cert-file.",
     completion: .file())
   var certificateAuthority: String?
 

@@ -5,10 +5,8 @@ struct GlobalOptions: ParsableArguments {
   @OptionGroup var connection: ConnectionOptions
 
   @Option(
-    name: [.customShort("w"), .long], parsing: .unconditional,
-    help: ArgumentHelp(
-      "Output format: simple, json, fields, table or protobuf (default: simple).",
-      valueName: "format"))
+    name: [.customShort("w"), .long], valueName: "format",
+    help: "Output format: simple, json, fields, table or protobuf (default: simple).")
   var writeOut: String?
 
   @Flag(inversion: .prefixedNo, help: "Print keys and values as hexadecimal escapes.")
@@ -18,53 +16,30 @@ struct GlobalOptions: ParsableArguments {
 /// The global flags that configure the connection. The `kube` commands take only these, because `-w` means `--watch`
 /// there.
 struct ConnectionOptions: ParsableArguments {
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Endpoints, separated by commas (default: 127.0.0.1:2379).", valueName: "urls")
-  )
+  @Option(valueName: "urls", help: "Endpoints, separated by commas (default: 127.0.0.1:2379).")
   var endpoints: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Timeout for connecting (default: 2s).", valueName: "duration"))
+  @Option(valueName: "duration", help: "Timeout for connecting (default: 2s).")
   var dialTimeout: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Timeout for short-running commands (default: 5s).", valueName: "duration"))
+  @Option(valueName: "duration", help: "Timeout for short-running commands (default: 5s).")
   var commandTimeout: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Idle time before a keepalive ping (default: 2s).", valueName: "duration"))
+  @Option(valueName: "duration", help: "Idle time before a keepalive ping (default: 2s).")
   var keepaliveTime: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Timeout for a keepalive ping (default: 6s).", valueName: "duration"))
+  @Option(valueName: "duration", help: "Timeout for a keepalive ping (default: 6s).")
   var keepaliveTimeout: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "CA bundle for verifying the server's certificate.", valueName: "file"), completion: .file())
+    valueName: "file", help: "CA bundle for verifying the server's certificate.",
+    completion: .file())
   var cacert: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Client certificate for TLS.", valueName: "file"), completion: .file())
+  @Option(valueName: "file", help: "Client certificate for TLS.", completion: .file())
   var cert: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Private key for --cert.", valueName: "file"), completion: .file()
-  )
+  @Option(valueName: "file", help: "Private key for --cert.", completion: .file())
   var key: String?
 
   @Flag(
@@ -85,37 +60,26 @@ struct ConnectionOptions: ParsableArguments {
   var insecureDiscovery: Bool?
 
   @Option(
-    name: [.customShort("d"), .long], parsing: .unconditional,
-    help: ArgumentHelp("Find the servers by the SRV records of this domain.", valueName: "domain"))
+    name: [.customShort("d"), .long], valueName: "domain",
+    help: "Find the servers by the SRV records of this domain.")
   var discoverySrv: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Use the SRV records _etcd-client-NAME and _etcd-client-ssl-NAME.", valueName: "name"))
+    valueName: "name", help: "Use the SRV records _etcd-client-NAME and _etcd-client-ssl-NAME.")
   var discoverySrvName: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The user to log in as. If you give no password, the command prompts for it.",
-      valueName: "name[:password]"))
+    valueName: "name[:password]",
+    help: "The user to log in as. If you give no password, the command prompts for it.")
   var user: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The user's password. Then --user contains only the name.", valueName: "password"))
+  @Option(valueName: "password", help: "The user's password. Then --user contains only the name.")
   var password: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Maximum size of a request (default: 2097152).", valueName: "bytes"))
+  @Option(valueName: "bytes", help: "Maximum size of a request (default: 2097152).")
   var maxRequestBytes: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Maximum size of a response (default: 2147483647).", valueName: "bytes"))
+  @Option(valueName: "bytes", help: "Maximum size of a response (default: 2147483647).")
   var maxRecvBytes: String?
 
   @Flag(inversion: .prefixedNo, help: "Print debug information to standard error.")

@@ -15,14 +15,11 @@ internal import SourceClients
 /// The flags that choose between the Kubernetes API and the etcd API.
 struct KubeconfigOptions: ParsableArguments {
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Use the Kubernetes API, as the user of this file.", valueName: "file"),
+    valueName: "file", help: "Use the Kubernetes API, as the user of this file.",
     completion: .file())
   var kubeconfig: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The kubeconfig's context (default: its current one).", valueName: "name"))
+  @Option(valueName: "name", help: "The kubeconfig's context (default: its current one).")
   var context: String?
 
   /// Returns nil if the command uses the etcd API. keelsonctl ignores `KUBECONFIG`, because scripts

@@ -10,20 +10,14 @@ internal import SourceClients
 /// The flags that select where a command reads objects, and from when.
 struct SourceOptions: ParsableArguments {
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The state this long ago (10m), or at this time (2026-01-31T12:00:00Z).", valueName: "time"))
+    valueName: "time",
+    help: "The state this long ago (10m), or at this time (2026-01-31T12:00:00Z).")
   var at: String?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The state at this revision.", valueName: "revision"))
+  @Option(valueName: "revision", help: "The state at this revision.")
   var revision: Int64?
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Read a snapshot instead of a server.", valueName: "file"),
-    completion: .file())
+  @Option(valueName: "file", help: "Read a snapshot instead of a server.", completion: .file())
   var snapshot: String?
 
   @OptionGroup var archive: ArchiveOptions
@@ -90,10 +84,9 @@ struct SourceOptions: ParsableArguments {
 /// The flags with which a command reads manifests in place of a store.
 struct ManifestOptions: ParsableArguments {
   @Option(
-    name: [.customShort("f"), .long], parsing: .unconditionalSingleValue,
-    help: ArgumentHelp(
-      "Read a new cluster with these manifests instead of a server; may be repeated.",
-      valueName: "file"), completion: .file())
+    name: [.customShort("f"), .long], valueName: "file",
+    help: "Read a new cluster with these manifests instead of a server; may be repeated.",
+    completion: .file())
   var filename: [String] = []
 
   @Flag(name: [.customShort("R"), .long], help: "Also read subfolders.")

@@ -25,27 +25,22 @@ struct Usage: AsyncParsableCommand {
     ])
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Show only one kind of group: resource, namespace or budget.", valueName: "kind"),
+    valueName: "kind", help: "Show only one kind of group: resource, namespace or budget.",
     completion: .list(["resource", "namespace", "budget"]))
   var by: String?
 
   @Option(
-    name: [.customShort("n"), .long], parsing: .unconditional,
-    help: ArgumentHelp("Show one namespace (default: the context's, or all).", valueName: "name"))
+    name: [.customShort("n"), .long], valueName: "name",
+    help: "Show one namespace (default: the context's, or all).")
   var namespace: String?
 
   @Flag(name: [.customShort("A"), .long], help: "Show the whole store.")
   var allNamespaces = false
 
-  @Option(parsing: .unconditional, help: ArgumentHelp("The number of rows.", valueName: "count"))
+  @Option(valueName: "count", help: "The number of rows.")
   var limit = "20"
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("Read a snapshot file of Keelson or etcd.", valueName: "file"),
-    completion: .file())
+  @Option(valueName: "file", help: "Read a snapshot file of Keelson or etcd.", completion: .file())
   var snapshot: String?
 
   @OptionGroup var format: UsageFormat

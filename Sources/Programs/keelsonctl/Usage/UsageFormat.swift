@@ -7,8 +7,8 @@ internal import Primitives
 /// Prints the JSON of a `UsageReport`.
 struct UsageFormat: ParsableArguments {
   @Option(
-    name: [.customShort("o"), .long], parsing: .unconditional,
-    help: ArgumentHelp("json, instead of text.", valueName: "format"), completion: .list(["json"]))
+    name: [.customShort("o"), .long], valueName: "format", help: "json, instead of text.",
+    completion: .list(["json"]))
   var output: String?
 
   func check() throws(Failure) {
