@@ -91,12 +91,6 @@ struct KeyIndexTests {
       return live.count < 100
     }
     #expect(isSame(live, Array(between.filter { !$0.isTombstone }.prefix(100))))
-    var descending: [Record] = []
-    index.forEachDescending(from: range.key, to: range.upperBound) {
-      descending.append($0)
-      return descending.count < 100
-    }
-    #expect(isSame(descending, Array(between.reversed().prefix(100))))
     #expect(index.keyCount == model.records.count)
     let keys = model.records.filter { !$0.record.isTombstone }.map(\.key)
     for offset in [0, keys.count / 2, keys.count - 1] where offset >= 0 && offset < keys.count {

@@ -41,8 +41,6 @@ extension KeyIndex {
     let fences = fences(level: height)
     let right = unsafe Node.makeLeaf(in: leaves.allocate())
     right.next = leaf.next
-    right.previous = leaf
-    leaf.next?.previous = right
     leaf.next = right
     right.prefix = leaf.prefix
     Node.partition(leaf, right, leftCount: leaf.splitPoint(insertingAt: slot))
@@ -138,7 +136,6 @@ extension KeyIndex {
       } else {
         Node.partition(left, right, leftCount: total)
         left.next = right.next
-        right.next?.previous = left
         unsafe leaves.free(right.base)
         free(between)
       }

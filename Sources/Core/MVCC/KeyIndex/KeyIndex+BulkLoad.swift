@@ -27,7 +27,6 @@ extension KeyIndex {
         separatorBytes += separator.byteCount
         separators.append(separator)
         last.next = leaf
-        leaf.previous = last
       }
       nodes.append(leaf)
     }

@@ -4,7 +4,6 @@ extension KeyIndex {
   /// Traps unless key order, separator bounds, node sizes, links and counts are valid. Cost: O(n), reading every key.
   func checkInvariants() {
     var walk = Walk(leaf: firstLeaf)
-    invariant(walk.leaf?.previous == nil, "a leaf before the first")
     invariant(root.isLeaf || root.count >= 1, "a root with a single child")
     let live = check(root, level: 0, fences: (nil, nil), &walk)
     invariant(walk.leaf == nil, "a leaf behind the last")
@@ -56,7 +55,6 @@ extension KeyIndex {
 
   private func checkLeaf(_ leaf: Node, _ walk: inout Walk) {
     invariant(walk.leaf == leaf, "the chain of leaves leaves the tree")
-    invariant(leaf.next == nil || leaf.next?.previous == leaf, "a broken link between leaves")
     invariant(
       leaf.count <= Node.leafSlots && (height == 0 || leaf.count >= Node.leafSlotsMin),
       "\(leaf.count) keys in a leaf")

@@ -39,7 +39,6 @@ extension KeyIndex {
       var hasValues = true
       var live: UInt64 = 0
       var next: UnsafeMutableRawPointer?
-      var previous: UnsafeMutableRawPointer?
       var deleted: UInt64 = 0
       var deletion: UInt32 = 0
       var part: UInt32 = 0
@@ -133,12 +132,6 @@ extension KeyIndex {
     var next: Node? {
       get { unsafe header.pointee.next.map { unsafe Node(base: $0) } }
       nonmutating set { unsafe header.pointee.next = newValue?.base }
-    }
-
-    /// A leaf's left sibling.
-    var previous: Node? {
-      get { unsafe header.pointee.previous.map { unsafe Node(base: $0) } }
-      nonmutating set { unsafe header.pointee.previous = newValue?.base }
     }
 
     /// The number of 8-byte words that the node caches of each key.

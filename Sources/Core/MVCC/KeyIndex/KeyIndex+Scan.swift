@@ -70,26 +70,6 @@ extension KeyIndex {
     }
   }
 
-  /// Like `forEach`, but in descending order, from the last key before `to` down to `from`.
-  func forEachDescending(from: Bytes, to: Bytes?, _ body: (Record) -> Bool) {
-    if let to, !isOrdered(from, before: to) { return }
-    let first = position(of: from)
-    var (leaf, slot) = to.map { position(of: $0) } ?? end
-    while true {
-      let minimum = leaf == first.leaf ? first.slot : 0
-      while slot > minimum {
-        slot -= 1
-        let shouldContinue = unsafe leaf.records[slot]._withUnsafeGuaranteedRef {
-          body(Record(storage: $0))
-        }
-        if !shouldContinue { return }
-      }
-      guard leaf != first.leaf, let previous = leaf.previous else { return }
-      leaf = previous
-      slot = leaf.count
-    }
-  }
-
   /// Appends up to `limit` newest records of `keys` in ascending order, including tombstones. Returns the key to resume
   /// from, or nil at the end. The index may change between calls.
   func records(in keys: KeyRange, limit: Int, into records: inout [Record]) -> Bytes? {
