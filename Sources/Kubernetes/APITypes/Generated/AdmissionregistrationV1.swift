@@ -56,7 +56,7 @@ public struct AdmissionregistrationV1JSONPatch: ObjectView {
   }
 }
 
-public struct MatchCondition: ObjectView {
+public struct MatchCondition: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MatchCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -64,10 +64,6 @@ public struct MatchCondition: ObjectView {
   @_alwaysEmitIntoClient public var expression: ByteString {
     get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
     set { raw.setField("expression", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
 }
 
@@ -174,7 +170,7 @@ public struct MutatingAdmissionPolicySpec: ObjectView {
   }
 }
 
-public struct MutatingWebhook: WebhookFields {
+public struct MutatingWebhook: NameFields, WebhookFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingWebhook" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -302,15 +298,11 @@ public struct RuleWithOperations: ObjectView {
   }
 }
 
-public struct ServiceReference: ObjectView {
+public struct ServiceReference: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ServiceReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", newValue.raw) }
@@ -439,7 +431,7 @@ public struct ValidatingAdmissionPolicyStatus: ObjectView {
   }
 }
 
-public struct ValidatingWebhook: WebhookFields {
+public struct ValidatingWebhook: NameFields, WebhookFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingWebhook" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -479,7 +471,7 @@ public struct Validation: ObjectView {
   }
 }
 
-public struct Variable: ObjectView {
+public struct Variable: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.Variable" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -487,10 +479,6 @@ public struct Variable: ObjectView {
   @_alwaysEmitIntoClient public var expression: ByteString {
     get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
     set { raw.setField("expression", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
 }
 

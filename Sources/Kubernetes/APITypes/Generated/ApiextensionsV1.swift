@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct CustomResourceColumnDefinition: ObjectView {
+public struct CustomResourceColumnDefinition: NameFields {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -20,10 +20,6 @@ public struct CustomResourceColumnDefinition: ObjectView {
   @_alwaysEmitIntoClient public var jsonPath: ByteString {
     get { ByteString(raw: raw.field(0x6a736f6e50617468, 0x0000000000000008, "jsonPath")) }
     set { raw.setField("jsonPath", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var priority: Int64? {
     get { Int64(ifPresent: raw.field(0x7072696f72697479, 0x0000000000000008, "priority")) }
@@ -161,7 +157,7 @@ public struct CustomResourceDefinitionStatus: ObjectView {
   }
 }
 
-public struct CustomResourceDefinitionVersion: ObjectView {
+public struct CustomResourceDefinitionVersion: NameFields {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -177,10 +173,6 @@ public struct CustomResourceDefinitionVersion: ObjectView {
   @_alwaysEmitIntoClient public var deprecationWarning: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6465707265636174, 0x696f6e5761726eff, "deprecationWarning")) }
     set { raw.setField("deprecationWarning", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var schema: CustomResourceValidation? {
     get { CustomResourceValidation(ifPresent: raw.field(0x736368656d610000, 0x0000000000000006, "schema")) }
@@ -464,15 +456,11 @@ public struct ApiextensionsV1SelectableField: ObjectView {
   }
 }
 
-public struct ApiextensionsV1ServiceReference: ObjectView {
+public struct ApiextensionsV1ServiceReference: NameFields {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ServiceReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", newValue.raw) }

@@ -45,7 +45,7 @@ public struct ScaleStatus: ObjectView {
   }
 }
 
-public struct AutoscalingV1CrossVersionObjectReference: ObjectView {
+public struct AutoscalingV1CrossVersionObjectReference: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.CrossVersionObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -57,10 +57,6 @@ public struct AutoscalingV1CrossVersionObjectReference: ObjectView {
   @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
 }
 

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct ContainerResourceMetricSource: ObjectView {
+public struct ContainerResourceMetricSource: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ContainerResourceMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -13,17 +13,13 @@ public struct ContainerResourceMetricSource: ObjectView {
     get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x7200000000000009, "container")) }
     set { raw.setField("container", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var target: MetricTarget {
     get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
     set { raw.setField("target", newValue.raw) }
   }
 }
 
-public struct ContainerResourceMetricStatus: ObjectView {
+public struct ContainerResourceMetricStatus: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -36,13 +32,9 @@ public struct ContainerResourceMetricStatus: ObjectView {
     get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
     set { raw.setField("current", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }
 
-public struct CrossVersionObjectReference: ObjectView {
+public struct CrossVersionObjectReference: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.CrossVersionObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -54,10 +46,6 @@ public struct CrossVersionObjectReference: ObjectView {
   @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
 }
 
@@ -232,15 +220,11 @@ public struct HorizontalPodAutoscalerStatus: ObjectView {
   }
 }
 
-public struct MetricIdentifier: ObjectView {
+public struct MetricIdentifier: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricIdentifier" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
     set { raw.setField("selector", newValue?.raw) }
@@ -419,22 +403,18 @@ public struct PodsMetricStatus: ObjectView {
   }
 }
 
-public struct ResourceMetricSource: ObjectView {
+public struct ResourceMetricSource: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ResourceMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var target: MetricTarget {
     get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
     set { raw.setField("target", newValue.raw) }
   }
 }
 
-public struct ResourceMetricStatus: ObjectView {
+public struct ResourceMetricStatus: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ResourceMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -442,9 +422,5 @@ public struct ResourceMetricStatus: ObjectView {
   @_alwaysEmitIntoClient public var current: MetricValueStatus {
     get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
     set { raw.setField("current", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
 }

@@ -53,7 +53,7 @@ public struct AppArmorProfile: ObjectView {
   }
 }
 
-public struct AttachedVolume: ObjectView {
+public struct AttachedVolume: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.AttachedVolume" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -61,10 +61,6 @@ public struct AttachedVolume: ObjectView {
   @_alwaysEmitIntoClient public var devicePath: ByteString {
     get { ByteString(raw: raw.field(0x6465766963655061, 0x746800000000000a, "devicePath")) }
     set { raw.setField("devicePath", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
 }
 
@@ -420,22 +416,18 @@ public struct ConfigMap: KindFields, MetadataFields {
   }
 }
 
-public struct ConfigMapEnvSource: ObjectView {
+public struct ConfigMapEnvSource: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapEnvSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
 }
 
-public struct ConfigMapKeySelector: ObjectView {
+public struct ConfigMapKeySelector: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapKeySelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -444,17 +436,13 @@ public struct ConfigMapKeySelector: ObjectView {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
 }
 
-public struct ConfigMapNodeConfigSource: ObjectView {
+public struct ConfigMapNodeConfigSource: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapNodeConfigSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -462,10 +450,6 @@ public struct ConfigMapNodeConfigSource: ObjectView {
   @_alwaysEmitIntoClient public var kubeletConfigKey: ByteString {
     get { ByteString(raw: raw.field(0x6b7562656c657443, 0x6f6e6669674b65ff, "kubeletConfigKey")) }
     set { raw.setField("kubeletConfigKey", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
@@ -481,7 +465,7 @@ public struct ConfigMapNodeConfigSource: ObjectView {
   }
 }
 
-public struct ConfigMapProjection: ObjectView {
+public struct ConfigMapProjection: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -490,17 +474,13 @@ public struct ConfigMapProjection: ObjectView {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
 }
 
-public struct ConfigMapVolumeSource: ObjectView {
+public struct ConfigMapVolumeSource: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -517,17 +497,13 @@ public struct ConfigMapVolumeSource: ObjectView {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
 }
 
-public struct Container: ContainerFields {
+public struct Container: NameFields, ContainerFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Container" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -719,7 +695,7 @@ public struct ContainerStateWaiting: ObjectView {
   }
 }
 
-public struct ContainerStatus: ObjectView {
+public struct ContainerStatus: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -747,10 +723,6 @@ public struct ContainerStatus: ObjectView {
   @_alwaysEmitIntoClient public var lastState: ContainerState {
     get { ContainerState(raw: raw.field(0x6c61737453746174, 0x6500000000000009, "lastState")) }
     set { raw.setField("lastState", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var ready: Bool {
     get { Bool(raw: raw.field(0x7265616479000000, 0x0000000000000005, "ready")) }
@@ -979,15 +951,11 @@ public struct EnvFromSource: ObjectView {
   }
 }
 
-public struct EnvVar: ObjectView {
+public struct EnvVar: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EnvVar" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var value: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", unlessEmpty: newValue.raw) }
@@ -1025,7 +993,7 @@ public struct EnvVarSource: ObjectView {
   }
 }
 
-public struct EphemeralContainer: ContainerFields {
+public struct EphemeralContainer: NameFields, ContainerFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EphemeralContainer" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1372,15 +1340,11 @@ public struct HTTPGetAction: ObjectView {
   }
 }
 
-public struct HTTPHeader: ObjectView {
+public struct HTTPHeader: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.HTTPHeader" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var value: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", newValue.raw) }
@@ -1711,15 +1675,10 @@ public struct LoadBalancerStatus: ObjectView {
   }
 }
 
-public struct LocalObjectReference: ObjectView {
+public struct LocalObjectReference: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LocalObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }
 
 public struct LocalVolumeSource: ObjectView {
@@ -1957,7 +1916,7 @@ public struct NodeFeatures: ObjectView {
   }
 }
 
-public struct NodeRuntimeHandler: ObjectView {
+public struct NodeRuntimeHandler: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeRuntimeHandler" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1965,10 +1924,6 @@ public struct NodeRuntimeHandler: ObjectView {
   @_alwaysEmitIntoClient public var features: NodeRuntimeHandlerFeatures? {
     get { NodeRuntimeHandlerFeatures(ifPresent: raw.field(0x6665617475726573, 0x0000000000000008, "features")) }
     set { raw.setField("features", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
 }
 
@@ -2710,15 +2665,10 @@ public struct PodIP: ObjectView {
   }
 }
 
-public struct PodOS: ObjectView {
+public struct PodOS: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodOS" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }
 
 public struct PodReadinessGate: ObjectView {
@@ -2732,15 +2682,11 @@ public struct PodReadinessGate: ObjectView {
   }
 }
 
-public struct PodResourceClaim: ObjectView {
+public struct PodResourceClaim: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodResourceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var resourceClaimName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265736f75726365, 0x436c61696d4e61ff, "resourceClaimName")) }
     set { raw.setField("resourceClaimName", newValue?.raw) }
@@ -2751,30 +2697,21 @@ public struct PodResourceClaim: ObjectView {
   }
 }
 
-public struct PodResourceClaimStatus: ObjectView {
+public struct PodResourceClaimStatus: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodResourceClaimStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var resourceClaimName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265736f75726365, 0x436c61696d4e61ff, "resourceClaimName")) }
     set { raw.setField("resourceClaimName", newValue?.raw) }
   }
 }
 
-public struct PodSchedulingGate: ObjectView {
+public struct PodSchedulingGate: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodSchedulingGate" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }
 
 public struct PodSchedulingGroup: ObjectView {
@@ -3422,15 +3359,11 @@ public struct ReplicationControllerStatus: ObjectView {
   }
 }
 
-public struct CoreV1ResourceClaim: ObjectView {
+public struct CoreV1ResourceClaim: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var request: ByteString {
     get { ByteString(raw: raw.field(0x7265717565737400, 0x0000000000000007, "request")) }
     set { raw.setField("request", unlessEmpty: newValue.raw) }
@@ -3543,15 +3476,11 @@ public struct ResourceRequirements: ObjectView {
   }
 }
 
-public struct ResourceStatus: ObjectView {
+public struct ResourceStatus: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var resources: ListView<ResourceHealth> {
     get { ListView<ResourceHealth>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", unlessEmpty: newValue.raw) }
@@ -3743,22 +3672,18 @@ public struct Secret: KindFields, MetadataFields {
   }
 }
 
-public struct SecretEnvSource: ObjectView {
+public struct SecretEnvSource: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretEnvSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
 }
 
-public struct SecretKeySelector: ObjectView {
+public struct SecretKeySelector: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretKeySelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3767,17 +3692,13 @@ public struct SecretKeySelector: ObjectView {
     get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
     set { raw.setField("key", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
     set { raw.setField("optional", newValue?.raw) }
   }
 }
 
-public struct SecretProjection: ObjectView {
+public struct SecretProjection: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3785,10 +3706,6 @@ public struct SecretProjection: ObjectView {
   @_alwaysEmitIntoClient public var items: ListView<KeyToPath> {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var optional: Bool? {
     get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
@@ -4143,15 +4060,11 @@ public struct StorageOSVolumeSource: MountFields {
   }
 }
 
-public struct Sysctl: ObjectView {
+public struct Sysctl: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Sysctl" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var value: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
     set { raw.setField("value", newValue.raw) }
@@ -4262,7 +4175,7 @@ public struct TopologySpreadConstraint: ObjectView {
   }
 }
 
-public struct TypedLocalObjectReference: ObjectView {
+public struct TypedLocalObjectReference: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.TypedLocalObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4275,13 +4188,9 @@ public struct TypedLocalObjectReference: ObjectView {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }
 
-public struct TypedObjectReference: ObjectView {
+public struct TypedObjectReference: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.TypedObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4294,17 +4203,13 @@ public struct TypedObjectReference: ObjectView {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var namespace: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", newValue?.raw) }
   }
 }
 
-public struct Volume: VolumeSourceFields {
+public struct Volume: NameFields, VolumeSourceFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Volume" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4361,10 +4266,6 @@ public struct Volume: VolumeSourceFields {
     get { ISCSIVolumeSource(ifPresent: raw.field(0x6973637369000000, 0x0000000000000005, "iscsi")) }
     set { raw.setField("iscsi", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var persistentVolumeClaim: PersistentVolumeClaimVolumeSource? {
     get { PersistentVolumeClaimVolumeSource(ifPresent: raw.field(0x7065727369737465, 0x6e74566f6c756dff, "persistentVolumeClaim")) }
     set { raw.setField("persistentVolumeClaim", newValue?.raw) }
@@ -4391,7 +4292,7 @@ public struct Volume: VolumeSourceFields {
   }
 }
 
-public struct VolumeDevice: ObjectView {
+public struct VolumeDevice: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeDevice" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4400,13 +4301,9 @@ public struct VolumeDevice: ObjectView {
     get { ByteString(raw: raw.field(0x6465766963655061, 0x746800000000000a, "devicePath")) }
     set { raw.setField("devicePath", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }
 
-public struct VolumeMount: ObjectView {
+public struct VolumeMount: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeMount" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4422,10 +4319,6 @@ public struct VolumeMount: ObjectView {
   @_alwaysEmitIntoClient public var mountPropagation: VolumeMountMountPropagation? {
     get { VolumeMountMountPropagation(ifPresent: raw.field(0x6d6f756e7450726f, 0x7061676174696fff, "mountPropagation")) }
     set { raw.setField("mountPropagation", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
@@ -4445,7 +4338,7 @@ public struct VolumeMount: ObjectView {
   }
 }
 
-public struct VolumeMountStatus: ObjectView {
+public struct VolumeMountStatus: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeMountStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4453,10 +4346,6 @@ public struct VolumeMountStatus: ObjectView {
   @_alwaysEmitIntoClient public var mountPath: ByteString {
     get { ByteString(raw: raw.field(0x6d6f756e74506174, 0x6800000000000009, "mountPath")) }
     set { raw.setField("mountPath", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var readOnly: Bool {
     get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
@@ -4627,45 +4516,33 @@ public struct TopologySelectorTerm: ObjectView {
   }
 }
 
-public struct EvictionResponder: ObjectView {
+public struct EvictionResponder: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EvictionResponder" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var priority: Int64? {
     get { Int64(ifPresent: raw.field(0x7072696f72697479, 0x0000000000000008, "priority")) }
     set { raw.setField("priority", newValue?.raw) }
   }
 }
 
-public struct NodeAllocatableMappedResources: ObjectView {
+public struct NodeAllocatableMappedResources: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAllocatableMappedResources" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var quantity: Value? {
     get { Value(ifPresent: raw.field(0x7175616e74697479, 0x0000000000000008, "quantity")) }
     set { raw.setField("quantity", newValue?.raw) }
   }
 }
 
-public struct NodeAllocatableOverheadResources: ObjectView {
+public struct NodeAllocatableOverheadResources: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAllocatableOverheadResources" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var perContainer: Value? {
     get { Value(ifPresent: raw.field(0x706572436f6e7461, 0x696e65720000000c, "perContainer")) }
     set { raw.setField("perContainer", newValue?.raw) }
@@ -4687,7 +4564,7 @@ public struct NodePodPreemptionPolicy: ObjectView {
   }
 }
 
-public struct PodVolumeHealth: ObjectView {
+public struct PodVolumeHealth: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodVolumeHealth" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4699,10 +4576,6 @@ public struct PodVolumeHealth: ObjectView {
   @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
     set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
 }
 

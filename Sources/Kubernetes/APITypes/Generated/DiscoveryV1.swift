@@ -119,24 +119,14 @@ public struct EndpointSlice: KindFields, MetadataFields {
   }
 }
 
-public struct ForNode: ObjectView {
+public struct ForNode: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.ForNode" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }
 
-public struct ForZone: ObjectView {
+public struct ForZone: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.ForZone" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }

@@ -106,15 +106,10 @@ public struct FlowSchemaStatus: ObjectView {
   }
 }
 
-public struct GroupSubject: ObjectView {
+public struct GroupSubject: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.GroupSubject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }
 
 public struct LimitResponse: ObjectView {
@@ -231,15 +226,10 @@ public struct PriorityLevelConfigurationCondition: ObjectView {
   }
 }
 
-public struct PriorityLevelConfigurationReference: ObjectView {
+public struct PriorityLevelConfigurationReference: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }
 
 public struct PriorityLevelConfigurationSpec: ObjectView {
@@ -318,15 +308,11 @@ public struct ResourcePolicyRule: ObjectView {
   }
 }
 
-public struct ServiceAccountSubject: ObjectView {
+public struct ServiceAccountSubject: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.ServiceAccountSubject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", newValue.raw) }
@@ -356,13 +342,8 @@ public struct FlowcontrolV1Subject: ObjectView {
   }
 }
 
-public struct UserSubject: ObjectView {
+public struct UserSubject: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.UserSubject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }

@@ -34,7 +34,7 @@ public struct ServerAddressByClientCIDR: ObjectView {
   }
 }
 
-public struct APIResource: ObjectView {
+public struct APIResource: NameFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIResource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -50,10 +50,6 @@ public struct APIResource: ObjectView {
   @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var namespaced: Bool {
     get { Bool(raw: raw.field(0x6e616d6573706163, 0x656400000000000a, "namespaced")) }
@@ -321,7 +317,7 @@ public struct ObjectMeta: ObjectView {
   }
 }
 
-public struct OwnerReference: ObjectView {
+public struct OwnerReference: NameFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -341,10 +337,6 @@ public struct OwnerReference: ObjectView {
   @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
@@ -474,15 +466,11 @@ public struct WatchEvent: ObjectView {
   }
 }
 
-public struct APIGroup: KindFields {
+public struct APIGroup: KindFields, NameFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroup" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var preferredVersion: GroupVersionForDiscovery {
     get { GroupVersionForDiscovery(raw: raw.field(0x7072656665727265, 0x6456657273696fff, "preferredVersion")) }
     set { raw.setField("preferredVersion", newValue.raw) }

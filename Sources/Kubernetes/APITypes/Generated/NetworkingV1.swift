@@ -112,7 +112,7 @@ public struct IngressClass: KindFields, MetadataFields {
   }
 }
 
-public struct IngressClassParametersReference: ObjectView {
+public struct IngressClassParametersReference: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressClassParametersReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -124,10 +124,6 @@ public struct IngressClassParametersReference: ObjectView {
   @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var namespace: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
@@ -218,15 +214,11 @@ public struct IngressRule: ObjectView {
   }
 }
 
-public struct IngressServiceBackend: ObjectView {
+public struct IngressServiceBackend: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressServiceBackend" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var port: ServiceBackendPort {
     get { ServiceBackendPort(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
     set { raw.setField("port", newValue.raw) }

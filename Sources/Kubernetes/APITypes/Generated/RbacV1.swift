@@ -98,7 +98,7 @@ public struct RoleBinding: KindFields, MetadataFields {
   }
 }
 
-public struct RoleRef: ObjectView {
+public struct RoleRef: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.RoleRef" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -111,13 +111,9 @@ public struct RoleRef: ObjectView {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }
 
-public struct Subject: ObjectView {
+public struct Subject: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.Subject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -129,10 +125,6 @@ public struct Subject: ObjectView {
   @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
     set { raw.setField("kind", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var namespace: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }

@@ -129,7 +129,7 @@ public struct Counter: ObjectView {
   }
 }
 
-public struct CounterSet: ObjectView {
+public struct CounterSet: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CounterSet" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -138,13 +138,9 @@ public struct CounterSet: ObjectView {
     get { MapView<Counter>(raw: raw.field(0x636f756e74657273, 0x0000000000000008, "counters")) }
     set { raw.setField("counters", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
 }
 
-public struct Device: ObjectView {
+public struct Device: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.Device" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -180,10 +176,6 @@ public struct Device: ObjectView {
   @_alwaysEmitIntoClient public var consumesCounters: ListView<DeviceCounterConsumption> {
     get { ListView<DeviceCounterConsumption>(raw: raw.field(0x636f6e73756d6573, 0x436f756e746572ff, "consumesCounters")) }
     set { raw.setField("consumesCounters", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var nodeAllocatableResourceMappings: MapView<NodeAllocatableResourceMapping> {
     get { MapView<NodeAllocatableResourceMapping>(raw: raw.field(0x6e6f6465416c6c6f, 0x63617461626c65ff, "nodeAllocatableResourceMappings")) }
@@ -408,7 +400,7 @@ public struct DeviceCounterConsumption: ObjectView {
   }
 }
 
-public struct DeviceRequest: ObjectView {
+public struct DeviceRequest: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -420,10 +412,6 @@ public struct DeviceRequest: ObjectView {
   @_alwaysEmitIntoClient public var firstAvailable: ListView<DeviceSubRequest> {
     get { ListView<DeviceSubRequest>(raw: raw.field(0x6669727374417661, 0x696c61626c65000e, "firstAvailable")) }
     set { raw.setField("firstAvailable", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
 }
 
@@ -489,7 +477,7 @@ public struct DeviceSelector: ObjectView {
   }
 }
 
-public struct DeviceSubRequest: ObjectView {
+public struct DeviceSubRequest: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceSubRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -513,10 +501,6 @@ public struct DeviceSubRequest: ObjectView {
   @_alwaysEmitIntoClient public var deviceClassName: ByteString {
     get { ByteString(raw: raw.field(0x646576696365436c, 0x6173734e616d650f, "deviceClassName")) }
     set { raw.setField("deviceClassName", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var selectors: ListView<DeviceSelector> {
     get { ListView<DeviceSelector>(raw: raw.field(0x73656c6563746f72, 0x7300000000000009, "selectors")) }
@@ -681,7 +665,7 @@ public struct ResourceClaim: KindFields, MetadataFields {
   }
 }
 
-public struct ResourceClaimConsumerReference: ObjectView {
+public struct ResourceClaimConsumerReference: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimConsumerReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -689,10 +673,6 @@ public struct ResourceClaimConsumerReference: ObjectView {
   @_alwaysEmitIntoClient public var apiGroup: ByteString {
     get { ByteString(raw: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var resource: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
@@ -756,7 +736,7 @@ public struct ResourceClaimTemplateSpec: MetadataFields {
   }
 }
 
-public struct ResourcePool: ObjectView {
+public struct ResourcePool: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourcePool" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -764,10 +744,6 @@ public struct ResourcePool: ObjectView {
   @_alwaysEmitIntoClient public var generation: Int64 {
     get { Int64(raw: raw.field(0x67656e6572617469, 0x6f6e00000000000a, "generation")) }
     set { raw.setField("generation", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var resourceSliceCount: Int64 {
     get { Int64(raw: raw.field(0x7265736f75726365, 0x536c696365436fff, "resourceSliceCount")) }
@@ -833,7 +809,7 @@ public struct ResourceSliceSpec: ObjectView {
   }
 }
 
-public struct DeviceDerivedAttribute: ObjectView {
+public struct DeviceDerivedAttribute: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceDerivedAttribute" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -841,10 +817,6 @@ public struct DeviceDerivedAttribute: ObjectView {
   @_alwaysEmitIntoClient public var expression: ByteString {
     get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
     set { raw.setField("expression", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
 }
 

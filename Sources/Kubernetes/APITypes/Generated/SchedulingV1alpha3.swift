@@ -19,15 +19,11 @@ public struct WorkloadPodGroupDisruptionMode: ObjectView {
   }
 }
 
-public struct WorkloadPodGroupResourceClaim: ObjectView {
+public struct WorkloadPodGroupResourceClaim: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupResourceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var resourceClaimName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265736f75726365, 0x436c61696d4e61ff, "resourceClaimName")) }
     set { raw.setField("resourceClaimName", newValue?.raw) }

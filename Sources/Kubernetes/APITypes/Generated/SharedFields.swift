@@ -28,6 +28,16 @@ extension MetadataFields {
   }
 }
 
+/// The required name of a list entry or a reference.
+public protocol NameFields: ObjectView {}
+
+extension NameFields {
+  @_alwaysEmitIntoClient public var name: ByteString {
+    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
+    set { raw.setField("name", newValue.raw) }
+  }
+}
+
 /// The fields that most conditions have.
 public protocol ConditionFields: ObjectView {}
 
@@ -89,10 +99,6 @@ extension ContainerFields {
   @_alwaysEmitIntoClient public var livenessProbe: Probe? {
     get { Probe(ifPresent: raw.field(0x6c6976656e657373, 0x50726f626500000d, "livenessProbe")) }
     set { raw.setField("livenessProbe", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var ports: ListView<ContainerPort> {
     get { ListView<ContainerPort>(raw: raw.field(0x706f727473000000, 0x0000000000000005, "ports")) }
@@ -183,10 +189,6 @@ extension WebhookFields {
   @_alwaysEmitIntoClient public var matchPolicy: MatchPolicy? {
     get { MatchPolicy(ifPresent: raw.field(0x6d61746368506f6c, 0x696379000000000b, "matchPolicy")) }
     set { raw.setField("matchPolicy", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var namespaceSelector: MetaV1LabelSelector? {
     get { MetaV1LabelSelector(ifPresent: raw.field(0x6e616d6573706163, 0x6553656c656374ff, "namespaceSelector")) }

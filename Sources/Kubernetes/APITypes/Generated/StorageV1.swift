@@ -81,7 +81,7 @@ public struct CSINode: KindFields, MetadataFields {
   }
 }
 
-public struct CSINodeDriver: ObjectView {
+public struct CSINodeDriver: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINodeDriver" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -89,10 +89,6 @@ public struct CSINodeDriver: ObjectView {
   @_alwaysEmitIntoClient public var allocatable: VolumeNodeResources? {
     get { VolumeNodeResources(ifPresent: raw.field(0x616c6c6f63617461, 0x626c65000000000b, "allocatable")) }
     set { raw.setField("allocatable", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var nodeID: ByteString {
     get { ByteString(raw: raw.field(0x6e6f646549440000, 0x0000000000000006, "nodeID")) }
@@ -316,7 +312,7 @@ public struct CSINodeStatus: ObjectView {
   }
 }
 
-public struct StorageHealth: ObjectView {
+public struct StorageHealth: NameFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageHealth" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -324,10 +320,6 @@ public struct StorageHealth: ObjectView {
   @_alwaysEmitIntoClient public var healthConditions: ListView<StorageHealthCondition> {
     get { ListView<StorageHealthCondition>(raw: raw.field(0x6865616c7468436f, 0x6e646974696f6eff, "healthConditions")) }
     set { raw.setField("healthConditions", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var name: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
-    set { raw.setField("name", newValue.raw) }
   }
 }
 
