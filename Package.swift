@@ -138,6 +138,7 @@ let package = Package(
     systemLibrary("C/CYAML", "yaml-0.1", package: "libyaml-dev"),
     systemLibrary("C/CNGHTTP2", "libnghttp2", package: "libnghttp2-dev"),
     systemLibrary("C/CZlib", "zlib", package: "zlib1g-dev"),
+    systemLibrary("C/CISAL", "libisal", package: "libisal-dev"),
     systemLibrary("C/CZstd", "libzstd", package: "libzstd-dev"),
     systemLibrary("C/CExpat", "expat", package: "libexpat1-dev"),
 
@@ -293,6 +294,7 @@ let package = Package(
       ]),
 
     // Wire: transports and protocol encodings, without API semantics.
+    module("Wire/Compression", ["Primitives", "CISAL"]),
     module(
       "Wire/HTTPTransport",
       nio + [
@@ -387,7 +389,7 @@ let package = Package(
       [
         "APIMachinery", "Admission", "Authorization", "Controllers", "Documents", "Encoding",
         "Environment", "HTTPTransport", "Kinds", "KubernetesRuntime", "LinuxEnvironment", "MVCC",
-        "Member", "Primitives", "Registry", "Requests", "Serialization", deque,
+        "Member", "Primitives", "Compression", "Registry", "Requests", "Serialization", deque,
       ]),
     module(
       "Edges/KubernetesWebhooks",
@@ -420,7 +422,7 @@ let package = Package(
         "Serialization", "Requests", "FieldManager", "Encoding", "Authorization", "Admission",
         "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption", "Manifests",
         "ManifestFolders", "Proxy", "Archive", "ObjectRecovery", "Recovery", "SnapshotFile",
-        deque,
+        "Compression", deque,
       ]),
     module(
       "Edges/S3",
@@ -574,7 +576,8 @@ let package = Package(
     tests(
       "Wire/HTTPTransport",
       nio + [
-        "HTTPTransport", "Primitives", .product(name: "NIOEmbedded", package: "swift-nio"),
+        "HTTPTransport", "Compression", "Primitives",
+        .product(name: "NIOEmbedded", package: "swift-nio"),
       ]),
     tests(
       "Edges/PeerTransport",

@@ -29,6 +29,7 @@ RUN apt-get update \
       ca-certificates \
       libcrypt1 \
       libexpat1 \
+      libisal2 \
       libnghttp2-14 \
       librocksdb7.8 \
       libsodium23 \

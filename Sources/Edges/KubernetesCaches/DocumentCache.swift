@@ -1,5 +1,6 @@
 package import APIMachinery
 internal import Authorization
+internal import Compression
 package import Encoding
 internal import HTTPTransport
 internal import KubernetesRuntime

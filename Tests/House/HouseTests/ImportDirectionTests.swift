@@ -44,7 +44,7 @@ struct ImportDirectionTests {
   /// Each C library has one importer.
   static let cImporters: [String: Set<String>] = [
     "CRocksDB": ["Engine"], "CRocksFlush": ["Engine"], "CNGHTTP2": ["HTTPTransport"],
-    "CZlib": ["HTTPTransport"],
+    "CZlib": ["HTTPTransport"], "CISAL": ["Compression"],
     "COpenSSL": ["SnapshotFile", "Identity", "Certificates", "Ciphers", "S3"], "CZstd": ["Archive"],
     "CSodium": ["Ciphers"],
     "CExpat": ["S3"], "CYAML": ["Documents"],

@@ -1,3 +1,4 @@
+import Compression
 import Primitives
 import Testing
 
@@ -20,5 +21,24 @@ struct GzipStreamTests {
     #expect(compressed.count < body.count)
     #expect(try Gzip.decompress(compressed, limit: body.count) == body)
     #expect(try Gzip.decompress(GzipStream().compress([], isLast: true), limit: 0) == [])
+  }
+
+  @Test(
+    "zlib reads random, repetitive and constant chunks, compressed or stored",
+    arguments: UInt64(0)..<20)
+  func mixed(seed: UInt64) throws {
+    var random = SplitMix64(seed: seed)
+    let stream = GzipStream()
+    var (body, compressed) = (Bytes(), Bytes())
+    for index in 0..<12 {
+      if seed % 2 == 0, index == 8 { stream.stopCompressing() }
+      let count = Int(random.next() % (2 << (random.next() % 17)))
+      let mask = [0, 1, 63, 255].randomElement(using: &random) as UInt64? ?? 0
+      let base = random.next() % 2 * 255
+      let chunk = (0..<count).map { _ in UInt8(base ^ (random.next() & mask)) }
+      body += chunk
+      compressed += stream.compress(chunk, isLast: index == 11)
+    }
+    #expect(try Gzip.decompress(compressed, limit: body.count) == body)
   }
 }

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Authorization
+internal import Compression
 internal import Encoding
 internal import HTTPTransport
 internal import KubernetesMetrics

@@ -1,4 +1,5 @@
 internal import APIMachinery
+internal import Compression
 internal import Encoding
 internal import Environment
 internal import HTTPTransport

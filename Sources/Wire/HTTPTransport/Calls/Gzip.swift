@@ -4,8 +4,8 @@ internal import Primitives
 /// The `gzip` message encoding (RFC 1952), one whole message at a time.
 enum Gzip {
   /// zlib's window bits for a gzip wrapper: the largest window, plus 16.
-  static let windowBits: Int32 = 15 + 16
-  private static let step = 65_536
+  private static let windowBits: Int32 = 15 + 16
+  private static let stepBytes = 65_536
 
   /// Decompresses a message.
   /// - Throws: RESOURCE_EXHAUSTED if the result exceeds `limit`, INTERNAL if the input is not gzip.
@@ -15,19 +15,8 @@ enum Gzip {
       &stream, windowBits, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size))
     guard started == Z_OK else { throw CallStatus(.internalError, "no memory to decompress") }
     defer { unsafe inflateEnd(&stream) }
-    var output: Bytes = []
-    var result = Z_OK
-    unsafe input.withUnsafeBytes { bytes in
-      unsafe stream.next_in = UnsafeMutableRawPointer(mutating: bytes.baseAddress)?
-        .assumingMemoryBound(to: UInt8.self)
-      unsafe stream.avail_in = UInt32(bytes.count)
-      while result == Z_OK, output.count <= limit {
-        unsafe appendStep(to: &output, &stream) {
-          unsafe inflate($0, Z_NO_FLUSH)
-        } result: {
-          result = $0
-        }
-      }
+    let (output, result) = unsafe run(&stream, on: input, limit: limit) {
+      unsafe inflate($0, Z_NO_FLUSH)
     }
     guard output.count <= limit else {
       throw CallStatus(
@@ -40,19 +29,41 @@ enum Gzip {
     return output
   }
 
-  static func compress(_ input: Bytes) -> Bytes { GzipStream().compress(input, isLast: true) }
+  static func compress(_ input: Bytes) -> Bytes {
+    var stream = unsafe z_stream()
+    // The fastest level, because peers are usually on a local network, and zlib's default memory level.
+    let started = unsafe deflateInit2_(
+      &stream, 1, Z_DEFLATED, windowBits, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION,
+      Int32(MemoryLayout<z_stream>.size))
+    invariant(started == Z_OK, "no memory to compress: \(started)")
+    defer { unsafe deflateEnd(&stream) }
 
-  /// Runs one zlib step, and appends its output to `output`.
-  static func appendStep(
-    to output: inout Bytes, _ stream: inout z_stream,
-    _ run: (UnsafeMutablePointer<z_stream>) -> Int32, result: (Int32) -> Void
-  ) {
-    let chunk = unsafe Bytes(unsafeUninitializedCapacity: step) { buffer, count in
-      unsafe stream.next_out = buffer.baseAddress
-      unsafe stream.avail_out = UInt32(step)
-      unsafe result(run(&stream))
-      count = unsafe step - Int(stream.avail_out)
+    let (output, result) = unsafe run(&stream, on: input, limit: .max) {
+      unsafe deflate($0, Z_FINISH)
     }
-    output.append(contentsOf: chunk)
+    invariant(result == Z_STREAM_END, "zlib said \(result)")
+    return output
+  }
+
+  /// Repeats a step of zlib until it ends, fails, or has produced more than `limit` bytes.
+  private static func run(
+    _ stream: UnsafeMutablePointer<z_stream>, on input: Bytes, limit: Int,
+    _ step: (UnsafeMutablePointer<z_stream>) -> Int32
+  ) -> (output: Bytes, result: Int32) {
+    var output: Bytes = []
+    var result = Z_OK
+    unsafe input.withUnsafeBufferPointer { bytes in
+      unsafe stream.pointee.next_in = UnsafeMutablePointer(mutating: bytes.baseAddress)
+      unsafe stream.pointee.avail_in = UInt32(bytes.count)
+      while result == Z_OK, output.count <= limit {
+        output += unsafe Bytes(unsafeUninitializedCapacity: stepBytes) { buffer, count in
+          unsafe stream.pointee.next_out = buffer.baseAddress
+          unsafe stream.pointee.avail_out = UInt32(stepBytes)
+          result = unsafe step(stream)
+          count = unsafe stepBytes - Int(stream.pointee.avail_out)
+        }
+      }
+    }
+    return (output, result)
   }
 }

@@ -1,0 +1,62 @@
+internal import CISAL
+package import Primitives
+
+/// Compresses a streamed body with gzip (RFC 1952). The receiver can decompress each chunk on arrival.
+///
+/// Chunks are compressed independently, so a stream holds no memory between them. Not thread-safe.
+package final class GzipStream {
+  /// The header: the deflate method, no flags, no time, and an unknown system.
+  private static let header: Bytes = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 255]
+
+  private var hasBegun = false
+  private var isCompressing = true
+  /// The CRC-32 and the length of the body so far.
+  private var checksum: UInt32 = 0
+  private var count: UInt32 = 0
+
+  package init() {}
+
+  /// Compresses the next chunk, which must be shorter than 4 GiB. No call may follow one with `isLast`.
+  package func compress(_ chunk: Bytes, isLast: Bool) -> Bytes {
+    var output = exchange(&hasBegun, with: true) ? [] : Self.header
+    if let blocks = deflated(chunk) {
+      output += blocks
+    } else {
+      for start in stride(from: 0, to: chunk.count, by: Int(UInt16.max)) {
+        Self.store(chunk[start...].prefix(Int(UInt16.max)), isFinal: false, in: &output)
+      }
+    }
+    // Go's reader returns what it has only at an empty block.
+    Self.store([], isFinal: isLast, in: &output)
+
+    checksum = unsafe crc32_gzip_refl(checksum, chunk, UInt64(chunk.count))
+    count &+= UInt32(chunk.count)
+    if isLast { for number in [checksum, count] { Self.append(number, to: &output) } }
+    return output
+  }
+
+  /// Frames later chunks as they are, which suits a long and sparse stream.
+  package func stopCompressing() { isCompressing = false }
+
+  /// Returns nil if the chunk is not to be compressed, or would not get shorter.
+  private func deflated(_ chunk: Bytes) -> Bytes? {
+    guard isCompressing, !chunk.isEmpty else { return nil }
+    let blocks = unsafe Bytes(unsafeUninitializedCapacity: chunk.count) { buffer, count in
+      let size = UInt32(chunk.count)
+      count = Int(unsafe keelson_deflate(chunk, size, buffer.baseAddress, size))
+    }
+    return blocks.isEmpty ? nil : blocks
+  }
+
+  /// Appends a stored block (RFC 1951, section 3.2.4).
+  private static func store(_ bytes: ArraySlice<UInt8>, isFinal: Bool, in output: inout Bytes) {
+    output.append(isFinal ? 1 : 0)
+    append(UInt16(bytes.count), to: &output)
+    append(~UInt16(bytes.count), to: &output)
+    output += bytes
+  }
+
+  private static func append(_ number: some FixedWidthInteger, to output: inout Bytes) {
+    unsafe withUnsafeBytes(of: number.littleEndian) { unsafe output.append(contentsOf: $0) }
+  }
+}
