@@ -26,17 +26,20 @@ public enum Base64 {
   /// Writes the standard encoding, and returns its length. `output` needs room for `encodedCount` bytes.
   public static func encode(_ bytes: Span<UInt8>, to output: UnsafeMutablePointer<UInt8>) -> Int {
     let alphabet = alphabet.span
-    var target = 0
-    for index in stride(from: 0, to: bytes.count, by: 3) {
-      let count = min(3, bytes.count - index)
-      var group = Int(bytes[index]) << 16
-      if count > 1 { group |= Int(bytes[index + 1]) << 8 }
-      if count > 2 { group |= Int(bytes[index + 2]) }
-      unsafe output[target] = alphabet[group >> 18]
-      unsafe output[target + 1] = alphabet[group >> 12 & 63]
-      unsafe output[target + 2] = count > 1 ? alphabet[group >> 6 & 63] : UInt8(ascii: "=")
-      unsafe output[target + 3] = count > 2 ? alphabet[group & 63] : UInt8(ascii: "=")
-      target += 4
+    var (index, target) = (0, 0)
+    while index < bytes.count {
+      let count = min(3, bytes.count &- index)
+      var group = unsafe Int(bytes[unchecked: index]) << 16
+      if count > 1 { group |= unsafe Int(bytes[unchecked: index &+ 1]) << 8 }
+      if count > 2 { group |= unsafe Int(bytes[unchecked: index &+ 2]) }
+      for digit in 0..<4 {
+        unsafe output[target &+ digit] = alphabet[unchecked: group &>> (18 &- 6 &* digit) & 63]
+      }
+      index &+= 3
+      target &+= 4
+    }
+    for digit in target - (index - bytes.count)..<target {
+      unsafe output[digit] = UInt8(ascii: "=")
     }
     return target
   }
@@ -63,7 +66,7 @@ public enum Base64 {
 
   /// Decodes the standard alphabet with or without padding, and rejects line breaks.
   public static func decodedWithOptionalPadding(_ text: ByteString) -> Bytes? {
-    if text.utf8.contains(where: isLineBreak) { return nil }
+    if hasLineBreak(text) { return nil }
     let isPadded = text.utf8.last == UInt8(ascii: "=")
     return text.withUTF8 { unsafe decode($0, standardValues, isPadded: isPadded) }
   }
@@ -78,6 +81,30 @@ public enum Base64 {
     return urlValues[Int(text.last ?? 0)] & ((1 << unusedBits) - 1) == 0 ? bytes : nil
   }
 
+  /// Decodes groups of four digits, up to the first group with another character, and returns its offset.
+  /// - Parameter output: has room for all groups, or is empty to only check them.
+  @inline(__always)
+  private static func decodeGroups(
+    _ text: UnsafeBufferPointer<UInt8>, _ values: Span<UInt8>,
+    to output: UnsafeMutableBufferPointer<UInt8>
+  ) -> Int {
+    var (offset, target) = (0, 0)
+    while offset &+ 4 <= text.count {
+      var (group, bits) = (0, 0)
+      for digit in 0..<4 {
+        let value = unsafe Int(values[unchecked: Int(text[offset &+ digit])])
+        (group, bits) = (group << 6 | value, bits | value)
+      }
+      if bits > 63 { break }
+      for byte in 0..<3 where output.count > 0 {
+        unsafe output[target &+ byte] = UInt8(truncatingIfNeeded: group &>> (16 &- 8 &* byte))
+      }
+      offset &+= 4
+      target &+= 3
+    }
+    return offset
+  }
+
   private static func decode(
     _ text: UnsafeBufferPointer<UInt8>, _ values: Bytes, isPadded: Bool
   ) -> Bytes? {
@@ -87,7 +114,9 @@ public enum Base64 {
     var padding = 0
     var isValid = true
     var bytes = unsafe Bytes(unsafeUninitializedCapacity: text.count / 4 * 3 + 3) { bytes, count in
-      for index in text.indices {
+      let start = unsafe decodeGroups(text, values, to: bytes)
+      count = start / 4 * 3
+      for index in start..<text.count {
         let value = values[Int(unsafe text[index])]
         if value == lineBreak { continue }
         if value == paddingMark {
@@ -122,7 +151,10 @@ public enum Base64 {
       index + bytes[index...].prefix(while: isLineBreak).count
     }
     var digits = 0
-    var index = skippingBreaks(from: 0)
+    let checked = text.withUTF8 {
+      unsafe decodeGroups($0, standardValues.span, to: .init(start: nil, count: 0))
+    }
+    var index = skippingBreaks(from: checked)
     while index < bytes.count {
       if standardValues[Int(bytes[index])] < 64 {
         digits = (digits + 1) % 4
@@ -149,8 +181,13 @@ public enum Base64 {
 
   /// Returns the string without line breaks, which the decoder ignores.
   public static func unbroken(_ text: ByteString) -> ByteString {
-    guard text.utf8.contains(where: isLineBreak) else { return text }
+    guard hasLineBreak(text) else { return text }
     return ByteString(decoding: text.utf8.filter { !isLineBreak($0) })
+  }
+
+  private static func hasLineBreak(_ text: ByteString) -> Bool {
+    // Without an early exit, the compiler vectorizes the loop.
+    text.withUTF8 { unsafe $0.reduce(UInt8(0)) { $0 | (isLineBreak($1) ? 1 : 0) } } != 0
   }
 
   private static func isLineBreak(_ byte: UInt8) -> Bool { byte == 0x0a || byte == 0x0d }

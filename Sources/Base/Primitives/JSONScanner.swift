@@ -1,3 +1,5 @@
+internal import CSearch
+
 /// Validates JSON (RFC 8259) and locates its values, without decoding them.
 public struct JSONScanner {
   private let bytes: Bytes
@@ -14,6 +16,8 @@ public struct JSONScanner {
   private let depthMax: Int
 
   public init(_ bytes: Bytes, in range: Range<Int>, depthMax: Int = 100) {
+    invariant(
+      range.lowerBound >= 0 && range.upperBound <= bytes.count, "JSON ends behind its bytes")
     self.bytes = bytes
     self.depthMax = depthMax
     offset = range.lowerBound
@@ -87,10 +91,11 @@ public struct JSONScanner {
   }
 
   /// Skips whitespace and returns the next byte, or 0 at the end.
+  @inline(__always)
   public mutating func next() -> UInt8 {
     while offset < end {
       let byte = bytes[offset]
-      guard byte == 0x20 || (0x09...0x0d).contains(byte) else { return byte }
+      guard byte <= 0x20, byte == 0x20 || (0x09...0x0d).contains(byte) else { return byte }
       isCompact = false
       offset += 1
     }
@@ -100,6 +105,9 @@ public struct JSONScanner {
   private mutating func skipString() -> Bool {
     offset += 1
     while offset < end {
+      offset += unsafe bytes.withUnsafeBufferPointer { [offset, end] in
+        unsafe keelson_skip_plain_json($0.baseAddress?.advanced(by: offset), end - offset)
+      }
       let byte = bytes[offset]
       offset += 1
       if byte == UInt8(ascii: "\"") { return true }
@@ -118,7 +126,9 @@ public struct JSONScanner {
     guard offset < end else { return false }
     let mark = bytes[offset]
     offset += 1
-    guard mark == UInt8(ascii: "u") else { return "\"\\/bfnrt".utf8.contains(mark) }
+    guard mark == UInt8(ascii: "u") else {
+      return mark == UInt8(ascii: "\"") || "\\/bfnrt".utf8.contains(mark)
+    }
     let digits = bytes[offset..<min(offset + 4, end)]
     offset += digits.count
     return digits.count == 4
