@@ -18,8 +18,8 @@ package protocol ResourceStrategy<Object>: Sendable {
 
   /// Converts write-only input fields to their stored form.
   func normalize(_ object: Object) -> Object
-  /// Sets the metadata that follows from the name, before admission.
-  func defaultMetadata(of object: Object) -> Object
+  /// Sets the defaults that the schema cannot express, and that the request's field manager owns, before admission.
+  func withOwnedDefaults(_ object: Object, now: ByteString) -> Object
   /// Sets server-owned fields of a new object, after defaulting and mutating admission.
   func prepareForCreate(_ object: inout Object, now: ByteString)
   /// Sets or restores server-owned fields of an updated object, after defaulting and mutating admission.
@@ -43,7 +43,7 @@ extension ResourceStrategy {
   package static var traits: KindTraits { KindTraits() }
   package static var typeRules: [TypeRule] { [] }
   package func normalize(_ object: Object) -> Object { object }
-  package func defaultMetadata(of object: Object) -> Object { object }
+  package func withOwnedDefaults(_ object: Object, now: ByteString) -> Object { object }
   package func prepareForCreate(_ object: inout Object, now: ByteString) {}
   package func prepareForUpdate(_ object: inout Object, from old: Object, now: ByteString) {}
   package static var immutableFields: [Object.Field] { [] }

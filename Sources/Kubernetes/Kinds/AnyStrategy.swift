@@ -23,9 +23,9 @@ package final class AnyStrategy: Sendable {
     return call(base)
   }
 
-  package func defaultMetadata(of object: Value) -> Value {
+  package func withOwnedDefaults(_ object: Value, now: Value) -> Value {
     func call(_ kind: some ResourceStrategy) -> Value {
-      kind.defaultMetadata(of: .init(object)).raw
+      kind.withOwnedDefaults(.init(object), now: ByteString(raw: now)).raw
     }
     return call(base)
   }

@@ -88,7 +88,7 @@ struct ObjectCreation: Sendable {
         ("namespace", target.namespace.map(Value.string)), ("resourceVersion", nil),
         ("selfLink", nil), ("uid", .string(target.stamp.uniqueIdentifier)))
     }
-    object = strategy.defaultMetadata(of: object)
+    object = strategy.withOwnedDefaults(object, now: target.time)
     object = target.completed(object)
     try WorkBudget.require()
     var fields: Bytes?

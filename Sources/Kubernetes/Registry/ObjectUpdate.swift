@@ -217,7 +217,7 @@ struct ObjectUpdate: Sendable {
     if let before, new["metadata"] == before, before["selfLink"] == nil,
       before["namespace"]?.string == target.namespace
     {
-      return target.completed(strategy.defaultMetadata(of: new))
+      return target.completed(strategy.withOwnedDefaults(new, now: target.time))
     }
     new = new.withMetadata { metadata in
       metadata["generation"] = before?["generation"]
@@ -234,7 +234,7 @@ struct ObjectUpdate: Sendable {
       // A missing owner gets an object deleted, so no subresource may name one. kube-apiserver allows it for some kinds.
       if subresource != nil { metadata["ownerReferences"] = before?["ownerReferences"] }
     }
-    new = strategy.defaultMetadata(of: new)
+    new = strategy.withOwnedDefaults(new, now: target.time)
     return target.completed(new)
   }
 

@@ -20,8 +20,13 @@ struct DeviceTaintRuleStrategy: SubresourceStrategy, TableStrategy {
     "TimeAdded": { rule, context in rule.spec.taint.timeAdded.map(context.age) ?? "" },
   ]
 
+  func withOwnedDefaults(_ rule: Object, now: ByteString) -> Object {
+    rule.spec.taint.timeAdded == nil ? rule.changed { $0.spec.taint.timeAdded = now } : rule
+  }
+
   func prepareForCreate(_ rule: inout Object, now: ByteString) {
-    if rule.spec.taint.timeAdded == nil { rule.spec.taint.timeAdded = now }
+    // A webhook may have removed the time.
+    rule = withOwnedDefaults(rule, now: now)
   }
 
   /// Tolerations count from `timeAdded`, so a new effect starts a new period.

@@ -9,14 +9,14 @@ struct NamespaceStrategy: SubresourceStrategy, SelectorStrategy, DeletionStrateg
   static let traits = KindTraits { $0.nameRule = .label }
 
   /// Sets the label `kubernetes.io/metadata.name`.
-  func defaultMetadata(of namespace: Namespace) -> Namespace {
+  func withOwnedDefaults(_ namespace: Namespace, now: ByteString) -> Namespace {
     let name = namespace.metadata.name
     if name.isEmpty { return namespace }
     return namespace.changed { $0.metadata.labels["kubernetes.io/metadata.name"] = name }
   }
 
   func prepareForCreate(_ namespace: inout Namespace, now: ByteString) {
-    namespace = defaultMetadata(of: namespace)
+    namespace = withOwnedDefaults(namespace, now: now)
     // The namespace controller removes this finalizer when the namespace is empty.
     if !namespace.spec.finalizers.contains("kubernetes") {
       namespace.spec.finalizers.append("kubernetes")

@@ -21,7 +21,7 @@ struct DaemonSetStrategy: RolloutStrategy, RequestStrategy {
   }
 
   /// kube-apiserver's conversion always writes the annotation, so the manager of a request without it owns it.
-  func defaultMetadata(of object: DaemonSet) -> DaemonSet {
+  func withOwnedDefaults(_ object: DaemonSet, now: ByteString) -> DaemonSet {
     if object.metadata.annotations[Self.templateCount] != nil { return object }
     return object.changed { setTemplateGeneration(&$0, 0) }
   }

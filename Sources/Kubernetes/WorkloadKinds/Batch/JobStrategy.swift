@@ -19,7 +19,7 @@ struct JobStrategy: SubresourceStrategy, SelectorStrategy {
     \.spec.backoffLimitPerIndex, \.spec.successPolicy, \.spec.managedBy,
   ]
 
-  func defaultMetadata(of job: Job) -> Job {
+  func withOwnedDefaults(_ job: Job, now: ByteString) -> Job {
     job.changed { $0.shareLabels() }
   }
 

@@ -46,8 +46,6 @@ fields:
 # `pattern` is searched in "KIND: SIGNATURE: kube-apiserver's side: the member's side". `evidence` is in the source of 1.36 or 1.37.
 # `stored`, if given, must occur in the object's JSON from before the request.
 differences:
-  - pattern: '^DeviceTaintRule: stored managedFields.*timeAdded'
-    evidence: This one holds for every version. SetDefaults_DeviceTaint runs before the managers are recorded, and a member sets the time afterwards.
   - pattern: pods with pod-level resources cannot be resized
     evidence: InPlacePodLevelResourcesVerticalScaling is on (ValidatePodResize).
   - pattern: resources for non-sidecar init containers are immutable|only cpu and memory resources for (init or )?sidecar containers are mutable
