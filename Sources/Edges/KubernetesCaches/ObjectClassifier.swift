@@ -23,7 +23,7 @@ package struct ObjectClassifier: RecordClassifier {
     guard record.valueCount <= maxBytes, let record = store.resident(record) else {
       return .unknown
     }
-    return switch field.content(of: StoredRecord(record)) {
+    return switch record.withValueSpan(field.content) {
     case .value(let value): .partition(value)
     case .absent: .none
     case .undecodable: .unknown

@@ -39,8 +39,8 @@ struct SelectorIndex: Sendable {
         let chunk = try? cursor.read(maxRecords: ChunkLimits.records, maxBytes: ChunkLimits.bytes),
         let records = try? store.decrypted(chunk.records)
       else { return nil }
-      for record in records.lazy.map(StoredRecord.init) {
-        set(scope.field.content(of: record), for: record.key)
+      for record in records {
+        set(record.withValueSpan(scope.field.content), for: record.key)
       }
       guard shouldContinue(byteCount) else { return nil }
       if chunk.summary != nil { return }
@@ -57,7 +57,7 @@ struct SelectorIndex: Sendable {
       let content: SelectorField.Content =
         $0.isTombstone
         ? .absent
-        : store.resident($0).map { scope.field.content(of: StoredRecord($0)) } ?? .undecodable
+        : store.resident($0)?.withValueSpan(scope.field.content) ?? .undecodable
       set(content, for: $0.key)
       return true
     }

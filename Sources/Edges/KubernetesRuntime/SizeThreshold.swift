@@ -17,7 +17,7 @@ package enum SizeThreshold {
   /// The number of matches in an index beyond which a list scans, because each page would sort them all.
   package static let indexCandidates = 10_000
   /// The maximum size of a custom resource, and of a built-in object, whose events reach only the watches that select it.
-  /// Writes wait while it is read, and JSON must be parsed whole.
+  /// Writes wait while it is read, and JSON must be scanned up to the selected field.
   package static let classifiedJSON = 32_768
   package static let classifiedProtobuf = 262_144
   /// The maximum number of values in `label in (…)` for which a watch is indexed.

@@ -22,6 +22,11 @@ extension Record {
     unsafe withKey { unsafe $0.starts(with: prefix) }
   }
 
+  /// Calls `body` with the value, without copying it.
+  package func withValueSpan<Result>(_ body: (Span<UInt8>) -> Result) -> Result {
+    unsafe withValue { unsafe body($0.assumingMemoryBound(to: UInt8.self).span) }
+  }
+
   package func replacing(key: Bytes, value: Bytes) -> Record {
     Record.make(
       revision: revision, createRevision: createRevision, version: version, lease: lease, key: key,

@@ -21,14 +21,22 @@ extension ResourceType {
     return EmbeddedResources.normalized(schema.pruned(object), schema)
   }
 
-  /// Returns true if reading a stored custom resource in a version changes nothing but its `apiVersion`. Cost: one pass
-  /// over the bytes for each of the two versions.
+  /// Returns true if reading a stored custom resource in a version changes nothing but its `apiVersion`.
   public func isNormalized(stored bytes: Bytes, in apiVersion: ByteString) -> Bool {
-    guard let own = Self.apiVersion(ofStored: bytes),
-      storedSchema(own)?.leavesUnchanged(json: bytes) != false
-    else { return false }
-    return own == apiVersion
-      || schemas[apiVersion]?.structural?.leavesUnchanged(json: bytes) != false
+    scanNormalized(stored: bytes, in: apiVersion) != nil
+  }
+
+  /// Returns the scanner that has passed over a stored custom resource if `isNormalized`, or else nil. Cost: one pass
+  /// over the bytes for each of the two versions.
+  public func scanNormalized(stored bytes: Bytes, in apiVersion: ByteString) -> JSONScanner? {
+    func scan(_ schema: StructuralSchema?) -> JSONScanner? {
+      var scanner = JSONScanner(bytes, in: bytes.indices)
+      return schema?.skipUnchanged(&scanner, bytes) ?? scanner.skipValue() ? scanner : nil
+    }
+    guard let own = Self.apiVersion(ofStored: bytes), let scanner = scan(storedSchema(own)) else {
+      return nil
+    }
+    return own == apiVersion ? scanner : scan(schemas[apiVersion]?.structural)
   }
 
   /// Returns the `apiVersion` of stored JSON without decoding the rest. It is usually the first member.

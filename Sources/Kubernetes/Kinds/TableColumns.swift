@@ -17,6 +17,26 @@ public enum TableColumns {
     return type.isCustom ? [name] + (declared ?? [age]) : declared ?? [name, age]
   }
 
+  /// The large fields that no built-in column reads, by the name of their type. Nor does one read a map's binary values.
+  package static let unreadFields: [ByteString: [ByteString]] = [
+    "\(ObjectMeta.schemaName)": (\ObjectMeta.managedFields).fieldNames,
+    "\(NodeStatus.schemaName)": (\NodeStatus.images).fieldNames,
+    "\(PodSpec.schemaName)":
+      ([\.affinity, \.securityContext, \.tolerations, \.volumes] as [PodSpec.Field])
+      .flatMap { $0.fieldNames },
+    "\(Container.schemaName)":
+      ([
+        \.args, \.command, \.env, \.livenessProbe, \.ports, \.readinessProbe, \.resources,
+        \.securityContext, \.volumeMounts,
+      ] as [Container.Field]).flatMap { $0.fieldNames },
+  ]
+
+  /// Returns the paths of all that the columns of a custom resource read.
+  package static func paths(of columns: [ResourceColumn]) -> [[ByteString]] {
+    [(\Pod.metadata.name).fieldNames]
+      + columns.compactMap { try? $0.jsonPath.map(JSONPath.init(relaxed:))?.leadingNames }
+  }
+
   public static func cell(of column: ResourceColumn, _ type: ResourceType) -> Cell {
     if let path = column.jsonPath { return customCell(path, column.kind) }
     // A column that no strategy fills prints `<unknown>`. A test checks that no such column exists.

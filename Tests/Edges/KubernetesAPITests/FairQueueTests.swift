@@ -72,7 +72,7 @@ struct FairQueueTests {
     let server = try await Self.start()
     let first = try await server.create("first")
     for number in 0..<8 {
-      try await server.create("c\(number)", data: String(repeating: "x", count: 4_000))
+      try await server.create("c\(number)", data: String(repeating: "x", count: 20_000))
     }
     let held = try await Self.holdThreads(of: "ann", on: server)
 

@@ -63,7 +63,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
       self.call.rejectingErrors { () throws(APIError) in
         try self.call.checkCRD()
         self.records = try outcome.get().filter {
-          !self.call.responder.isCancelled && self.selector.matches(StoredRecord($0))
+          !self.call.responder.isCancelled && self.selector.matches($0)
         }
         self.call.responder.execute { self.deleteNext() }
       }

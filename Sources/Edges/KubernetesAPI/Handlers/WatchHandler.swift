@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Authorization
+internal import Compression
 internal import Encoding
 internal import HTTPTransport
 internal import KubernetesCaches
@@ -71,8 +72,6 @@ final class WatchHandler: @unchecked Sendable {
   /// The maximum stored size in bytes of one batch, and the maximum number of events encoded on the event loop.
   private static let batchBytes = 65_536
   private static let batchEvents = 256
-  /// The same size for a watch with a selector, which decodes each object for itself.
-  private static let selectedBytes = 16_384
 
   init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
     self.call = call
@@ -489,8 +488,7 @@ final class WatchHandler: @unchecked Sendable {
     for event in events {
       burstBytes += max(event.record.valueCount, event.previous?.valueCount ?? 0)
     }
-    let inlineBytes = options.selector.selectsAll ? Self.batchBytes : Self.selectedBytes
-    if events.isEmpty || events.count <= Self.batchEvents && burstBytes <= inlineBytes {
+    if events.isEmpty || events.count <= Self.batchEvents && burstBytes <= Self.batchBytes {
       let startTime = RequestTimes.now
       write { () throws(APIError) in try changes.chunks(events) }
       return call.logIfLoopWasBlocked(since: startTime)

@@ -64,39 +64,32 @@ struct ListChunks: ResponseChunks {
       // A CRD's defaults and columns can make each item far larger than its record.
       for (count, record) in records.enumerated() {
         if chunk.count >= 2 * ChunkLimits.bytes { return count }
-        let stored = StoredRecord(record)
-        if selector?.matches(stored) ?? true { try list.append([stored], to: &chunk) }
+        guard selector?.matches(record) ?? true else { continue }
+        try list.append([StoredRecord(record, for: writer)], to: &chunk)
       }
       return records.count
     }
-    guard selector == nil, writer.form.encoding == .protobuf else {
-      let stored = records.map { StoredRecord($0) }
-      try list.append(selector.map { stored.filter($0.matches) } ?? stored, to: &chunk)
+    let selected = selector.map { records.filter($0.matches) } ?? records
+    guard writer.form.encoding == .protobuf else {
+      try list.append(selected.map { StoredRecord($0, for: writer) }, to: &chunk)
       return records.count
     }
-    for (offset, record) in records.enumerated() {
-      records.prefetch(at: offset + 2, bytes: 4_096)
-      let isDone = unsafe record.withValue {
-        unsafe list.append(
-          $0.assumingMemoryBound(to: UInt8.self).span, at: record.revision.main, to: &chunk)
-      }
-      if !isDone { try list.append([StoredRecord(record)], to: &chunk) }
+    for (offset, record) in selected.enumerated() {
+      selected.prefetch(at: offset + 2, bytes: 4_096)
+      let isDone = record.withValueSpan { list.append($0, at: record.revision.main, to: &chunk) }
+      if !isDone { try list.append([StoredRecord(record, for: writer)], to: &chunk) }
     }
     return records.count
   }
 
   /// Returns an object's encoded size, or zero if the selector excludes it.
   private func itemByteCount(of record: Record) throws(APIError) -> Int {
-    if selector == nil {
-      let count = unsafe record.withValue {
-        unsafe ListResponse.itemByteCount(
-          of: $0.assumingMemoryBound(to: UInt8.self).span, at: record.revision.main, writer)
-      }
-      if let count { return count }
+    guard selector?.matches(record) ?? true else { return 0 }
+    let count = record.withValueSpan {
+      ListResponse.itemByteCount(of: $0, at: record.revision.main, writer)
     }
-    let stored = StoredRecord(record)
-    return selector?.matches(stored) ?? true
-      ? try ListResponse.itemByteCount(of: stored, writer) : 0
+    if let count { return count }
+    return try ListResponse.itemByteCount(of: StoredRecord(record, for: writer), writer)
   }
 
   /// Adds up the encoded sizes of a bounded number of records. Returns whether the sum is complete.
@@ -106,7 +99,7 @@ struct ListChunks: ResponseChunks {
       if isLast, byteCount == 0 {
         // All selected records are in this batch, so they need not be read and matched again.
         if let selector = selector.take() {
-          records.removeAll { !selector.matches(StoredRecord($0)) }
+          records.removeAll { !selector.matches($0) }
         }
         source = RecordSource(.records(records[...], at: source.revision), nil)
       }
@@ -166,15 +159,14 @@ struct PageChunks: ResponseChunks {
       }
       for (index, record) in batch.records.enumerated() {
         seen += 1
-        let stored = StoredRecord(record)
-        guard options.selector.matches(stored) else { continue }
+        guard options.selector.matches(record) else { continue }
         records.append(record)
-        byteCount += stored.value.count
+        byteCount += record.valueCount
         guard records.count == limit || byteCount >= KubernetesLimits.listPageBytes else {
           continue
         }
         let isLast = index + 1 == batch.records.count && batch.isLast
-        return try encode(to: &chunk, continuingAfter: isLast ? nil : stored.key)
+        return try encode(to: &chunk, continuingAfter: isLast ? nil : record.key)
       }
       if batch.isLast { return try encode(to: &chunk, continuingAfter: nil) }
     }

@@ -48,7 +48,7 @@ struct WatchEventEncoder {
       }
       let event = try events.encoded(kind, change.revision, writer, isFirst: !hasSentEvent) {
         // A deleted object is sent in its last state, with the revision of the deletion.
-        var object = StoredRecord(record)
+        var object = StoredRecord(record, for: writer)
         object.modRevision = change.revision.main
         return object
       }
@@ -72,7 +72,7 @@ struct WatchEventEncoder {
     of change: WatchEvent
   ) throws(APIError) -> (kind: ChangeKind, record: Record)? {
     let new = change.record.isTombstone ? nil : change.record
-    let isSelected = new.map(self.isSelected) ?? false
+    let isSelected = new.map(selector.matches) ?? false
     guard let previous = change.previous else {
       if change.record.version == 1 { return new.flatMap { isSelected ? (.added, $0) : nil } }
       // The previous value was compacted.
@@ -81,19 +81,16 @@ struct WatchEventEncoder {
       }
       return (.modified, new)
     }
-    let wasSelected = self.isSelected(previous)
+    let wasSelected = selector.matches(previous)
     if isSelected, let new { return (wasSelected ? .modified : .added, new) }
     return wasSelected ? (.deleted, previous) : nil
   }
 
-  private func isSelected(_ record: Record) -> Bool {
-    selector.selectsAll || selector.matches(StoredRecord(record))
-  }
-
   /// Appends an `ADDED` event for an existing object.
-  mutating func append(_ record: StoredRecord, to output: inout Bytes) throws(APIError) {
+  mutating func append(_ record: Record, to output: inout Bytes) throws(APIError) {
     guard selector.matches(record) else { return }
-    try writer.appendEvent(.added, record, isFirst: !hasSentEvent, to: &output)
+    try writer.appendEvent(
+      .added, StoredRecord(record, for: writer), isFirst: !hasSentEvent, to: &output)
     hasSentEvent = true
   }
 }
@@ -116,7 +113,7 @@ struct InitialEventChunks: ResponseChunks {
           source.putBack(batch.records[count...], isLast: batch.isLast)
           return .partial
         }
-        try changes.append(StoredRecord(record), to: &chunk)
+        try changes.append(record, to: &chunk)
       }
       guard batch.isLast else { continue }
       if marksEnd {

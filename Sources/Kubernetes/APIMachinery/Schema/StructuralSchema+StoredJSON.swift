@@ -2,12 +2,14 @@ internal import Documents
 public import Primitives
 
 extension StructuralSchema {
-  /// Returns true if reading a stored object through this schema would change nothing, so that its bytes can be served.
-  /// It may return false for an unusual object that would not change either. Cost: one pass, without allocation.
-  public func leavesUnchanged(json bytes: Bytes) -> Bool {
-    var scanner = JSONScanner(bytes, in: bytes.indices)
-    return skipUnchanged(&scanner, bytes, .pruned)
+  /// Skips a stored object, and returns true if reading it through this schema would change nothing, so that its bytes
+  /// can be served. It may return false for an unusual object that would not change either. It allocates nothing.
+  public func skipUnchanged(_ scanner: inout JSONScanner, _ bytes: Bytes) -> Bool {
+    skipUnchanged(&scanner, bytes, .pruned)
   }
+
+  /// Whether defaulting can change the metadata of an object of this schema.
+  public var defaultsMetadata: Bool { property("metadata")?.hasDefaults == true }
 
   private func skipUnchanged(
     _ scanner: inout JSONScanner, _ bytes: Bytes, _ parent: UnknownFields

@@ -11,6 +11,14 @@ public struct LabelSelector: Hashable, Sendable {
     case isNoneOf(ByteString, [ByteString])
     case isGreater(ByteString, Int64)
     case isLess(ByteString, Int64)
+
+    package var key: ByteString {
+      switch self {
+      case .exists(let key), .isAbsent(let key), .isOneOf(let key, _), .isNoneOf(let key, _),
+        .isGreater(let key, _), .isLess(let key, _):
+        key
+      }
+    }
   }
 
   public let requirements: [Requirement]

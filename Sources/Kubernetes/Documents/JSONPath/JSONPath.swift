@@ -34,6 +34,17 @@ public struct JSONPath: Hashable, Sendable {
     try self.init("{." + path + "}")
   }
 
+  /// The member names with which a single expression starts. It reads nothing outside the value at that path.
+  package var leadingNames: [ByteString] {
+    guard nodes.count == 1, case .list(let steps) = nodes[0] else { return [] }
+    var names: [ByteString] = []
+    for step in steps {
+      guard case .field(let name) = step, !name.isEmpty else { break }
+      names.append(name)
+    }
+    return names
+  }
+
   /// Renders the template for a value.
   public func render(_ value: Value) throws(SelectionError) -> Bytes {
     var bytes: Bytes = []

@@ -30,6 +30,30 @@ enum FieldSetJSON {
     return false
   }
 
+  /// Skips a field set, and returns whether its keys are sorted and distinct. That holds only if it `isPlain` too.
+  static func skipSorted(_ scanner: inout JSONScanner, _ bytes: Bytes) -> Bool {
+    var previous: Range<Int>?
+    return scanner.skipMembers { scanner, name in
+      defer { previous = name }
+      return (previous.map { precedes($0, name, in: bytes.span) } ?? true)
+        && skipSorted(&scanner, bytes)
+    }
+  }
+
+  /// Compares two keys whose only escapes are `\"` and `\\`.
+  private static func precedes(_ left: Range<Int>, _ right: Range<Int>, in bytes: Span<UInt8>)
+    -> Bool
+  {
+    var (own, other) = (left.lowerBound, right.lowerBound)
+    while own < left.upperBound, other < right.upperBound {
+      if bytes[own] == UInt8(ascii: "\\") { own += 1 }
+      if bytes[other] == UInt8(ascii: "\\") { other += 1 }
+      if bytes[own] != bytes[other] { return bytes[own] < bytes[other] }
+      (own, other) = (own + 1, other + 1)
+    }
+    return other < right.upperBound
+  }
+
   private static let depthMax = 100
 
   /// Returns the offset after the quoted key at `start`. Returns nil if it has non-ASCII bytes, markup, or escapes

@@ -18,7 +18,7 @@ extension ResponseEncoder {
   }
 
   /// The API version of `PartialObjectMetadata` if the client requested it, or else nil.
-  private var metadataVersion: ByteString? {
+  var metadataVersion: ByteString? {
     switch form.shape {
     case .metadata(let apiVersion), .metadataList(let apiVersion): apiVersion
     case .whole, .table: nil
@@ -38,9 +38,9 @@ extension ResponseEncoder {
   func message(_ record: StoredRecord) throws(APIError) -> ResponseMessage {
     let isWhole = metadataVersion == nil
     let revision = record.modRevision
-    if let stored, stored.typeIndex == typeIndex || !isWhole,
-      let content = stored.content(of: record.value.span),
-      let revised = try? VersionedMessage(record.value, content, revision: revision)
+    if !isWhole || type.isStoredAsProtobuf && stored?.typeIndex == typeIndex,
+      let (bytes, content) = metadataMessage(record),
+      let revised = try? VersionedMessage(bytes, content, revision: revision)
     {
       return ResponseMessage(message: revised, isWhole: isWhole)
     }

@@ -99,7 +99,8 @@ public struct ResponseEncoder: Sendable {
       try appendMetadata(record, apiVersion: apiVersion, to: &output)
     case .table(let apiVersion):
       output.append(contentsOf: #"{"cells":"#.utf8)
-      try table?.appendCells(value(record), to: &output)
+      let object = try record.object(type, in: self.apiVersion, readAs: table?.decode(record))
+      table?.appendCells(object, to: &output)
       output.append(contentsOf: #","object":"#.utf8)
       switch form.rowObject {
       case .none: output.append(contentsOf: "null".utf8)
@@ -120,13 +121,21 @@ public struct ResponseEncoder: Sendable {
       return json.text.append(to: &output)
     }
     var text = TextBuffer(capacity: record.value.count + 512)
-    if type.conversion != nil || type.isNormalized(stored: record.value, in: apiVersion),
+    if let scanned = scanIfServable(record.value),
       StoredJSON.appendObject(
-        record.value, apiVersion: apiVersion, revision: record.modRevision, to: &text)
+        record.value, scanned: scanned, apiVersion: apiVersion, revision: record.modRevision,
+        to: &text)
     {
       return text.append(to: &output)
     }
     output += try value(record).goJSON
+  }
+
+  /// Scans a custom resource, and returns nil if reading changes it. With a webhook, the caller has normalized it.
+  private func scanIfServable(_ json: Bytes) -> JSONScanner? {
+    if type.conversion == nil { return type.scanNormalized(stored: json, in: apiVersion) }
+    var scanner = JSONScanner(json, in: json.indices)
+    return scanner.skipValue() ? scanner : nil
   }
 
   /// Appends an object of a built-in kind.
@@ -179,7 +188,7 @@ public struct ResponseEncoder: Sendable {
     output.append(
       contentsOf: #"{"kind":"PartialObjectMetadata","apiVersion":"\#(apiVersion)","metadata":"#.utf8
     )
-    var json = MessageJSON(capacity: record.value.count + 512)
+    var json = MessageJSON(capacity: min(record.value.count, 16_384) + 512)
     try appendMetadata(record, to: &json)
     json.text.append(to: &output)
     output.append(UInt8(ascii: "}"))
@@ -188,12 +197,11 @@ public struct ResponseEncoder: Sendable {
   private func appendMetadata(
     _ record: StoredRecord, to json: inout MessageJSON
   ) throws(APIError) {
-    if let message = stored.flatMap({ StoredMessage(record.value, $0) }),
-      let range = try? message.field(1, in: message.content)
+    if let (bytes, content) = metadataMessage(record),
+      let range = try? bytes.span.payload(1, in: content)
     {
       do throws(TranscodingError) {
-        return try json.appendMetadata(
-          record.value.span, in: range, revision: record.modRevision)
+        return try json.appendMetadata(bytes.span, in: range, revision: record.modRevision)
       } catch {
         // Fall back to the slow path.
       }

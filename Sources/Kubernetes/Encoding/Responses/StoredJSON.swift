@@ -44,35 +44,36 @@ enum StoredJSON {
 
   /// Appends a custom resource with `apiVersion` and `resourceVersion` set. It relies on the stored members being
   /// sorted, as kube-apiserver writes them. Returns false, and appends nothing, if the object needs the slow path.
+  /// - Parameter scanned: a scanner that has skipped the object.
   static func appendObject(
-    _ bytes: Bytes, apiVersion: ByteString, revision: Revision, to output: inout TextBuffer
+    _ bytes: Bytes, scanned: JSONScanner, apiVersion: ByteString, revision: Revision,
+    to output: inout TextBuffer
   ) -> Bool {
+    var scanned = scanned
+    guard scanned.isAtEnd(), scanned.isCompact, isText(bytes, scanned) else { return false }
+
     var edits: [(range: Range<Int>, text: Bytes)] = []
     var scanner = JSONScanner(bytes, in: bytes.indices)
-    let isObject = scanner.skipMembers { scanner, name in
+    _ = scanner.skipMembers { scanner, name in
       let start = scanner.offset
-      if bytes[name].elementsEqual("metadata".utf8) {
+      if "metadata".equals(bytes.span, in: name) {
         guard let edit = edit(&scanner, bytes, revision) else { return false }
         edits.append(edit)
-        return true
-      }
-      guard scanner.skipValue() else { return false }
-      if bytes[name].elementsEqual("apiVersion".utf8) {
+      } else if scanner.skipValue(), "apiVersion".equals(bytes.span, in: name) {
         edits.append((start..<scanner.offset, Value.string(apiVersion).goJSON))
       }
-      return true
+      return edits.count < 2
     }
-    guard isObject, scanner.isAtEnd(), scanner.isCompact, edits.count == 2,
-      isText(bytes, scanner)
-    else { return false }
+    guard edits.count == 2 else { return false }
+
     var start = bytes.startIndex
     for edit in edits {
       append(
-        start..<edit.range.lowerBound, of: bytes, hasMarkup: scanner.hasMarkup, to: &output)
+        start..<edit.range.lowerBound, of: bytes, hasMarkup: scanned.hasMarkup, to: &output)
       output.append(edit.text)
       start = edit.range.upperBound
     }
-    append(start..<bytes.endIndex, of: bytes, hasMarkup: scanner.hasMarkup, to: &output)
+    append(start..<bytes.endIndex, of: bytes, hasMarkup: scanned.hasMarkup, to: &output)
     return true
   }
 

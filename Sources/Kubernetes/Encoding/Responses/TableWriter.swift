@@ -2,12 +2,16 @@ internal import APIMachinery
 internal import Documents
 internal import Kinds
 internal import Primitives
+internal import Serialization
 
 /// Encodes the column definitions and the cells of a `Table` response.
 struct TableWriter: Sendable {
   private let columns: [(column: ResourceColumn, cell: Cell)]
   private let context: CellContext
   private let isCustom: Bool
+  /// What the cells read of a custom resource, or else the kind's storage format.
+  private let projection: JSONProjection?
+  private let stored: StoredForm?
   /// Whether the row of a finished Pod gets a `Completed` condition.
   private let marksCompletedRows: Bool
   /// The `columnDefinitions`, as JSON.
@@ -17,6 +21,9 @@ struct TableWriter: Sendable {
     let columns = TableColumns.definitions(type, version: version)
     self.columns = columns.map { ($0, TableColumns.cell(of: $0, type)) }
     isCustom = type.isCustom
+    // The stored version decides the defaults.
+    projection = isCustom ? JSONProjection([["apiVersion"]] + TableColumns.paths(of: columns)) : nil
+    stored = StoredForm(type)
     marksCompletedRows = type.strategy.traits.marksCompletedRows
     // Always produce wide cells. Clients hide the columns that they do not want.
     context = CellContext(now: now, isWide: true)
@@ -36,6 +43,13 @@ struct TableWriter: Sendable {
           ])
         }
       ).goJSON
+  }
+
+  /// Decodes as much of a record as the cells read. Returns nil if all of it must be decoded.
+  func decode(_ record: StoredRecord) -> StoredValue? {
+    if let projection { return projection.decode(record.value.span) }
+    return stored.flatMap { Value(forColumns: record.value, $0) }
+      .map { .protobuf(DecodedObject(value: $0, issues: [])) }
   }
 
   /// Appends the cells of an object's row, and its conditions if it has any.

@@ -9,21 +9,30 @@ public struct ObjectSelector: Hashable, Sendable {
   public private(set) var labels: LabelSelector
   private(set) var fields: [Requirement] = []
   private(set) var decoder: Decoder
+  private var projection: JSONProjection?
+  /// The labels that are tested; nil if they are so many that decoding all is faster than comparing keys.
+  private let labelKeys: [ByteString]?
+
+  static let labelsPath: [ByteString] = ["metadata", "labels"]
 
   /// Decodes as much of a stored object as selectors need.
   struct Decoder: Hashable, Sendable {
     /// The protobuf layout of the stored objects; nil if they are not stored as protobuf.
     let stored: StoredForm?
+    let isJSON: Bool
     /// The custom resource and its requested version, if pruning and defaulting can change a selected field.
     var custom: CustomVersion?
 
-    func message(_ record: StoredRecord) -> StoredMessage? {
-      stored.flatMap { StoredMessage(record.value, $0) }
+    func object(_ value: Span<UInt8>, _ projection: JSONProjection?) -> Value? {
+      let stored = projection?.decode(value) ?? StoredValue(value.copy(value.indices))
+      guard let custom else { return stored.object }
+      let record = StoredRecord(key: [], value: [], modRevision: .zero)
+      return try? record.object(custom.type, in: custom.apiVersion, readAs: stored)
     }
 
-    func object(_ record: StoredRecord) -> Value? {
-      guard let custom else { return StoredValue(record.value).object }
-      return try? record.object(custom.type, in: custom.apiVersion)
+    /// Returns nil for a kind that is stored as protobuf. The stored version decides a custom resource's defaults.
+    func projection(of paths: @autoclosure () -> [[ByteString]]) -> JSONProjection? {
+      isJSON ? JSONProjection(paths() + (custom == nil ? [] : [["apiVersion"]])) : nil
     }
   }
 
@@ -37,9 +46,9 @@ public struct ObjectSelector: Hashable, Sendable {
     /// The location of each of the field's paths in the stored protobuf; nil if one of them cannot be resolved.
     let lookups: [MessageLookup]?
 
-    func text(in message: StoredMessage) -> ByteString {
+    func text(in content: Range<Int>, of value: Span<UInt8>) -> ByteString {
       for lookup in lookups ?? [] {
-        let text = lookup.text(in: message)
+        let text = lookup.text(in: content, of: value)
         if !text.isEmpty { return text }
       }
       return definition.missing
@@ -71,7 +80,8 @@ public struct ObjectSelector: Hashable, Sendable {
     labels: LabelSelector, fields: [FieldTerm], _ type: ResourceType, version: ByteString
   ) throws(APIError) {
     self.labels = labels
-    decoder = Decoder(stored: StoredForm(type))
+    labelKeys = labels.requirements.count <= 8 ? labels.requirements.map(\.key) : nil
+    decoder = Decoder(stored: StoredForm(type), isJSON: !type.isStoredAsProtobuf)
     for term in fields {
       let definition = try SelectableField.named(term.field, of: type, version: version)
       let lookups = definition.paths.compactMap { MessageLookup($0, of: type) }
@@ -82,6 +92,9 @@ public struct ObjectSelector: Hashable, Sendable {
         decoder.custom = CustomVersion(type: type, apiVersion: type.apiVersion(version))
       }
     }
+    if selectsAll { return }
+    let labelPaths = labels.requirements.isEmpty ? [] : [Self.labelsPath]
+    projection = decoder.projection(of: labelPaths + self.fields.flatMap(\.field.definition.paths))
   }
 
   public var selectsAll: Bool { labels.requirements.isEmpty && fields.isEmpty }
@@ -102,19 +115,22 @@ public struct ObjectSelector: Hashable, Sendable {
     labels.matches(object) && fields.allSatisfy { $0.isFulfilled(by: $0.field.text(in: object)) }
   }
 
-  /// Matches a stored record. For protobuf, only the selected fields are decoded.
+  public func matches(_ record: StoredRecord) -> Bool { matches(stored: record.value.span) }
+
+  /// Matches a stored value, of which it decodes only the selected fields.
   ///
-  /// An undecodable record matches, so that encoding the response reports the error.
-  public func matches(_ record: StoredRecord) -> Bool {
+  /// An undecodable value matches, so that encoding the response reports the error.
+  package func matches(stored value: Span<UInt8>) -> Bool {
     if selectsAll { return true }
-    guard fields.allSatisfy({ $0.field.lookups != nil }), let message = decoder.message(record)
+    guard fields.allSatisfy({ $0.field.lookups != nil }),
+      let content = decoder.stored?.content(of: value)
     else {
-      return decoder.object(record).map(matches) ?? true
+      return decoder.object(value, projection).map(matches) ?? true
     }
     if !labels.requirements.isEmpty {
-      guard let found = try? message.labels() else { return true }
+      guard let found = try? value.labels(labelKeys, in: content) else { return true }
       if !labels.matches(labels: found) { return false }
     }
-    return fields.allSatisfy { $0.isFulfilled(by: $0.field.text(in: message)) }
+    return fields.allSatisfy { $0.isFulfilled(by: $0.field.text(in: content, of: value)) }
   }
 }

@@ -2,7 +2,7 @@ internal import Kinds
 internal import APIMachinery
 internal import Documents
 public import Primitives
-public import Serialization
+internal import Serialization
 
 /// A label or a field that a selector tests, independent of the value that it requires.
 public struct SelectorField: Hashable, Sendable {
@@ -21,6 +21,7 @@ public struct SelectorField: Hashable, Sendable {
 
   let location: Location
   let decoder: ObjectSelector.Decoder
+  let projection: JSONProjection?
 
   /// Hashing the decoder, with its schema, would cost more than the lookup that it serves.
   public func hash(into hasher: inout Hasher) {
@@ -33,22 +34,24 @@ public struct SelectorField: Hashable, Sendable {
   public var isLabel: Bool { if case .label = location { true } else { false } }
 
   /// Reads the label or field as `ObjectSelector.matches` does.
-  public func content(of record: StoredRecord) -> Content {
+  public func content(of value: Span<UInt8>) -> Content {
+    let message = decoder.stored?.content(of: value)
     switch location {
     case .label(let key):
       let labels: Value?
-      if let message = decoder.message(record) {
-        do { labels = try message.labels() } catch { return .undecodable }
+      if let message {
+        do { labels = try value.labels([key], in: message) } catch { return .undecodable }
       } else {
-        guard let object = decoder.object(record) else { return .undecodable }
+        guard let object = decoder.object(value, projection) else { return .undecodable }
         labels = object[path: "metadata", "labels"]
       }
       return labels?[key]?.string.map { .value(Bytes($0.utf8)) } ?? .absent
     case .field(let field):
-      let text =
-        field.lookups != nil ? decoder.message(record).map(field.text(in:)) : nil
-      return (text ?? decoder.object(record).map(field.text(in:))).map { .value(Bytes($0.utf8)) }
-        ?? .undecodable
+      if let message, field.lookups != nil {
+        return .value(Bytes(field.text(in: message, of: value).utf8))
+      }
+      guard let object = decoder.object(value, projection) else { return .undecodable }
+      return .value(Bytes(field.text(in: object).utf8))
     }
   }
 }
@@ -60,12 +63,17 @@ extension ObjectSelector {
     var found = fields.filter {
       $0.term.isEqual && $0.field.definition.paths != [["metadata", "namespace"]]
     }.map {
-      (SelectorField(location: .field($0.field), decoder: decoder), [Bytes($0.term.value.utf8)])
+      (field(at: .field($0.field), $0.field.definition.paths), [Bytes($0.term.value.utf8)])
     }
     for case .isOneOf(let key, let values) in labels.requirements {
       found.append(
-        (SelectorField(location: .label(key), decoder: decoder), values.map { Bytes($0.utf8) }))
+        (field(at: .label(key), [Self.labelsPath]), values.map { Bytes($0.utf8) }))
     }
     return found
+  }
+
+  private func field(at location: SelectorField.Location, _ paths: [[ByteString]]) -> SelectorField
+  {
+    SelectorField(location: location, decoder: decoder, projection: decoder.projection(of: paths))
   }
 }

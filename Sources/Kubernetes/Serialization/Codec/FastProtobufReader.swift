@@ -27,6 +27,7 @@ struct FastProtobufReader {
   struct NeedsSlowPath: Error {}
 
   private let bytes: Bytes
+  var isForColumns = false
   private var depth = 0
   private let types = KubernetesSchema.shared.types
   private let forms = FlatFieldTypes.kubernetes
@@ -34,6 +35,13 @@ struct FastProtobufReader {
 
   /// The maximum nesting depth on the fast path.
   static let depthMax = 64
+
+  /// For each type, a bit for each field in `TableColumns.unreadFields`.
+  private static let unreadByColumns: [UInt64] = KubernetesSchema.shared.types.map { type in
+    let names = TableColumns.unreadFields[type.name] ?? []
+    return type.fields.indices.filter { names.contains(type.fields[$0].name) }
+      .reduce(0) { $0 | 1 << $1 }
+  }
 
   init(_ bytes: Bytes) { self.bytes = bytes }
 
@@ -50,6 +58,8 @@ struct FastProtobufReader {
     var members: [Value.Object.Member] = []
     /// Bitmasks of the fields that occurred, and of the fields that have a value.
     var named: UInt64 = 0
+    /// The fields that are not decoded.
+    var skipped: UInt64 = 0
     private var present: UInt64 = 0
 
     mutating func add(_ member: Value.Object.Member, _ bit: UInt64) {
@@ -73,6 +83,7 @@ struct FastProtobufReader {
     else { throw NeedsSlowPath() }
     depth += 1
     var parts = Parts()
+    if isForColumns { parts.skipped = Self.unreadByColumns[type] }
     parts.members.reserveCapacity(min(fields.fields.count, 8))
     try readFields(fields, Int(forms.starts[type]), type, in: range, into: &parts)
     depth -= 1
@@ -96,6 +107,10 @@ struct FastProtobufReader {
         try readFields(fields, start, inner, in: content, into: &parts)
       case .field(let field):
         let bit: UInt64 = 1 &<< UInt64(field)
+        if parts.skipped & bit != 0, tag & 7 == 2 {
+          _ = try readContent(&offset, until: range.upperBound)
+          continue
+        }
         guard parts.named & bit == 0, !fields.isWrapped(field) else { throw NeedsSlowPath() }
         parts.named |= bit
         let form = forms.all[start + field]
@@ -157,6 +172,7 @@ struct FastProtobufReader {
       throw NeedsSlowPath()
     }
     let key = try text(in: try readContent(&offset, until: range.upperBound))
+    if isForColumns, element.kind == .bytes { return .init(key, "") }
     let tag = try readVarint(&offset, until: range.upperBound)
     guard tag >> 3 == 2,
       let value = try readValue(element, tag & 7, &offset, until: range.upperBound),

@@ -11,6 +11,12 @@ public struct RawExtensions: Sendable {
 
   public init() {}
 
+  /// Creates the content of untyped fields whose values are indexes in `json`.
+  package init(indexing json: [Bytes]) {
+    originals = Dictionary(
+      uniqueKeysWithValues: json.enumerated().map { (Bytes(String($0).utf8), $1) })
+  }
+
   /// Returns whether objects of a type can have raw extensions. Cost: O(1).
   public static func occur(in type: ResourceType) -> Bool {
     type.builtInIndex.map { kinds[$0] } ?? false

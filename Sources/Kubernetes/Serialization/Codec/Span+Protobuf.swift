@@ -31,6 +31,34 @@ extension Span<UInt8> {
     return try longField(&position, until: end)
   }
 
+  /// Visits the fields of a message, with the range of each whole field and of its payload. Returns
+  /// false if the message is damaged, or as soon as `body` does.
+  @inlinable
+  package func forEachField(
+    in range: Range<Int>, _ body: (_ tag: UInt64, _ whole: Range<Int>, Range<Int>) -> Bool
+  ) -> Bool {
+    var position = range.lowerBound
+    while position < range.upperBound {
+      let start = position
+      guard let field = try? self.field(&position, until: range.upperBound),
+        body(field.tag, start..<position, field.content)
+      else { return false }
+    }
+    return true
+  }
+
+  /// Returns the payload of a field's last occurrence in a range; nil if it is absent or a varint.
+  package func payload(
+    _ number: UInt32, in range: Range<Int>
+  ) throws(TranscodingError) -> Range<Int>? {
+    var (position, found) = (range.lowerBound, Range<Int>?.none)
+    while position < range.upperBound {
+      let (tag, content) = try field(&position, until: range.upperBound)
+      if tag | 2 == UInt64(number) << 3 | 2 { found = tag & 7 == 2 ? content : nil }
+    }
+    return found
+  }
+
   /// Skips consecutive fields that have this number.
   public func skipFields(
     numbered number: UInt64, _ position: inout Int, until end: Int
@@ -96,20 +124,11 @@ extension Span<UInt8> {
 }
 
 extension Bytes {
-  /// Visits the fields of a message, with the range of each whole field and of its payload. Returns
-  /// false if the message is damaged, or as soon as `body` does.
   @inlinable
   package func forEachField(
     in range: Range<Int>, _ body: (_ tag: UInt64, _ whole: Range<Int>, Range<Int>) -> Bool
   ) -> Bool {
-    var position = range.lowerBound
-    while position < range.upperBound {
-      let start = position
-      guard let field = try? span.field(&position, until: range.upperBound),
-        body(field.tag, start..<position, field.content)
-      else { return false }
-    }
-    return true
+    span.forEachField(in: range, body)
   }
 
   /// Calls `body` with the number and the payload of each length-delimited field of a message.

@@ -25,7 +25,7 @@ public struct ObjectMetadata: Hashable, Sendable {
       envelope.encoding.isEmpty, envelope.contentType.isEmpty
     {
       guard (try? read(value, in: envelope.content)) != nil else { return nil }
-    } else if value.first == UInt8(ascii: "{"), let metadata = Self.json(value) {
+    } else if let json = value.span.metadataJSON, let metadata = try? Value(json: json) {
       read(metadata)
     } else if let object = StoredValue(value).object {
       read(object["metadata"] ?? .emptyObject)
@@ -93,20 +93,6 @@ public struct ObjectMetadata: Hashable, Sendable {
   }
 
   // MARK: JSON
-
-  /// Parses the metadata of a JSON object. The usually larger rest of the object is not scanned.
-  private static func json(_ bytes: Bytes) -> Value? {
-    var scanner = JSONScanner(bytes, in: bytes.indices)
-    var found: Range<Int>?
-    _ = scanner.skipMembers { scanner, name in
-      let start = scanner.offset
-      guard scanner.skipValue() else { return false }
-      guard bytes[name].elementsEqual("metadata".utf8) else { return true }
-      found = start..<scanner.offset
-      return false
-    }
-    return found.flatMap { try? Value(json: Bytes(bytes[$0])) }
-  }
 
   private mutating func read(_ metadata: Value) {
     uid = metadata.string("uid")

@@ -124,9 +124,22 @@ extension Value {
     self = .object(object)
   }
 
+  /// Decodes a stored object without the fields and the binary data that no table column reads. Returns nil for
+  /// invalid or unusual input.
+  package init?(forColumns bytes: Bytes, _ form: StoredForm) {
+    var reader = FastProtobufReader(bytes)
+    reader.isForColumns = true
+    let type = SchemaType(kubernetes: form.typeIndex)
+    guard let content = form.content(of: bytes.span), let kind = type.kind,
+      var object = reader.object(type, in: content)
+    else { return nil }
+    object.set(("apiVersion", .string(kind.apiVersion)), ("kind", .string(kind.kind)))
+    self = .object(object)
+  }
+
   /// Encodes a bare protobuf message; nil if it cannot hold the whole value.
-  package func message(as type: SchemaType) -> Bytes? {
-    var encoder = MessageEncoder()
+  package func message(as type: SchemaType, _ raw: RawExtensions = RawExtensions()) -> Bytes? {
+    var encoder = MessageEncoder(rawExtensions: raw)
     let bytes = try? encoder.message(self, as: type)
     return encoder.issues.isEmpty ? bytes : nil
   }

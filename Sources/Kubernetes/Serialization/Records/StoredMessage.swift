@@ -1,5 +1,5 @@
 public import APIMachinery
-public import Documents
+package import Documents
 public import Primitives
 
 /// The precomputed envelope header of a kind that is stored as protobuf. It recognizes the kind's records by their
@@ -40,7 +40,7 @@ public struct StoredForm: Hashable, Sendable {
   }
 
   /// Returns a message in the envelope.
-  func wrapped(_ message: Bytes) -> Bytes {
+  package func wrapped(_ message: Bytes) -> Bytes {
     var bytes = Bytes()
     bytes.reserveCapacity(head.count + message.count + 16)
     bytes += head
@@ -83,19 +83,9 @@ public struct StoredMessage {
   }
 
   /// Returns the payload of a field's last occurrence in a range of the message; nil if it is absent or a varint.
-  public func field(_ number: UInt32, in range: Range<Int>) throws(DecodingError) -> Range<Int>? {
-    var found: Range<Int>?
-    var reader = ByteReader(bytes, in: range)
-    while !reader.isAtEnd {
-      let (tag, wireType) = try reader.readTag()
-      if tag == UInt64(number), wireType == 2 {
-        found = try reader.readLengthDelimited()
-      } else {
-        if tag == UInt64(number), wireType == 0 { found = nil }
-        try reader.skipField(wireType: wireType)
-      }
-    }
-    return found
+  public func field(_ number: UInt32, in range: Range<Int>) throws(TranscodingError) -> Range<Int>?
+  {
+    try bytes.span.payload(number, in: range)
   }
 
   /// Returns whether a field exists at a path of field numbers. All elements of the lists on the path are searched.
@@ -110,17 +100,29 @@ public struct StoredMessage {
     }
     return false
   }
+}
 
-  /// Returns `metadata.labels`, or nil if the message has no metadata.
-  public func labels() throws(DecodingError) -> Value? {
-    guard let metadata = try field(1, in: content) else { return nil }
+extension Span<UInt8> {
+  /// Returns `metadata.labels` of the message in `content`, or nil if it has no metadata.
+  /// - Parameter keys: the labels to decode; nil for all.
+  package func labels(
+    _ keys: [ByteString]?, in content: Range<Int>
+  ) throws(TranscodingError) -> Value? {
+    guard let metadata = try payload(1, in: content) else { return nil }
     var labels = Value.Object()
-    try bytes.forEachPayload(in: metadata) { number, entry throws(DecodingError) in
-      guard number == 11 else { return }
-      let (key, value) = try (field(1, in: entry) ?? 0..<0, field(2, in: entry) ?? 0..<0)
-      labels[ByteString(decoding: bytes[key])] = .string(ByteString(decoding: bytes[value]))
+    var position = metadata.lowerBound
+    while position < metadata.upperBound {
+      let (tag, entry) = try field(&position, until: metadata.upperBound)
+      guard tag == 11 << 3 | 2 else { continue }
+      let key = try payload(1, in: entry) ?? 0..<0
+      if keys?.contains(where: { $0.equals(self, in: key) }) == false { continue }
+      labels[text(in: key)] = .string(text(in: try payload(2, in: entry) ?? 0..<0))
     }
     return .object(labels)
+  }
+
+  fileprivate func text(in range: Range<Int>) -> ByteString {
+    unsafe extracting(range).withUnsafeBufferPointer { unsafe ByteString(decoding: $0) }
   }
 }
 
@@ -165,10 +167,15 @@ public struct MessageLookup: Hashable, Sendable {
 
   /// Returns the field's value as a string, or an empty string if it is absent.
   public func text(in message: StoredMessage) -> ByteString {
-    var range = message.content
+    text(in: message.content, of: message.bytes.span)
+  }
+
+  /// Returns the same for the message at `content`.
+  package func text(in content: Range<Int>, of bytes: Span<UInt8>) -> ByteString {
+    var range = content
     for number in numbers {
       var last: (tag: UInt64, content: Range<Int>)?
-      let isRead = message.bytes.forEachField(in: range) { tag, _, content in
+      let isRead = bytes.forEachField(in: range) { tag, _, content in
         if tag | 2 == UInt64(number) << 3 | 2 { last = (tag, content) }
         return true
       }
@@ -176,9 +183,9 @@ public struct MessageLookup: Hashable, Sendable {
       range = last.content
       if last.tag & 7 == 2 { continue }
       var position = range.lowerBound
-      let number = (try? message.bytes.span.varint(&position, until: range.upperBound)) ?? 0
+      let number = (try? bytes.varint(&position, until: range.upperBound)) ?? 0
       return isBoolean ? ByteString(number != 0) : ByteString(Int64(bitPattern: number))
     }
-    return ByteString(decoding: message.bytes[range])
+    return bytes.text(in: range)
   }
 }

@@ -1,0 +1,71 @@
+internal import APIMachinery
+internal import Documents
+package import Primitives
+internal import Serialization
+
+// Reads the metadata of stored objects, at a cost that does not depend on the rest of them.
+extension ResponseEncoder {
+  /// The size up to which copying a value is cheaper than shortening it.
+  private static let copiedBytes = 16_384
+
+  /// Returns a stored value that has only the metadata of a long one, or nil if the response needs more.
+  package func shortened(_ value: Span<UInt8>) -> Bytes? {
+    guard metadataVersion != nil, value.count > Self.copiedBytes else { return nil }
+    if let stored, let content = stored.content(of: value) {
+      guard let range = try? value.payload(1, in: content) else { return nil }
+      return stored.wrapped(Self.message(withMetadata: value.copy(range)))
+    }
+    guard servesMetadataOfJSON, let metadata = value.metadataJSON else { return nil }
+    let head = #"{"apiVersion":"\#(type.storageVersion)","kind":"\#(type.kind)","metadata":"#
+    return Bytes(head.utf8) + metadata + "}".utf8
+  }
+
+  /// Returns a message whose field 1 is the metadata of a record, with its range. Nil if the record must be decoded.
+  func metadataMessage(_ record: StoredRecord) -> (bytes: Bytes, content: Range<Int>)? {
+    if let content = stored?.content(of: record.value.span) { return (record.value, content) }
+    guard servesMetadataOfJSON, let json = record.value.span.metadataJSON,
+      let metadata = Self.transcoded(metadata: json)
+    else { return nil }
+    let message = Self.message(withMetadata: metadata)
+    return (message, message.indices)
+  }
+
+  private var servesMetadataOfJSON: Bool {
+    !type.isStoredAsProtobuf
+      && !type.schemas.values.contains { $0.structural?.defaultsMetadata == true }
+  }
+
+  private static func message(withMetadata metadata: Bytes) -> Bytes {
+    var message: Bytes = []
+    ProtobufEnvelope.appendField(1, metadata, to: &message)
+    return message
+  }
+
+  /// Transcodes an `ObjectMeta` from JSON to protobuf. Returns nil if it is unusual.
+  ///
+  /// The field sets of `managedFields` are most of it, and are JSON in both forms. Their indexes stand in for them.
+  private static func transcoded(metadata json: Bytes) -> Bytes? {
+    var (rest, fieldSets, copied) = (Bytes(), [Bytes](), 0)
+    var scanner = JSONScanner(json, in: json.indices)
+    func cutFieldSet(_ scanner: inout JSONScanner, _ name: Range<Int>) -> Bool {
+      guard "fieldsV1".equals(json.span, in: name) else { return scanner.skipValue() }
+      let start = scanner.offset
+      guard FieldSetJSON.skipSorted(&scanner, json),
+        FieldSetCache.shared.include(json.span, in: start..<scanner.offset)
+      else { return false }
+      rest += json[copied..<start] + String(fieldSets.count).utf8
+      fieldSets.append(Bytes(json[start..<scanner.offset]))
+      copied = scanner.offset
+      return true
+    }
+    let isRead = scanner.skipMembers { scanner, name in
+      "managedFields".equals(json.span, in: name)
+        ? scanner.skipElements { $0.skipMembers(cutFieldSet) } : scanner.skipValue()
+    }
+    guard isRead else { return nil }
+
+    let type = SchemaType(kubernetes: ResponseLayout.metadataType)
+    return Value(json: rest + json[copied...], fastPath: type)?
+      .message(as: type, RawExtensions(indexing: fieldSets))
+  }
+}

@@ -1,0 +1,226 @@
+import Primitives
+import TestSupport
+import Testing
+
+@testable import APIMachinery
+@testable import Documents
+@testable import Encoding
+@testable import Kinds
+@testable import Requests
+@testable import Serialization
+
+@Suite("Reads that decode only a part of an object")
+struct ReadShortcutTests {
+  private static let meta: ByteString = "meta.k8s.io/v1"
+  private static let selectors: [ByteString] = [
+    "labelSelector=a", "labelSelector=a!=a", "labelSelector=a=a,!b", "labelSelector=app=web",
+    "labelSelector=a,b!=1,c!=1,d!=1,e!=1,f!=1,g!=1,h!=1,i!=1", "fieldSelector=metadata.name=a",
+  ]
+
+  /// Writes JSON as any client of the etcd API may.
+  private struct Writer {
+    var random: SplitMix64
+    /// One in this many objects is shuffled, and one in this many names has an escape.
+    var rarity: UInt64
+
+    mutating func chance(_ part: UInt64) -> Bool { random.next() % part == 0 }
+
+    mutating func pick<Choice>(_ choices: [Choice]) -> Choice {
+      choices[Int(random.next() % UInt64(choices.count))]
+    }
+
+    mutating func bytes(_ value: Value) -> Bytes {
+      var parts: [Bytes] = []
+      switch value {
+      case .array(let elements):
+        for element in elements { parts.append(bytes(element)) }
+        return [0x5b] + Bytes(parts.joined(separator: [0x2c])) + [0x5d]
+      case .object(let object):
+        var members = object.members
+        if chance(rarity) { members.shuffle(using: &random) }
+        for member in members {
+          var name = Value.string(member.name).json
+          if name[1] > 0x60, name[1] < 0x7b, chance(4 * rarity) {
+            name.replaceSubrange(1...1, with: Bytes(("\\u00" + String(name[1], radix: 16)).utf8))
+          }
+          let colon: Bytes = chance(8 * rarity) ? [0x3a, 0x20] : [0x3a]
+          parts.append(name + colon + bytes(member.value))
+        }
+        return [0x7b] + Bytes(parts.joined(separator: [0x2c])) + [0x7d]
+      default: return chance(2) ? value.json : value.goJSON
+      }
+    }
+  }
+
+  /// Returns two revisions of a CRD. The second prunes `old`, and defaults `color` and `status`.
+  private static func gadgetTypes() throws -> [ResourceType] {
+    let free: ByteString = "{type: object, x-kubernetes-preserve-unknown-fields: true}"
+    let properties: [ByteString] = [
+      "spec: \(free), status: \(free)",
+      "spec: {type: object, properties: {size: {type: integer}, color: {type: string, default: red}}}, "
+        + "status: {type: object, default: {}, x-kubernetes-preserve-unknown-fields: true, "
+        + "properties: {phase: {type: string, default: new}}}",
+    ]
+    let paths: [ByteString] = [
+      ".spec.color", ".spec.old", ".spec", ".status.phase", ".metadata.labels.a", "..size",
+      ".status.conditions[?(@.type==\"Ready\")].status", ".metadata.resourceVersion",
+    ]
+    var types: [ResourceType] = []
+    for (index, text) in properties.enumerated() {
+      for chosen in [paths.filter { $0 != "..size" }, [paths[index]], paths] {
+        let columns = chosen.map {
+          Value.object(["name": "c", "type": "string", "jsonPath": .string($0)])
+        }
+        let schema = try yaml("{type: object, properties: {data: {type: string}, \(text)}}")
+        let version = Samples.definition.list("spec", "versions")[0]
+          .with(path: ["schema", "openAPIV3Schema"], schema)
+          .with("additionalPrinterColumns", .array(columns))
+        var table = ResourceTable.kubernetes
+        let type = table.define(
+          Samples.definition.with(path: ["spec", "versions"], .array([version])))
+        types.append(try #require(type))
+      }
+    }
+    return types
+  }
+
+  private static func metadata(_ writer: inout Writer, _ maker: inout ObjectMaker) -> Value {
+    let sets = [
+      json(#"{"f:a":{},"f:a-b":{"k:{\"n\":\"a\"}":{".":{}},"k:{\"n\":\"a-b\"}":{}}}"#),
+      json(#"{"f:<":{},"f:\u00e9":{}}"#), json("{}"),
+    ]
+    var entries: [Value] = []
+    for _ in 0..<writer.pick([0, 1, 3]) {
+      entries.append(
+        json(#"{"manager":"m","operation":"Apply","time":"2030-01-01T00:00:00Z"}"#)
+          .with("fieldsV1", writer.pick([sets[0], sets[0], sets[1], sets[2]])))
+    }
+    // The lengths put the metadata before, across and behind the prefixes that are searched first.
+    let padding = ByteString(repeating: "x", count: writer.pick([0, 0, 3_900, 4_020, 70_000]))
+    return maker.object(SchemaType(kubernetes: ResponseLayout.metadataType))
+      .with("managedFields", entries.isEmpty ? nil : .array(entries))
+      .with(path: ["annotations", "padding"], .string(padding))
+  }
+
+  /// Compares each shortcut with what the whole decoded object gives.
+  private static func compare(_ value: Bytes, _ type: ResourceType, _ comment: Comment) throws {
+    let version = ResourceTable.groupAndVersion(type.storageVersion).version
+    let record = StoredRecord(key: [], value: value, modRevision: Revision(7))
+    let object = try record.object(type, in: type.storageVersion)
+
+    let fields: [ByteString] = type.isCustom ? ["fieldSelector=spec.color=red"] : []
+    for query in selectors + fields {
+      let selector = try ListOptions(QueryParameters(query), type, version: version).selector
+      #expect(selector.matches(record) == selector.matches(object), comment)
+      for (field, values) in selector.equalities where selector.matches(object) {
+        #expect(field.content(of: value.span) == .value(values[0]), comment)
+      }
+    }
+
+    var form = ResponseFormat(.json)
+    form.shape = .table(apiVersion: meta)
+    let table = try #require(ResponseEncoder(type, version: version, form: form, now: 0).table)
+    var (short, full) = (Bytes(), Bytes())
+    table.appendCells(
+      try record.object(type, in: type.storageVersion, readAs: table.decode(record)), to: &short)
+    table.appendCells(object, to: &full)
+    #expect(text(short) == text(full), comment)
+
+    form.shape = .metadata(apiVersion: meta)
+    var writer = ResponseEncoder(type, version: version, form: form, now: 0)
+    var shortened = record
+    shortened.value = writer.shortened(value.span) ?? value
+    var expected = TextBuffer()
+    ValueJSON.appendObject(
+      object["metadata"] ?? .emptyObject, ResponseLayout.metadataType, includesTypeMeta: false,
+      to: &expected)
+    let head: ByteString =
+      #"{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/v1","metadata":"#
+    let body = head + text(expected.bytes) + "}\n"
+    #expect(text(try writer.responseBody(shortened)) == body, comment)
+
+    if type.isCustom {
+      // Stored JSON is passed through, with its order and escapes.
+      writer = ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0)
+      #expect(try Value(json: writer.responseBody(record)) == object, comment)
+    } else {
+      form.encoding = .protobuf
+      writer = ResponseEncoder(type, version: version, form: form, now: 0)
+      // Stored protobuf is passed through, with its empty fields.
+      let whole =
+        try type.isStoredAsProtobuf ? value : ObjectCodec.encode(object, as: .protobuf).bytes
+      let message = try VersionedMessage(
+        whole, StorageEnvelope(whole).content, revision: Revision(7))
+      (short, full) = ([], [])
+      try writer.message(shortened).append(to: &short)
+      message.appendMetadataField(to: &full)
+      #expect(short == full, comment)
+    }
+  }
+
+  @Test(
+    "give the same for custom resources, however they were written",
+    arguments: TestSettings.seeds(2, long: 50))
+  func custom(seed: UInt64) throws {
+    let types = try Self.gadgetTypes()
+    var maker = ObjectMaker(state: seed)
+    var writer = Writer(random: SplitMix64(seed: seed), rarity: 1)
+    let content = json(
+      #"""
+      {"apiVersion":"shop.example/v1","kind":"Gadget","spec":{"size":3,"color":"<\u00e9\"","old":1.5},
+       "status":{"conditions":[{"type":"Ready","status":"True"}],"phase":"up"}}
+      """#)
+    for round in 0..<150 {
+      writer.rarity = writer.pick([2, 10, 1_000_000])
+      let varied = writer.chance(2) ? content : maker.changed(content)
+      let object = varied.with("apiVersion", "shop.example/v1").with("kind", "Gadget")
+        .with("metadata", Self.metadata(&writer, &maker))
+        .with("data", writer.chance(5) ? .string(ByteString(repeating: "d", count: 20_000)) : nil)
+      try Self.compare(writer.bytes(object), writer.pick(types), "seed \(seed), round \(round)")
+    }
+  }
+
+  @Test("give the same for every built-in kind", arguments: TestSettings.seeds(2, long: 50))
+  func builtIn(seed: UInt64) throws {
+    var maker = ObjectMaker(state: seed)
+    var writer = Writer(random: SplitMix64(seed: seed), rarity: 10)
+    for type in ResourceTable.kubernetes.types {
+      let made = maker.object(try #require(type.storageSchema))
+      let object = made.with("metadata", Self.metadata(&writer, &maker))
+      let value = try ObjectCodec.encodeForStorage(object, type).bytes
+      try Self.compare(value, type, "seed \(seed), \(type.kind)")
+    }
+  }
+
+  @Test("copy nothing but the metadata for a metadata list")
+  func shortening() throws {
+    var form = ResponseFormat(.json)
+    form.shape = .metadataList(apiVersion: Self.meta)
+    let long = Value.string(ByteString(repeating: "a", count: 500_000))
+    for (type, path) in [("pods", ["spec", "hostname"]), ("gadgets", ["spec", "color"])]
+      as [(ByteString, [ByteString])]
+    {
+      let object = json(type == "pods" ? Samples.pod : Samples.gadget).with(path: path[...], long)
+      let value = try Samples.record(object.jsonText).value
+      let writer = ResponseEncoder(Samples.type(type), version: "v1", form: form, now: 0)
+      #expect(try #require(writer.shortened(value.span)).count < 200)
+    }
+  }
+
+  @Test("rest on a scanner that finds each special byte at each offset of a string")
+  func scanner() {
+    for offset in 0..<40 {
+      for byte in UInt8.min...UInt8.max {
+        var bytes = Bytes(repeating: UInt8(ascii: "x"), count: 42)
+        (bytes[0], bytes[1 + offset], bytes[41]) = (0x22, byte, 0x22)
+        var scanner = JSONScanner(bytes, in: bytes.indices)
+        let isValid = scanner.skipValue() && scanner.isAtEnd()
+        let expected = [
+          byte >= 0x20 && byte != 0x22 && byte != 0x5c, byte >= 0x80, JSONText.isMarkup(byte),
+        ]
+        #expect(
+          [isValid, scanner.hasUnicode, scanner.hasMarkup] == expected, "\(byte) at \(offset)")
+      }
+    }
+  }
+}
