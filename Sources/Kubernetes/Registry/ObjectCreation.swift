@@ -23,7 +23,10 @@ struct ObjectCreation: Sendable {
         target.type, proposed.object.string("metadata", "name"),
         "create not allowed while custom resource definition is terminating")
     }
-    var (object, fields) = try completed(proposed)
+    var (object, fields) = try admission.once("completed", of: proposed.object) {
+      () throws(APIError) in try completed(proposed)
+    }
+    object = try mutated(object, isNamed: !proposed.object.string("metadata", "name").isEmpty)
     let gateWarnings = try target.applyGates(
       of: admission.settings.release, to: &object, replacing: nil)
     if !target.type.isCustom, case .object(var members) = exchange(&object, with: .null) {
@@ -74,7 +77,7 @@ struct ObjectCreation: Sendable {
     return plan
   }
 
-  /// Returns the defaulted and mutated object, and the creator's field set as JSON if `managedFields` omits it.
+  /// Returns the object after defaults and the built-in plugins, and the creator's field set as JSON if `managedFields` omits it.
   private func completed(
     _ proposed: ProposedObject
   ) throws(APIError) -> (object: Value, fields: Bytes?) {
@@ -97,10 +100,7 @@ struct ObjectCreation: Sendable {
     } else {
       object = try target.owned(object, proposed, replacing: nil)
     }
-    object = try admission.mutate(object)
-    object = try mutated(object, isNamed: !proposed.object.string("metadata", "name").isEmpty)
-
-    return (object, fields)
+    return (try admission.mutate(object), fields)
   }
 
   /// Whether the status is ignored. Each version of a CRD decides that for itself.

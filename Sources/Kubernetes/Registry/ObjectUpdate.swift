@@ -24,19 +24,23 @@ struct ObjectUpdate: Sendable {
   func part(of object: Value) -> Value { target.view(subresource, of: object) }
 
   /// Plans the update. `old` is the decoded `current` record, and `issues` lists the fields lost in decoding it.
+  /// `shown` is `part(of: old)`.
   func plan(
-    from old: Value, to proposed: ProposedObject, _ current: StoredRecord,
+    from old: Value, shown: Value, to proposed: ProposedObject, _ current: StoredRecord,
     losing issues: [FieldIssue]
   ) throws(APIError) -> WritePlan {
     try checkVersion(proposed.object, current)
     var proposed = proposed
     if subresource == "scale" {
       proposed.object = try admission.mutateDynamically(
-        proposed.object, by: .update, replacing: part(of: old))
+        proposed.object, by: .update, replacing: shown)
     }
-    var (new, changes) = try owned(proposed, replacing: old)
-    admission.mutate(&new, replacing: old)
-    if subresource != "scale" { new = try mutated(new, old) }
+    var (new, changes) = try admission.once("owned", of: proposed.object) { () throws(APIError) in
+      var owned = try owned(proposed, replacing: old)
+      admission.mutate(&owned.object, replacing: old)
+      return owned
+    }
+    if subresource != "scale" { new = try mutated(new, old, shown: shown) }
     var warnings = proposed.warnings
     new = ProposedObject.withDistinctOwners(
       new, after: " after mutating admission happens", warnings: &warnings)
@@ -73,7 +77,7 @@ struct ObjectUpdate: Sendable {
     let response = needsSlowAdmission || subresource == "scale" ? part(of: new) : new
     if needsSlowAdmission {
       warnings += try admission.validateDynamically(
-        .update, response, replacing: part(of: old))
+        .update, response, replacing: shown)
     }
     let quotas = try admission.chargeQuotas(new, replacing: old)
     func plan(_ change: WritePlan.Change) -> WritePlan {
@@ -147,12 +151,11 @@ struct ObjectUpdate: Sendable {
   }
 
   /// Runs mutating policies and webhooks, keeping only the changes that the request itself could have made.
-  private func mutated(_ new: Value, _ old: Value) throws(APIError) -> Value {
+  private func mutated(_ new: Value, _ old: Value, shown: Value) throws(APIError) -> Value {
     if !admission.needsSlowAdmission(.update) { return new }
     let managers = new[path: "metadata", "managedFields"]
-    return try admission.mutateDynamically(
-      new, by: .update, replacing: part(of: old)
-    ) { (object: Value) throws(APIError) in
+    return try admission.mutateDynamically(new, by: .update, replacing: shown) {
+      (object: Value) throws(APIError) in
       try target.checkNamespace(of: object)
       return completed(try merged(target.decoded(object), into: old), old)
         .withMetadata { $0["managedFields"] = managers }

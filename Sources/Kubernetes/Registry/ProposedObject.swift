@@ -151,7 +151,7 @@ struct ProposedObject: Sendable {
           let metadata = try reader.read(OrderedValue(bare), as: schema)["metadata"]
           applied = structural.defaulted(applied.with("metadata", metadata))
         } else {
-          applied = try reader.read(OrderedValue(applied), as: schema)
+          applied = try reader.read(parsed: applied, as: schema)
         }
       } catch {
         throw .unknown("failed to convert new typed object to object: \(error.message)")

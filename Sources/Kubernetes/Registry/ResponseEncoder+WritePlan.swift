@@ -6,6 +6,11 @@ internal import Serialization
 extension ResponseEncoder {
   /// Encodes the response to a committed write. `revision` is ignored if nothing changed.
   public func responseBody(_ plan: WritePlan, at revision: Revision) throws(APIError) -> Bytes {
+    if var record = plan.unchanged {
+      // The record is written again if it has an old encryption key.
+      record.modRevision = revision
+      return try responseBody(record)
+    }
     // If the object was stored in the requested version, encoding from the stored bytes is faster.
     if let stored, stored.typeIndex == typeIndex, let bytes = plan.writtenObject(type) {
       var record = StoredRecord(key: [], value: bytes, modRevision: revision)

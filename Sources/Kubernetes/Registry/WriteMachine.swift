@@ -1,5 +1,6 @@
 public import APIMachinery
 internal import Admission
+internal import Documents
 internal import Primitives
 internal import Requests
 internal import Serialization
@@ -34,6 +35,8 @@ public struct WriteMachine: Sendable {
   private let transactionBytes: Int
   /// The read that follows `locked`.
   private var nextRead = Read()
+  /// What `request.progress` was made from, besides the constant parts of the request.
+  private var progressBasis: ProgressBasis?
   private var nameCount = 1
   private var isCleanup = false
 
@@ -86,11 +89,15 @@ public struct WriteMachine: Sendable {
 
   private mutating func plan(with records: Records, under supervisor: Supervisor) -> Effect {
     request.quotas = records.quotas
+    if request.needsSlowAdmission, !request.decodesWholeObject {
+      let basis = ProgressBasis(request, records)
+      if basis != progressBasis { (progressBasis, request.progress) = (basis, AdmissionProgress()) }
+    }
     var isTooLarge = false
     let supervised: WritePlan?
     do throws(APIError) {
       supervised = try supervisor { () throws(APIError) in
-        let plan = try request.plan(records.current, records.others, allocator: records.allocator)
+        let plan = try request.planUnlessUnchanged(records)
         if case .write(let value) = plan.change, !fits(value, replacing: records.current) {
           isTooLarge = true
           throw tooLarge(bytes: value.count)
@@ -197,5 +204,19 @@ public struct WriteMachine: Sendable {
     let read = Read(
       current: queues ? .unread : .found(record), outdated: isUnchanged ? .dependencies : nil)
     return lock(then: read, queuesForObject: queues)
+  }
+}
+
+/// The inputs that can differ between two plans of one write, and that its early steps read.
+private struct ProgressBasis: Equatable {
+  let key: Bytes
+  let dropsManagedFields: Bool
+  let current: StoredRecord?
+  let others: [Bytes: StoredRecord]
+  let recount: Value?
+
+  init(_ request: WriteRequest, _ records: WriteMachine.Records) {
+    (key, dropsManagedFields) = (request.key, request.dropsManagedFields)
+    (current, others, recount) = (records.current, records.others, records.quotas?.counted)
   }
 }

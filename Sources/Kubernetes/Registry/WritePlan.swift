@@ -28,6 +28,8 @@ public struct WritePlan: Sendable {
   public private(set) var pendingCalls: WebhookCalls?
   /// The encoded object, also in a dry run. It is set only for custom resources and partial updates.
   var stored: Bytes?
+  /// The record to respond with, instead of `object`.
+  private(set) var unchanged: StoredRecord?
   /// Whether `object` lacks fields that `stored` has.
   var isPartial = false
   /// The response in the requested version.
@@ -53,6 +55,12 @@ public struct WritePlan: Sendable {
   ) {
     self.init(change, response: object, status: status, warnings: warnings)
     completionSchema = target.responseSchema
+  }
+
+  /// Creates the plan of an apply that is known to change nothing. Its response is the record.
+  init(repeating record: StoredRecord) {
+    self.init(.none, response: .null)
+    unchanged = record
   }
 
   init(awaiting calls: WebhookCalls) {

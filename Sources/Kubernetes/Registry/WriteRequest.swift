@@ -68,12 +68,16 @@ public struct WriteRequest: Sendable {
   public var keepsVersion = false
   /// Whether a deletion or a merge patch of metadata leaves the rest of the object exactly as it is stored.
   public var isMetadataOnly = false
-  /// Rules out a `PartialUpdate`, so that tests can compare the two.
+  /// Rules out a `PartialUpdate` and `AdmissionProgress`, so that tests can compare them with the full work.
   var decodesWholeObject = false
   /// The number of conflicts so far. Concurrent Service deletions all update the NodePort bitmap, so after
   /// `conflictsMax` conflicts a deletion leaves it for the next allocation to correct.
   public internal(set) var conflictCount = 0
   private static let conflictsMax = 2
+  /// Set by `WriteMachine` if the write may call webhooks.
+  var progress: AdmissionProgress?
+  /// Set by a driver that only encodes the plan's response, with `ResponseEncoder`.
+  package var unchangedApplies: UnchangedApplies?
   private var replies: [WebhookReply] = []
   private var conversions: [ConversionReply] = []
 
@@ -313,6 +317,7 @@ public struct WriteRequest: Sendable {
     admission.policyAuthorizer = policyAuthorizer
     let dispatcher = WebhookDispatcher(replies, target.stamp)
     admission.dispatcher = dispatcher
+    admission.progress = progress
     do throws(APIError) {
       var plan = try plan(current, admission, allocator)
       plan.warnings += dispatcher.warnings
@@ -367,7 +372,7 @@ public struct WriteRequest: Sendable {
     case .update, .patch, .configure:
       guard let current else {
         if !mayCreate { throw .notFound(target.type, target.name) }
-        var new = try proposed(nil, nil)
+        var new = try admission.once("proposed") { () throws(APIError) in try proposed(nil, nil) }
         if verb == .update {
           // A UID precondition must fail for a deleted object, while its old resourceVersion is ignored.
           try target.check("UID", new.object.string("metadata", "uid"), "")
@@ -391,16 +396,20 @@ public struct WriteRequest: Sendable {
         change.partial = nil
         auditAnnotations?.removeAll()
       }
-      return try plan(&change, of: current, StoredValue(current.value))
+      return try plan(
+        &change, of: current, admission.once("decoded") { StoredValue(current.value) })
     }
   }
 
   private func plan(
     _ change: inout ObjectUpdate, of current: StoredRecord, _ stored: StoredValue
   ) throws(APIError) -> WritePlan {
-    let old = try target.read(current, readAs: stored)
-    let part = verb == .configure ? old : change.part(of: old)
-    var new = try proposed(old, part)
+    var (old, shown, new) = try change.admission.once("proposed") { [change] () throws(APIError) in
+      let old = try target.read(current, readAs: stored)
+      let shown = change.part(of: old)
+      return (old, shown, try proposed(old, shown))
+    }
+    let part = verb == .configure ? old : shown
     if change.partial != nil, new.object[path: "metadata", "managedFields"] != nil {
       new.object = new.object.withMetadata { $0["managedFields"] = nil }
     }
@@ -412,7 +421,7 @@ public struct WriteRequest: Sendable {
     try change.admission.checkUpdate(new.object, replacing: part)
     try escalationGuard?.check(new.object, replacing: part)
     do throws(APIError) {
-      let plan = try change.plan(from: old, to: new, current, losing: stored.issues)
+      let plan = try change.plan(from: old, shown: shown, to: new, current, losing: stored.issues)
       return try allowed(plan, replacing: part, change.admission)
     } catch {
       var error = error

@@ -31,6 +31,10 @@ struct ObjectServer: MemoryDriver {
     /// Whether a record was written or deleted.
     var isWritten = false
     var isPartial = false
+    /// Whether the write was recognized as an apply without a change.
+    var isRecognized = false
+    /// The encoded response to a write.
+    var body: Bytes = []
   }
 
   private(set) var records: [Bytes: StoredRecord] = [:]
@@ -48,6 +52,9 @@ struct ObjectServer: MemoryDriver {
   /// Whether the requester is checked for privilege escalation.
   var isGuarded = false
   var decodesWholeObjects = false
+  var unchangedApplies: UnchangedApplies?
+  /// An object that another client stores before a write has read so many more times.
+  var interference: (reads: Int, object: Value)?
   var settings = AdmissionSettings()
   /// Collects the audit annotations.
   var auditAnnotations: AuditAnnotations?
@@ -225,7 +232,13 @@ struct ObjectServer: MemoryDriver {
     write.policyAuthorizer = { [roles] in (roles.allows($0, to: $1), roles.reason(for: $0, of: $1))
     }
     write.auditAnnotations = auditAnnotations
-    let plan = try execute(write).plan
+    write.unchangedApplies = unchangedApplies
+    let done = try execute(write)
+    let plan = done.plan
+    if plan.unchanged != nil {
+      let body = try writer.responseBody(plan, at: done.revision)
+      return Outcome(status: plan.status, isRecognized: true, body: body)
+    }
     let received = plan.response(at: Revision(revision))
     // Servers encode the response from the bytes that they have written.
     let (body, expected) = (
@@ -235,7 +248,7 @@ struct ObjectServer: MemoryDriver {
     note(received)
     return Outcome(
       status: plan.status, received: received, warnings: plan.warnings,
-      isWritten: plan.change != .none, isPartial: plan.isPartial)
+      isWritten: plan.change != .none, isPartial: plan.isPartial, body: body)
   }
 
   /// Updates the state that other requests depend on from an object.
@@ -255,6 +268,10 @@ struct ObjectServer: MemoryDriver {
   // MARK: The store
 
   mutating func records(for write: WriteRequest) -> WriteMachine.Records {
+    interference?.reads -= 1
+    if let interference, interference.reads == 0 {
+      do { try put(interference.object) } catch { Issue.record(error) }
+    }
     let keys = write.requiredKeys
     let others = records.filter { key, _ in
       keys.contains { key == $0 || $0.last == UInt8(ascii: "/") && key.starts(with: $0) }

@@ -117,7 +117,8 @@ struct WorkBudgetTests {
       return server.handle(request, &budget).status
     }
     #expect(status("DELETE") == 200)
-    #expect(status("PATCH", #"{"metadata":{"finalizers":null,"labels":{"a":"b"}}}"#) == 413)
+    let changed: ByteString = #"{"metadata":{"finalizers":null},"spec":\#(Array(1...200))}"#
+    #expect(status("PATCH", changed) == 413)
     #expect(status("PATCH", #"{"metadata":{"finalizers":null}}"#) == 200)
     #expect(status("DELETE") == 404)
   }

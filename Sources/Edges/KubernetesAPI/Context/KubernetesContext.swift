@@ -13,6 +13,7 @@ internal import MVCC
 internal import Member
 public import Primitives
 internal import Proxy
+internal import Registry
 internal import Serialization
 internal import Synchronization
 
@@ -77,6 +78,7 @@ final class KubernetesContext: Sendable {
   /// The memory budget for response chunks that are buffered while a webhook converts the rest.
   let bufferedChunks = ByteBudget(limit: ChunkLimits.totalBufferedBytes)
   let objects = ObjectCache()
+  let unchangedApplies = UnchangedApplies()
   let applies = ApplyQueue()
   let serverAddress: ByteString
   /// Whether the ResourceQuota controller is enabled and started on this member.

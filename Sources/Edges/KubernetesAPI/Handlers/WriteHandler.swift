@@ -61,6 +61,7 @@ struct WriteHandler {
     write.keepRawExtensions(of: request.body)
     if !call.requester.isAdministrator { write.authorizer = call.authorizer }
     write.auditAnnotations = call.audit?.annotations
+    write.unchangedApplies = call.context.unchangedApplies
     transaction = ObjectTransaction(
       write, of: type, definedBy: call.target?.crd,
       isLong: request.body.count > SizeThreshold.inlineWrite,

@@ -48,6 +48,8 @@ private struct SchemaValidator {
   {
     var outcome = Outcome()
     guard WorkBudget.spend(steps: schema.validationSteps(for: value)) else { return outcome }
+    // All errors in an unchanged value would be dropped below.
+    if let old, value == old, schema.isUnchanged(value, from: old) { return outcome }
     if value.isNull {
       if schema.types.isEmpty || schema.isNullable {
         outcome.score += 1

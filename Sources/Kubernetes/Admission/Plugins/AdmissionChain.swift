@@ -20,6 +20,7 @@ public struct AdmissionChain: Sendable {
   public var settings = AdmissionSettings()
   /// Dispatches the webhook calls; nil if no policy or webhook is configured.
   public var dispatcher: WebhookDispatcher?
+  package var progress: AdmissionProgress?
   public var policyAuthorizer: PolicyAuthorizer?
   /// The RBAC privilege escalation check; nil if the user is exempt.
   public var escalationGuard: EscalationGuard?

@@ -5,6 +5,7 @@ internal import Encoding
 internal import FieldManager
 internal import Primitives
 internal import Requests
+internal import Serialization
 
 /// Runs one object through the mutating policies and webhooks in order.
 ///
@@ -29,7 +30,7 @@ public struct ObjectMutation {
     self.admission = admission
     self.namespace = namespace
     self.request = request
-    self.request.object = request.object.map(shown)
+    self.request.object = admission.once("shown", of: request.object) { request.object.map(shown) }
   }
 
   mutating func run(_ completed: Completion) throws(APIError) {
@@ -37,7 +38,9 @@ public struct ObjectMutation {
     guard let object = changed else { return }
     if request.operation == .create {
       // Rerun the built-in plugins, for example to default a container that a webhook injected.
-      let admitted = try admission.mutate(object)
+      let admitted = try admission.once("readmitted", of: object) { () throws(APIError) in
+        try admission.mutate(object)
+      }
       if admitted != object { accept(admitted) }
     }
     if !toReinvoke.isEmpty { try invokeAll(isReinvocation: true, completed) }
@@ -56,20 +59,31 @@ public struct ObjectMutation {
         guard let patch = try admission.verdict(of: reply)?.patch, !patch.isEmpty else {
           continue
         }
-        try apply(patch, of: call, completed)
+        let patched = try admission.once(reply.call.uid) { () throws(APIError) in
+          try applying(patch, of: call, completed).map { (object: $0, shown: shown($0)) }
+        }
+        if let patched { accept(patched.object, shown: patched.shown) }
       }
       if webhook.allowsReinvocation { invoked.insert(webhook.identity) }
     }
   }
 
-  private mutating func apply(
+  /// Returns the patched object, or nil if the patch changes nothing.
+  private func applying(
     _ patch: JSONPatch, of call: WebhookCall, _ completed: Completion
-  ) throws(APIError) {
+  ) throws(APIError) -> Value? {
     guard let object = request.object else {
       throw .internalError(
         "admission webhook \(GoText.quoted(call.webhook.name)) attempted to modify the object, "
           + "which is not supported for this operation")
     }
+    if call.showsObjectUnchanged, DocumentLimits().allow(object),
+      let patched = try? patch.applied(checking: object)
+    {
+      return patched == object ? nil : try decoded(patched, from: call.matched, completed)
+    }
+
+    // The patch may refer to what only the JSON has.
     guard let seen = ResponseFormat.value(call.shown(object)) else {
       throw .internalError("the object is too large for a webhook's patch")
     }
@@ -77,7 +91,7 @@ public struct ObjectMutation {
     do throws(JSONPatch.OperationError) { patched = try patch.applied(checking: seen) } catch {
       throw .internalError(error.message)
     }
-    if patched != seen { try accept(patched, from: call.matched, completed) }
+    return patched == seen ? nil : try decoded(patched, from: call.matched, completed)
   }
 
   // MARK: Policies
@@ -113,7 +127,9 @@ public struct ObjectMutation {
             to: seen, request.target.kinds.schema.type(request.kind(at: invocation.matched)),
             scope(of: invocation))
           if patched == seen { continue }
-          do throws(APIError) { try accept(patched, from: invocation.matched, completed) } catch {
+          do throws(APIError) {
+            accept(try decoded(patched, from: invocation.matched, completed))
+          } catch {
             throw PolicyError(error.message)
           }
         }
@@ -169,24 +185,23 @@ public struct ObjectMutation {
   }
 
   /// Replaces the request's object with a mutated one, and marks earlier policies and webhooks for reinvocation.
-  private mutating func accept(_ object: Value) {
+  private mutating func accept(_ object: Value, shown: Value? = nil) {
     changed = object
-    request.object = shown(object)
+    request.object = shown ?? self.shown(object)
     toReinvoke.formUnion(invoked)
     invoked = []
   }
 
-  /// Decodes an object that was patched in the `matched` version, converts it back, and uses it as the request's
-  /// object.
-  private mutating func accept(
+  /// Decodes an object that was patched in the `matched` version, and converts it back.
+  private func decoded(
     _ patched: Value, from matched: MatchedResource, _ completed: Completion
-  ) throws(APIError) {
+  ) throws(APIError) -> Value {
     let kind = request.kind(at: matched)
     var object = patched
     if let schema = request.target.kinds.schema.type(kind) {
       var reader = FieldReader()
       do throws(FieldReader.Failure) {
-        object = try reader.read(OrderedValue(patched), as: schema)
+        object = try reader.read(parsed: patched, as: schema)
       } catch {
         throw .internalError(error.message)
       }
@@ -198,7 +213,7 @@ public struct ObjectMutation {
     if kind != request.kind {
       object = try request.target.converted(object, to: request.kind.apiVersion)
     }
-    accept(try completed(object))
+    return try completed(object)
   }
 }
 

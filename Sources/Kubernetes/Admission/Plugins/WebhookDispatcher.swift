@@ -8,7 +8,7 @@ internal import Requests
 /// planning attempt.
 ///
 /// Planning aborts at the first call without a reply, and restarts when the reply arrives. Planning is deterministic,
-/// so the next attempt makes the same calls up to that point.
+/// so the next attempt makes the same calls up to that point. `AdmissionProgress` spares it the work between them.
 public final class WebhookDispatcher: @unchecked Sendable {
   private let received: [WebhookReply]
   private let stamp: RequestStamp

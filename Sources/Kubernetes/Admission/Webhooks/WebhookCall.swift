@@ -1,3 +1,4 @@
+internal import APIMachinery
 internal import Documents
 internal import Encoding
 public import Primitives
@@ -54,6 +55,13 @@ public struct WebhookCall: WebhookRequest {
     text += Bytes(",\"dryRun\":\(request.target.options.reportsDryRun),\"options\":".utf8)
     Self.append(facts["options"] ?? .null, Self.options, to: &text)
     return text + Bytes("}}".utf8)
+  }
+
+  /// Whether the webhook has received the request's object as it is, apart from members that Go writes as null.
+  var showsObjectUnchanged: Bool {
+    let target = request.target
+    return matched == MatchedResource(target) && request.kind.kind == target.type.kind
+      && (target.responseSchema != nil || target.type.isCustom)
   }
 
   /// Encodes an object as JSON in the matched version.

@@ -28,6 +28,8 @@ public final class AuditAnnotations: @unchecked Sendable {
 
   public func add(failure: Value) { failures.append(failure) }
 
+  package var isEmpty: Bool { strings.isEmpty && failures.isEmpty }
+
   public func removeAll() { (strings, failures) = ([:], []) }
 
   /// An estimate of the memory in use.

@@ -113,6 +113,18 @@ package struct WorkBudget: Sendable {
     _ = spend(steps: steps, bytes: bytes)
   }
 
+  /// Runs `body`, and returns what it has charged.
+  package static func measure<Output, Failure>(
+    _ body: () throws(Failure) -> Output
+  ) throws(Failure) -> (output: Output, cost: Allowance) {
+    guard let budget = unsafe current else { return (try body(), Allowance(steps: 0, bytes: 0)) }
+    let before = unsafe budget.pointee
+    let output = try body()
+    let bytes = unsafe budget.pointee.bytes - before.bytes
+    let steps = unsafe budget.pointee.steps - before.steps - bytes / 4
+    return (output, Allowance(steps: max(0, steps), bytes: bytes))
+  }
+
   /// The limit that the current budget has exceeded, if any.
   package static var exceeded: Limit? { unsafe current?.pointee.exceeded }
   package static var isExceeded: Bool { exceeded != nil }

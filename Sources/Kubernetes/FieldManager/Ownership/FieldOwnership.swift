@@ -111,6 +111,7 @@ public enum FieldOwnership {
   public static func keepingTimes(_ after: Value, of before: Value) -> Value {
     let former = before["metadata"]?["managedFields"]
     guard former != nil, after.isIdentical(toAllButManagersOf: before),
+      after["metadata"]?["managedFields"] != former,
       let managed = ManagedFields(after["metadata"]?["managedFields"]),
       !managed.entries.isEmpty,
       let old = ManagedFields(former), managed.withoutTimes.value == old.withoutTimes.value

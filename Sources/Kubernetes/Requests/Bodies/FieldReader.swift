@@ -77,6 +77,12 @@ public struct FieldReader {
     return value
   }
 
+  /// Decodes a patched or merged object, which is usually well-formed.
+  package mutating func read(parsed object: Value, as type: SchemaType) throws(Failure) -> Value {
+    if let plain = object.read(fastPath: type) { return plain }
+    return try read(OrderedValue(object), as: type)
+  }
+
   // MARK: Custom resources
 
   /// Decodes a custom resource. Only metadata has a Go type; the other fields are validated against the CRD later.

@@ -203,7 +203,8 @@ struct ReadShortcutTests {
       let object = json(type == "pods" ? Samples.pod : Samples.gadget).with(path: path[...], long)
       let value = try Samples.record(object.jsonText).value
       let writer = ResponseEncoder(Samples.type(type), version: "v1", form: form, now: 0)
-      #expect(try #require(writer.shortened(value.span)).count < 200)
+      let shortened = writer.shortened(value.span) ?? value
+      #expect(shortened.count < 200)
     }
   }
 

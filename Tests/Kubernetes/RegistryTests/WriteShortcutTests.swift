@@ -1,0 +1,222 @@
+import Primitives
+import TestSupport
+import Testing
+
+@testable import APIMachinery
+@testable import Admission
+@testable import Authorization
+@testable import Documents
+@testable import Encoding
+@testable import Kinds
+@testable import Registry
+@testable import Requests
+@testable import Serialization
+
+@Suite("Writes that skip work")
+struct WriteShortcutTests {
+  /// Sends each request to a server with the shortcuts and to one without, and compares all that results.
+  private struct Pair {
+    var short = ObjectServer()
+    var full = ObjectServer()
+
+    init() {
+      short.unchangedApplies = UnchangedApplies()
+      full.decodesWholeObjects = true
+    }
+
+    mutating func configure(_ change: (inout ObjectServer) throws -> Void) rethrows {
+      try change(&short)
+      try change(&full)
+    }
+
+    @discardableResult
+    mutating func send(
+      _ method: ByteString, _ path: ByteString, _ body: Value, as contentType: ByteString = ""
+    ) -> ObjectServer.Outcome {
+      configure { $0.auditAnnotations = AuditAnnotations() }
+      let request = ObjectServer.Request(
+        method: method, path: path, body: method == "DELETE" ? [] : body.json,
+        contentType: contentType)
+      let (own, other) = (short.handle(request), full.handle(request))
+      #expect(own.status == other.status, "\(method) \(path)")
+      #expect(text(own.body) == text(other.body), "\(method) \(path)")
+      #expect(own.refusal == other.refusal)
+      #expect(own.warnings == other.warnings)
+      #expect(short.auditAnnotations?.strings == full.auditAnnotations?.strings)
+      #expect(short.records == full.records)
+      return own
+    }
+  }
+
+  private static let merge: ByteString = "application/merge-patch+json"
+  private static let apply: ByteString = "application/apply-patch+yaml"
+  private static let webhooks: ByteString =
+    "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
+  private static let anything: ByteString =
+    #""apiGroups": ["*"], "apiVersions": ["*"], "resources": ["pods", "deployments", "gadgets"]"#
+  private static let pod: ByteString = "{containers: [{name: c, image: i}]}"
+
+  private static func definition(size: Int64) throws -> Value {
+    let schema = try yaml(
+      "{type: object, properties: {spec: {type: object, properties: "
+        + "{color: {type: string}, size\(size): {type: integer, default: \(size)}}}}}")
+    let version = Samples.definition.list("spec", "versions")[0]
+    return Samples.definition.with(
+      path: ["spec", "versions"],
+      .array([version.with(path: ["schema", "openAPIV3Schema"], schema)]))
+  }
+
+  /// Returns the path and the manifest of each object.
+  private static func manifests() throws -> [(path: ByteString, object: Value)] {
+    let template: ByteString = "{metadata: {labels: {a: b}}, spec: \(pod)}"
+    let texts: [(ByteString, ByteString)] = [
+      ("/api/v1/namespaces/default/pods/a", "apiVersion: v1, kind: Pod, spec: \(pod)"),
+      (
+        "/apis/apps/v1/namespaces/default/deployments/a",
+        "apiVersion: apps/v1, kind: Deployment, spec: {selector: {matchLabels: {a: b}}, template: \(template)}"
+      ),
+      (
+        "/apis/shop.example/v1/namespaces/default/gadgets/a",
+        "apiVersion: shop.example/v1, kind: Gadget, spec: {color: red}"
+      ),
+      (
+        "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles/a",
+        "apiVersion: rbac.authorization.k8s.io/v1, kind: Role, rules: [{apiGroups: [''], resources: [pods], verbs: [get]}]"
+      ),
+    ]
+    return try texts.map { ($0.0, try yaml("{metadata: {name: a}, \($0.1)}")) }
+  }
+
+  @Test(
+    "an unchanged apply gets the response of the full plan",
+    arguments: TestSettings.seeds(3, long: 100))
+  func applies(seed: UInt64) throws {
+    var random = SplitMix64(seed: seed)
+    var pair = Pair()
+    let manifests = try Self.manifests()
+    let crd = try Self.definition(size: 0)
+    pair.configure {
+      $0.kinds.define(crd)
+      $0.webhook = { WebhookTests.received($0, #""allowed": true, "warnings": ["called"]"#) }
+    }
+    var recognized = 0
+    for _ in 0..<250 {
+      let (path, object) = manifests[Int(random.next() % 4)]
+      let coin = random.next() % 2 == 0
+      let label = Value.emptyObject.with(path: ["metadata", "labels", "l"], coin ? "1" : "2")
+      switch random.next() % 40 {
+      case 0: pair.send("PATCH", path, label, as: Self.merge)
+      case 1: pair.send("DELETE", path, .null)
+      case 2:
+        let crd = try Self.definition(size: coin ? 1 : 2)
+        pair.configure { _ = $0.kinds.define(crd) }
+      case 3:
+        let mode: ByteString = coin ? "warn" : "audit"
+        let labels = Value.emptyObject.with(
+          path: ["metadata", "labels", "pod-security.kubernetes.io/" + mode],
+          random.next() % 2 == 0 ? "restricted" : "privileged")
+        pair.send("PATCH", "/api/v1/namespaces/default", labels, as: Self.merge)
+      case 4:
+        let hooks = [WebhookTests.webhook("w", rule: coin ? Self.anything : WebhookTests.maps)]
+        let configuration = WebhookTests.configuration("w", hooks, changes: true)
+        pair.send("PATCH", Self.webhooks + "/w?fieldManager=m", configuration, as: Self.apply)
+      case 5: pair.configure { $0.isGuarded = coin }
+      case 6: pair.send("PATCH", path + "?fieldManager=other", object, as: Self.apply)
+      case 7:
+        let changed = object.with(path: ["metadata", "labels", "l"], "3")
+        pair.send("PATCH", path + "?fieldManager=m&force=\(coin)", changed, as: Self.apply)
+      default:
+        if pair.send("PATCH", path + "?fieldManager=m", object, as: Self.apply).isRecognized {
+          recognized += 1
+        }
+      }
+    }
+    #expect(recognized > 10)
+  }
+
+  @Test(
+    "admission resumes to the result of a whole plan", arguments: TestSettings.seeds(3, long: 100))
+  func admission(seed: UInt64) throws {
+    var random = SplitMix64(seed: seed)
+    let patches: [ByteString] = [
+      "[]", #"[{"op": "add", "path": "/metadata/annotations", "value": {"a": "b"}}]"#,
+      #"[{"op": "add", "path": "/metadata/labels", "value": {"c": "d"}}]"#,
+      #"[{"op": "add", "path": "/metadata/finalizers", "value": []}]"#,
+      #"[{"op": "add", "path": "/spec/color", "value": "blue"}]"#,
+      #"[{"op": "add", "path": "/spec/initContainers", "value": [{"name": "s", "image": "s"}]}]"#,
+    ]
+    var written = 0
+    for _ in 0..<6 {
+      var pair = Pair()
+      var (hooks, responses) = ([ByteString](), [ByteString: ByteString]())
+      for index in 0..<4 {
+        let again: ByteString = random.next() % 2 == 0 ? #""reinvocationPolicy": "IfNeeded","# : ""
+        let scope: ByteString =
+          random.next() % 3 == 0 ? #""namespaceSelector": {"matchLabels": {"on": "1"}},"# : ""
+        hooks.append(WebhookTests.webhook("w\(index)", again + scope, rule: Self.anything))
+        responses["w\(index)"] =
+          WebhookTests.patch(patches[Int(random.next() % 6)]) + #", "warnings": ["w\#(index)"]"#
+      }
+      let (own, other) = (WebhookTests.Webhooks(responses), WebhookTests.Webhooks(responses))
+      pair.short.webhook = { own.received($0) }
+      pair.full.webhook = { other.received($0) }
+      let crd = try Self.definition(size: 0)
+      pair.configure { _ = $0.kinds.define(crd) }
+      pair.send("POST", Self.webhooks, WebhookTests.configuration("w", hooks, changes: true))
+
+      for (path, object) in try Self.manifests().prefix(3) {
+        for value in ["1", "2"] as [Value] {
+          // While a webhook is called, another client changes which ones match, or the object.
+          let namespace = pair.short.get("v1", "Namespace", "default", in: nil)
+          let victim = (random.next() % 2 == 0 ? pair.short.get(object) : nil) ?? namespace
+          let changed = try #require(victim).with(path: ["metadata", "labels", "on"], value)
+            .withMetadata { $0["resourceVersion"] = nil }
+          let reads = 1 + Int(random.next() % 6)
+          pair.configure { $0.interference = (reads, changed) }
+          let manifest = object.with(path: ["metadata", "labels", "l"], value)
+          let outcome = pair.send(
+            "PATCH", path + "?fieldManager=m&force=true", manifest, as: Self.apply)
+          if outcome.isWritten { written += 1 }
+          #expect(own.takeRequested() == other.takeRequested())
+          #expect(own.lastBody == other.lastBody)
+        }
+      }
+    }
+    #expect(written > 18)
+  }
+
+  @Test(
+    "the JSON that a webhook patches has the object's members, and nulls",
+    arguments: TestSettings.seeds(3, long: 100))
+  func seen(seed: UInt64) throws {
+    func withoutNulls(_ value: Value) -> Value {
+      if let elements = value.elements { return .array(elements.map(withoutNulls)) }
+      return (value.object?.members ?? []).reduce(value) {
+        $0.with($1.name, $1.value.isNull ? nil : withoutNulls($1.value))
+      }
+    }
+    var maker = ObjectMaker(state: seed)
+    for type in ResourceTable.kubernetes.types where type.isStoredAsProtobuf {
+      let schema = try #require(type.storageSchema)
+      let object = ResponseForm.completed(
+        ObjectDefaults.defaulted(maker.object(schema), schema), schema)
+      let decoded = ResponseFormat.value(ResponseFormat(.json).responseBody(object))
+      #expect(
+        decoded.map(withoutNulls)?.jsonText == withoutNulls(object).jsonText,
+        "seed \(seed), \(type.kind)")
+    }
+  }
+
+  @Test("a webhook can replace a member that only the JSON has")
+  func nullMember() throws {
+    let patch: ByteString =
+      #"[{"op": "replace", "path": "/spec/selector", "value": {"matchLabels": {"a": "b"}}}]"#
+    let hooks = [WebhookTests.webhook("w", rule: Self.anything)]
+    var server = try WebhookTests.server(
+      [WebhookTests.configuration("w", hooks, changes: true)],
+      .init(["w": WebhookTests.patch(patch)]))
+    let deployment = try Self.manifests()[1].object
+    let outcome = server.post(deployment.with(path: ["spec", "selector"], nil))
+    #expect(outcome.received[path: "spec", "selector"] == deployment[path: "spec", "selector"])
+  }
+}
