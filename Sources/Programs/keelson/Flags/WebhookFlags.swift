@@ -52,7 +52,9 @@ struct WebhookFlags {
     let entries = try ConfigurationFile.parse(
       values.text(flag), flag: flag, AuthorizationConfiguration.init
     ).entries
-    if entries.count == 2, case (.node, .rbac) = (entries[0], entries[1]) { return [] }
+    let hasRBAC = entries.contains { if case .rbac = $0 { true } else { false } }
+    let hasWebhook = entries.contains { if case .webhook = $0 { true } else { false } }
+    if hasRBAC, !hasWebhook { return [] }
 
     return try entries.map { entry throws(FlagError) in
       try entry.mapWebhook { webhook throws(FlagError) in

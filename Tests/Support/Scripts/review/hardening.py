@@ -5,7 +5,7 @@ With COMPARE=1, a real kube-apiserver gets the same files and requests, and must
 
 import json
 import os
-import threading
+import socket
 import unittest
 
 from harness import PEERS, PORTS, PROGRAMS, Case, Client, EnvtestFiles, Member, named, request, run, until
@@ -28,12 +28,13 @@ DECISIONS = {
     "pass-pass": 403,
     "pass-pass-bound": 404,
     "fail-allow-bound": 500,
-    "hang-allow-bound": 500,
     "pass-fail-bound": 404,
     "pass-fail": 500,
     # The conditions of `guard` exclude the first of these, and fail for the second.
     "deny-allow-unmatched": 404,
     "allow-allow-error": 500,
+    # The webhook `silent` comes first for this one, and never responds.
+    "allow-allow-late": 500,
 }
 CONDITIONS = [
     "request.resourceAttributes.name.endsWith('-error') ? request.extra['missing'] == [] : true",
@@ -57,15 +58,12 @@ class Hardening(Case):
 
     def setUp(self):
         super().setUp()
-        self.mock, self.reviews, self.ended = MockServer(self, self.respond), [], threading.Event()
-        self.addCleanup(self.ended.set)
+        self.mock, self.reviews = MockServer(self, self.respond), []
 
     def respond(self, path, _headers, body):
         name = body["spec"]["resourceAttributes"].get("name", "deny-allow")
         self.reviews.append((path, name, body["apiVersion"]))
         word = name.split("-")[path == "/second"]
-        if word == "hang":
-            self.ended.wait()
         status = {"allowed": word == "allow", "denied": word == "deny"}
         return 400 if word == "fail" else 200, {"apiVersion": body["apiVersion"], "kind": body["kind"], "status": status}
 
@@ -73,8 +71,8 @@ class Hardening(Case):
         (self.folder / name).write_text(json.dumps(content))
         return self.folder / name
 
-    def webhook(self, name, conditions=(), **fields):
-        kubeconfig = write_kubeconfig(self.folder, f"{self.mock.url}/{name}", self.mock.ca, "member")
+    def webhook(self, name, conditions=(), url="", **fields):
+        kubeconfig = write_kubeconfig(self.folder, url or f"{self.mock.url}/{name}", self.mock.ca, "member")
         usual = {
             "timeout": "30s",
             "subjectAccessReviewVersion": "v1",
@@ -146,9 +144,16 @@ class Hardening(Case):
             cacheAuthorizedRequests=False,
             unauthorizedTTL="10m",
         )
-        guard = self.webhook("guard", CONDITIONS, timeout="5s", unauthorizedTTL="10m")
+        guard = self.webhook("guard", CONDITIONS, unauthorizedTTL="10m")
+        listener = self.enterContext(socket.create_server(("127.0.0.1", next(PORTS))))
+        silent = self.webhook(
+            "silent",
+            ["request.?resourceAttributes.name.orValue('').endsWith('-late')"],
+            f"https://127.0.0.1:{listener.getsockname()[1]}",
+            timeout="200ms",
+        )
         flags = [
-            self.authorization({"type": "Node", "name": "node"}, guard, second, {"type": "RBAC", "name": "rbac"}),
+            self.authorization({"type": "Node", "name": "node"}, silent, guard, second, {"type": "RBAC", "name": "rbac"}),
             self.admission({"name": "PodSecurity", "path": "pod-security.json"}),
             f"--token-auth-file={self.folder / 'tokens'}",
             "--disable-admission-plugins=ServiceAccount",
