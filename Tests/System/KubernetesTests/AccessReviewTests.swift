@@ -19,8 +19,18 @@ struct AccessReviewTests {
   }
 
   @Test(
+    "check-access reports exactly the subjects that real requests make cluster-admin", .release,
+    arguments: TestSettings.seeds(1, long: 5))
+  func closure(seed: UInt64) async throws {
+    try await runPythonTests(
+      "review/closure",
+      environment: ["SEED": "\(seed)", "ROUNDS": TestSettings.size("6", long: "30")],
+      replay: TestSettings.replay(seed: seed, filter: "AccessReviewTests/closure"))
+  }
+
+  @Test(
     "on a member of its own",
-    arguments: ["reports", "escalation", "history", "sign_in", "hardening", "formats"])
+    arguments: ["reports", "escalation", "paths", "history", "sign_in", "hardening", "formats"])
   func script(_ name: String) async throws { try await runPythonTests("review/" + name) }
 
   @Test("the tutorial's controller needs exactly its suggested role", .release)

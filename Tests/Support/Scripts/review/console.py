@@ -22,7 +22,8 @@ class Console(Case):
         super().setUp()
         (self.folder / "backups").mkdir()
         (self.folder / "key").write_bytes(base64.b64encode(bytes(range(32))))
-        cluster = self.cluster = Cluster(self, f"--backup-target=file://{self.folder}/backups", f"--backup-key-file={self.folder}/key")
+        flags = f"--backup-target=file://{self.folder}/backups", f"--backup-key-file={self.folder}/key"
+        cluster = self.cluster = Cluster(self, *flags, users={"ann": [], "eve": []})
         cluster.ctl("apply", "-f", EXAMPLES, "--applyset=shop", f"--kubeconfig={cluster.kubeconfig}")
         cluster.grant("ann", rule("get list", "configmaps"), namespace="shop", name="support")
         cluster.create(core("secrets", "shop"), named("payments", stringData={"password": VALUE}))
@@ -65,6 +66,35 @@ class Console(Case):
         self.check("deleted", "keelsonctl kube recover configmaps/banner -n shop", "password: '***", "+  replicas: 2")
         page.go("#/changes?namespace=nowhere")
         self.check("empty", "No changes")
+        self.assertEqual(self.pick(""), ["", "default", "kube-node-lease", "kube-public", "kube-system", "shop", "nowhere"])
+
+    def pick(self, namespace):
+        """Chooses a namespace, and returns the choices."""
+        choices = self.page.run(
+            "const picker = document.querySelector('select[name=namespace]'); picker.value = arguments[0];"
+            "picker.dispatchEvent(new Event('change', {bubbles: true})); return [...picker.options].map(option => option.value)",
+            namespace,
+        )
+        self.page.wait_for("Namespace")
+        return choices
+
+    def diff_context(self):
+        rules = [rule("get list", "pods services", names="a b c"), rule("create get list patch update watch", "secrets")]
+        self.cluster.create(rbac("roles", "shop"), named("operator", rules=rules))
+        rules[1]["verbs"].append("delete")
+        self.cluster.must("PATCH", rbac("roles/operator", "shop"), {"rules": rules})
+        self.page.go("#/changes?namespace=shop")
+        self.page.click("summary", "modifiedRole shop/operator")
+        self.assertNotIn("- services", self.check("context", "rules:", "- apiGroups:", "- secrets", "+  - delete"))
+        self.page.run("for (const fold of document.querySelectorAll('button.fold')) fold.click()")
+        self.page.wait_for("- services", "name: operator")
+
+    def editor(self):
+        """The kubeconfig names no namespace, and the user may not list any."""
+        self.cluster.create(rbac("rolebindings", "shop"), binding("eve", "edit", "eve"))
+        self.page.open(start_console(self, self.cluster.config_of("eve"))[1])
+        self.assertNotIn("Access denied", self.check("editor", "storefront\tDeployment"))
+        self.assertEqual(self.pick("shop"), ["", "shop"])
 
     def objects(self):
         page = self.page
@@ -87,6 +117,8 @@ class Console(Case):
         cluster.grant(MARKUP, rule("create", "pods"), rule("*", "configmaps"), namespace="shop", name="developers")
         page.go("#/access?verb=get&resource=configmaps&namespace=shop")
         self.check("who-can", "RoleBinding shop/support", MARKUP, "Not seen: etcd")
+        page.go("#/access?resource=secrets/payments&namespace=shop")
+        self.check("indirect", f"User {MARKUP} starts a pod that mounts")
         page.click("td a", MARKUP)
         self.check("rights", "deletecollection", "configmaps", "✓")
         page.click("a", "Findings")
@@ -112,6 +144,9 @@ class Console(Case):
         page.open(url.split("#")[0])
         page.wait_for("The token is missing")
         page.open(url)
+        page.wait_for("storefront\tConfigMap")
+        self.assertEqual(page.run("return location.hash"), "#/objects?namespace=shop")
+        page.type("1")
         self.check("denied", "Access denied", "history.keelson.dev")
         self.cluster.grant("ann", rule("read", "history", "keelson.dev"), namespace="shop")
         for route, expected in [
@@ -153,6 +188,8 @@ class Console(Case):
         self.check("storage", "clusterroles", "of its quota of 2.0")
         self.page.go("#/storage?namespace=shop")
         self.assertNotIn("clusterroles", self.check("storage-namespace", "deployments\tshop", "secrets\tshop"))
+        self.diff_context()
+        self.editor()
         self.restricted()
         self.assertEqual(self.page.errors(), [])
 

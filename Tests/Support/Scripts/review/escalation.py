@@ -23,7 +23,7 @@ CSR_RULES = [
 CASES = {
     "binder": ("", [rule("create", "clusterrolebindings", GROUP), rule("bind", "clusterroles", GROUP, "cluster-admin")], "bind"),
     "escalator": ("", [rule("escalate patch", "clusterroles", GROUP, "escalator")], "escalate"),
-    "impersonator": ("", [rule("impersonate", "users", names="x"), rule("impersonate", "groups")], "impersonate"),
+    "impersonator": ("", [rule("impersonate", "users", names="x"), rule("impersonate", "groups")], "impersonate admin"),
     "minter": ("ops", [rule("create", "serviceaccounts/token", names="strong")], "token admin"),
     "approver": ("", CSR_RULES, "csr admin"),
     "reader": ("ops", [rule("get", "secrets", names="strong")], "secret admin"),
@@ -31,14 +31,15 @@ CASES = {
     "runner": ("ops", [rule("create", "pods")], "pod admin"),
     "debugger": ("ops", [rule("create", "pods/exec")], "exec admin"),
     "prober": ("", [rule("create", "nodes/proxy")], "node-proxy admin"),
-    "tenant": ("ops", [rule("create", "rolebindings", GROUP), rule("bind", "clusterroles", GROUP)], "bind admin"),
+    "tenant": ("ops", [rule("create", "rolebindings", GROUP), rule("bind", "clusterroles", GROUP)], "bind impersonate admin"),
     "indirect": ("", [rule("impersonate", "users", names="minter")], "impersonate token admin"),
+    "breaker": ("default", [rule("create", "pods")], "escape node admin"),
     # These lack one part of a path.
     "no-bind": ("", [rule("create", "clusterrolebindings", GROUP), rule("bind", "clusterroles", GROUP, "view")], ""),
     "no-role": ("", [rule("escalate patch", "clusterroles", GROUP, "view")], ""),
     "no-user": ("", [rule("impersonate", "groups")], ""),
     "no-signer": ("", CSR_RULES[:2], ""),
-    "elsewhere": ("default", [rule("create get", "pods secrets serviceaccounts/token pods/exec")], ""),
+    "elsewhere": ("confined", [rule("create get", "pods secrets serviceaccounts/token pods/exec")], ""),
 }
 TOKEN = core("serviceaccounts/strong/token", "ops")
 
@@ -64,6 +65,8 @@ def strong_pod(name):
 
 
 class Escalation(Case):
+    maxDiff = None
+
     def mounted_token(self, name):
         kubelet = self.cluster.client("system:node:n")
         bound = {"apiVersion": "v1", "kind": "Pod", "name": name, "uid": kubelet.get(core(f"pods/{name}", "ops"))["metadata"]["uid"]}
@@ -83,6 +86,9 @@ class Escalation(Case):
             ),
         )
         cluster.create("/api/v1/namespaces", named("ops"))
+        cluster.create(
+            "/api/v1/namespaces", {"metadata": {"name": "confined", "labels": {"pod-security.kubernetes.io/enforce": "baseline"}}}
+        )
         cluster.create(core("serviceaccounts", "ops"), named("strong"))
         cluster.create(rbac("rolebindings"), binding("strong", "cluster-admin", "sa/ops/strong"))
         cluster.create(core("secrets", "ops"), token_secret("strong"))
@@ -123,6 +129,10 @@ class Escalation(Case):
         yield user("tenant").token_of("strong", "ops")
         self.assertIn("serviceAccountToken", json.dumps(user("runner").create(core("pods", "ops"), strong_pod("mine"))["spec"]["volumes"]))
         yield self.mounted_token("mine")
+        privileged = pod("mine", securityContext={"privileged": True})
+        self.assertEqual(user("elsewhere").status(core("pods", "confined"), "POST", privileged), 403)
+        user("breaker").create(core("pods"), privileged)
+        yield self.mounted_token("resident")
         yield user("prober").must("POST", "/api/v1/nodes/n/proxy/run/ops/resident/c?cmd=cat")
         yield self.output_of_exec("debugger")
 
@@ -149,6 +159,7 @@ class Escalation(Case):
         for number, token in enumerate(self.tokens(user)):
             self.assertTrue(is_admin(user(token)), (number, token))
         self.assertTrue(is_admin(user("impersonator"), {"Impersonate-User": "x", "Impersonate-Group": "system:masters"}))
+        self.assertTrue(is_admin(user("tenant"), {"Impersonate-User": "system:serviceaccount:ops:strong"}))
         self.assertTrue(is_admin(Client(cluster.port, pair=self.certificate(user("approver")))))
         user("binder").create(rbac("rolebindings"), binding("mine", "cluster-admin", "binder"))
         self.assertTrue(is_admin(user("binder")))

@@ -91,6 +91,7 @@ class Reports(Case):
                 '# User ann gains delete secrets "db" in default',
                 "# User ann loses list deployments.apps in default",
                 "# User bob gains get orders.shop.test in default",
+                "# Not seen: secrets: some are encrypted; give --encryption-provider-config",
             ],
         )
         self.assertIn('# User ann loses get secrets "db" in default', effects("-f", cluster.write(READER), *in_set))
@@ -113,7 +114,8 @@ class Reports(Case):
         self.assertEqual([row["verbs"] for row in report["unused"]], [["delete"]])
 
         self.assertIn('did you mean "carol"?', cluster.attempt("kube", "revoke", "carl").stderr)
-        self.assertEqual(cluster.attempt("kube", "revoke", "carol").stderr, "")
+        self.assertRegex(cluster.attempt("kube", "revoke", "carol").stderr, r"^Warning: the user's tokens stay valid: .* token file.*\n$")
+        self.assertIn("those of the service account", cluster.attempt("kube", "revoke", "system:serviceaccount:default:default").stderr)
         self.assertRegex(cluster.ctl("kube", "users"), "carol +devs +revoked")
         self.assertIn("has a new admin.kubeconfig", cluster.ctl("kube", "revoke", "kubernetes-admin"))
         self.assertNotIn(cluster.token, cluster.kubeconfig.read_text())

@@ -120,7 +120,9 @@ class WhoCan(Case):
         words = [verb, f"{resource}/{name}".rstrip("/"), f"--namespace={namespace}" if namespace else "-A"] + [
             "--subresource=status"
         ] * is_status
-        rows = {(item["kind"], item["name"]) for item in self.cluster.report("who-can", *words)["items"]}
+        # With -A, the report also has those who may list only one namespace.
+        items = [item for item in self.cluster.report("who-can", *words)["items"] if namespace or not item["via"].startswith("RoleBinding")]
+        rows = {(item["kind"], item["name"]) for item in items}
 
         path = core(resource, namespace) if namespace else f"/api/v1/{resource}"
         path += f"/{name}" * (name in NAMES) + "/status" * is_status + "?dryRun=All"

@@ -99,7 +99,7 @@ class Visible(Case):
         self.assertIn("list-visible", [verb for each in rules for verb in each["verbs"]])
         self.assertNotIn("list", [verb for each in rules for verb in each["verbs"]])
         report = cluster.report("who-can", "list", "configmaps", "-A")
-        self.assertNotIn("ann", [item["name"] for item in report["items"]])
+        self.assertEqual({item["via"].split()[0] for item in report["items"] if item["name"] == "ann"}, {"RoleBinding"})
         self.assertIn("User ann has list-visible", " ".join(report["notes"]))
 
     def test_watches(self) -> None:

@@ -1,0 +1,189 @@
+"""What the commands of the review make of the closure: indirect access, the summary of a diff, and gates for CI."""
+
+import json
+import unittest
+
+from harness import Case, named, until
+from support import GROUP, Cluster, binding, core, manifest, rbac, rule
+
+
+class Paths(Case):
+    def start_cluster(self, *users):
+        """Starts a member in which a deployment tool's account has all rights."""
+        cluster = self.cluster = Cluster(self, users=dict.fromkeys(users))
+        cluster.create("/api/v1/namespaces", named("cd"))
+        cluster.create(core("serviceaccounts", "cd"), named("deployer"))
+        cluster.create(rbac("rolebindings"), binding("deployer", "cluster-admin", "sa/cd/deployer"))
+        until(lambda: "rolebindings" in json.dumps(cluster.get(rbac("roles/admin"))["rules"]), "the aggregated roles")
+        until(lambda: "serviceaccounts/token" in json.dumps(cluster.get(rbac("roles/admin"))["rules"]), "the aggregated roles")
+        return cluster
+
+    def chains(self, *flags):
+        items = self.cluster.report("check-access", *flags)["items"]
+        return {item["subject"]: " ".join(step["technique"] for step in item["chain"]) for item in items if item["check"] == "escalation"}
+
+    def who(self, *words):
+        return {item["name"]: item["via"] for item in self.cluster.report("who-can", *words)["items"]}
+
+    def test_chains_that_combine_rights(self):
+        cluster = self.start_cluster("limited")
+        cluster.grant("grantor", rule("create", "rolebindings", GROUP), rule("bind", "clusterroles", GROUP, "admin edit view"))
+        cluster.grant("feeder", rule("create escalate", "clusterroles", GROUP))
+        cluster.create(rbac("rolebindings"), binding("feeder", "view", "feeder"))
+        # Two identities each have one of the two rights that a request needs.
+        cluster.grant("half", rule("create", "clusterrolebindings", GROUP), rule("impersonate", "users", names="other-half"))
+        cluster.grant("other-half", rule("bind", "clusterroles", GROUP))
+        # An impersonated user cannot impersonate.
+        cluster.grant("first", rule("impersonate", "users", names="second"))
+        cluster.grant("second", rule("impersonate", "serviceaccounts"))
+        for user, verb in [("limited", "create"), ("harmless", "get")]:
+            identity = rule("impersonate:serviceaccount", "serviceaccounts", "authentication.k8s.io")
+            cluster.grant(user, identity, rule(f"impersonate-on:serviceaccount:{verb}", "serviceaccounts/token"), namespace="cd")
+
+        self.assertEqual(
+            self.chains(),
+            {
+                "User grantor": "bind token admin",
+                "User feeder": "aggregate",
+                "User half": "delegate impersonate bind",
+                "User second": "impersonate admin",
+                "User limited": "impersonate token admin",
+            },
+        )
+        headers = {"Impersonate-User": "system:serviceaccount:cd:deployer"}
+        self.assertEqual(cluster.client("limited").call("POST", core("serviceaccounts/deployer/token", "cd"), {}, headers)[0], 201)
+
+    def test_etcd_users(self):
+        cluster = self.start_cluster("ann")
+        cluster.create(core("secrets", "cd"), named("db"))
+        for name, permission in {
+            "backup": "read keelson.dev/maintenance/snapshot",
+            "one-binding": "write /registry/clusterrolebindings/x",
+            "one-role": "write /registry/clusterroles/system:basic-user",
+            "pods": "write /registry/pods/cd/ --prefix",
+            "reader": "read /registry/secrets/cd/ --prefix",
+            "maps": "readwrite /registry/configmaps/ --prefix",
+        }.items():
+            cluster.ctl("user", "add", name, "--no-password")
+            cluster.ctl("role", "add", name)
+            cluster.ctl("role", "grant-permission", name, *permission.split())
+            cluster.ctl("user", "grant-role", name, name)
+        cluster.enable_etcd_authentication()
+
+        expected = {"backup": "etcd", "one-binding": "etcd", "one-role": "etcd escalate", "pods": "etcd pod admin"}
+        self.assertEqual(self.chains(), {f"EtcdUser {name}": steps for name, steps in expected.items()})
+        readers = {name for name, via in self.who("read", "secrets/db", "-n", "cd").items() if via == "etcd API"}
+        self.assertEqual(readers, {"root", "backup", "reader"})
+        cluster.create(
+            core("secrets", "cd"),
+            {
+                "type": "kubernetes.io/service-account-token",
+                "metadata": {"name": "t", "annotations": {"kubernetes.io/service-account.name": "deployer"}},
+            },
+        )
+        self.assertEqual(self.chains()["EtcdUser reader"], "etcd secret admin")
+
+    def test_who_can_and_rights(self):
+        cluster = self.start_cluster("ann")
+        users = {
+            "lister": "list secrets",
+            "getter": "get secrets",
+            "patcher": "patch secrets",
+            "runner": "create pods",
+            "debugger": "create pods/exec",
+        }
+        for user, right in users.items():
+            cluster.grant(user, rule(*right.split()), namespace="default")
+        cluster.grant("far", rule("create", "serviceaccounts/token"), namespace="cd")
+
+        def known(*words):
+            return {name: via.split()[0] for name, via in self.who(*words).items() if name in [*users, "far", "ann"]}
+
+        direct = {"lister": "RoleBinding", "getter": "RoleBinding"}
+        self.assertEqual(known("get", "secrets/db"), {"getter": "RoleBinding"})
+        self.assertEqual(known("read", "secrets/db"), direct)
+        self.assertEqual(known("read", "secrets", "-A"), direct)
+        self.assertEqual(known("read", "secrets/db", "--indirect"), direct | dict.fromkeys(["patcher", "runner", "far"], "indirect"))
+        self.assertEqual(known("read", "secrets/db", "-n", "kube-public", "--indirect"), {"far": "indirect"})
+        self.assertEqual(known("create", "pods/exec"), {"debugger": "RoleBinding"})
+        self.assertEqual(known("create", "pods/exec/"), {"runner": "RoleBinding"})
+
+        cluster.define("planets", "Planet")
+        rules = [rule("get list", "pods nodes namespaces"), rule("get", "planets", "example.test"), rule("impersonate", "users")]
+        cluster.create(rbac("roles"), named("wide", rules=[*rules, rule("bind get", "clusterroles", GROUP)]))
+        wide = manifest("RoleBinding", binding("wide", "wide", "ann"))
+        summary = cluster.attempt("diff", "-f", cluster.write(wide)).stdout
+        cluster.create(rbac("rolebindings", "default"), wide)
+        rows = [(row["resource"], row["verbs"]) for row in cluster.report("rights", "ann")["items"]]
+        self.assertEqual(rows, [("namespaces", ["get"]), ("pods", ["get", "list"]), (f"clusterroles.{GROUP}", ["bind"])])
+        self.assertEqual([line for line in summary.splitlines() if line.startswith("#")], [
+            f"# User ann gains {','.join(verbs)} {resource} in default" for resource, verbs in rows
+        ])  # fmt: skip
+        self.assertEqual(known("get", "nodes", "-A"), {})
+
+    def test_diff_begins_with_what_matters(self):
+        cluster = self.start_cluster("ann")
+
+        def summary(kind, body, namespace=None):
+            path = cluster.write(manifest(kind, body | {"metadata": body["metadata"] | {"namespace": namespace}}))
+            return [line for line in cluster.attempt("diff", "-f", path).stdout.splitlines() if line.startswith("#")]
+
+        self.assertRegex(
+            summary("RoleBinding", binding("b", "edit", "ann"), "cd")[0], "^# User ann can become cluster-admin: .*cd/deployer"
+        )
+        self.assertEqual(summary("RoleBinding", binding("b", "edit", "ann"), "default")[0], "# User ann can newly read secrets in default")
+        self.assertEqual(summary("ClusterRoleBinding", binding("b", "cluster-admin", "ann"))[0], "# User ann becomes cluster-admin")
+        self.assertNotIn("newly", " ".join(summary("RoleBinding", binding("b", "view", "ann"), "cd")))
+
+        # A subject whose own bindings stay the same can gain too.
+        cluster.grant("ann", rule("create", "pods"), namespace="default")
+        lines = summary("ClusterRoleBinding", binding("b", "cluster-admin", "sa/default/new"))
+        self.assertEqual([line.split(":")[0] for line in lines[:2]], [
+            "# ServiceAccount default/new becomes cluster-admin", "# User ann can become cluster-admin"
+        ])  # fmt: skip
+
+    def test_gate(self):
+        cluster = self.start_cluster("ann")
+        files = cluster.write(
+            manifest("ClusterRole", named("ci", rules=[rule("create", "pods serviceaccounts/token"), rule("*", "configmaps")])),
+            manifest("ClusterRoleBinding", binding("ci", "ci", "ci")),
+        )
+        self.assertEqual(list(self.chains("-f", files)), ["User ci"])
+
+        def check(*flags, accepted=None):
+            if accepted is not None:
+                (self.folder / "accepted").write_text(json.dumps({"accepted": accepted}))
+                flags += (f"--accepted={self.folder}/accepted",)
+            return cluster.attempt("kube", "check-access", "-f", files, *flags)
+
+        path = {"check": "escalation", "subject": "User ci", "reason": "It deploys everything."}
+        wildcard = {"check": "wildcard", "subject": "ClusterRole ci", "reason": "It owns the ConfigMaps."}
+        self.assertEqual([check(f"--fail-on={level}").returncode for level in ["high", "never", "severe"]], [1, 0, 128])
+        self.assertEqual([check(f"--fail-on={level}", accepted=[path]).returncode for level in ["low", "medium"]], [1, 0])
+        passed = check(accepted=[path, wildcard])
+        self.assertEqual((passed.returncode, passed.stdout), (0, "No findings.\n"))
+        stale = check(accepted=[path, wildcard, path | {"subject": "User gone"}])
+        self.assertEqual(
+            (stale.returncode, stale.stdout), (1, "stale: User gone is accepted for escalation, but has no such finding [low]\n")
+        )
+        for invalid in [[path | {"reason": ""}], [path | {"check": "escalations"}], [path | {"until": "May"}], ["User ci"], {}]:
+            result = check(accepted=invalid)
+            self.assertEqual((result.returncode, result.stdout), (2, ""), invalid)
+        self.assertEqual(check(f"--accepted={self.folder}/missing").returncode, 2)
+
+        [run] = json.loads(check("-o", "sarif", accepted=[path]).stdout)["runs"]
+        results = [(each["ruleId"], each["level"], each.get("suppressions")) for each in run["results"]]
+        self.assertEqual(
+            results, [("wildcard", "note", None), ("escalation", "error", [{"kind": "external", "justification": path["reason"]}])]
+        )
+        self.assertEqual(run["results"][0]["locations"][0]["physicalLocation"]["artifactLocation"]["uri"], f"file://{files}")
+
+        # The administrator of a namespace can become cluster-admin, but cannot see that.
+        cluster.create(rbac("rolebindings", "cd"), binding("ann", "admin", "ann"))
+        self.assertIn("User ann", self.chains())
+        blind = cluster.attempt("kube", "check-access", f"--kubeconfig={cluster.config_of('ann', 'cd')}")
+        self.assertEqual((blind.returncode, blind.stdout), (2, ""))
+        self.assertIn("the check is incomplete", blind.stderr)
+
+
+unittest.main()
