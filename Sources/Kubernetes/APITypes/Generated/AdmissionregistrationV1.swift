@@ -15,15 +15,11 @@ public struct ApplyConfiguration: ObjectView {
   }
 }
 
-public struct AuditAnnotation: ObjectView {
+public struct AuditAnnotation: HasKey {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.AuditAnnotation" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var valueExpression: ByteString {
     get { ByteString(raw: raw.field(0x76616c7565457870, 0x72657373696f6e0f, "valueExpression")) }
     set { raw.setField("valueExpression", newValue.raw) }
@@ -56,15 +52,10 @@ public struct AdmissionregistrationV1JSONPatch: ObjectView {
   }
 }
 
-public struct MatchCondition: NameFields {
+public struct MatchCondition: HasName, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MatchCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var expression: ByteString {
-    get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
-    set { raw.setField("expression", newValue.raw) }
-  }
 }
 
 public struct MatchResources: ObjectView {
@@ -170,7 +161,7 @@ public struct MutatingAdmissionPolicySpec: ObjectView {
   }
 }
 
-public struct MutatingWebhook: NameFields, WebhookFields {
+public struct MutatingWebhook: WebhookFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingWebhook" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -211,15 +202,11 @@ public struct Mutation: ObjectView {
   }
 }
 
-public struct NamedRuleWithOperations: ObjectView {
+public struct NamedRuleWithOperations: HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.NamedRuleWithOperations" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiGroups: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x61706947726f7570, 0x7300000000000009, "apiGroups")) }
-    set { raw.setField("apiGroups", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var apiVersions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6170695665727369, 0x6f6e73000000000b, "apiVersions")) }
     set { raw.setField("apiVersions", unlessEmpty: newValue.raw) }
@@ -231,10 +218,6 @@ public struct NamedRuleWithOperations: ObjectView {
   @_alwaysEmitIntoClient public var resourceNames: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x4e616d657300000d, "resourceNames")) }
     set { raw.setField("resourceNames", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var resources: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
-    set { raw.setField("resources", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var scope: RuleScope? {
     get { RuleScope(ifPresent: raw.field(0x73636f7065000000, 0x0000000000000005, "scope")) }
@@ -248,7 +231,7 @@ public struct ParamKind: KindFields {
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ParamRef: ObjectView {
+public struct ParamRef: HasNamespace, HasSelector {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ParamRef" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -257,29 +240,17 @@ public struct ParamRef: ObjectView {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var namespace: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
-    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var parameterNotFoundAction: ByteString? {
     get { ByteString(ifPresent: raw.field(0x706172616d657465, 0x724e6f74466f75ff, "parameterNotFoundAction")) }
     set { raw.setField("parameterNotFoundAction", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
-    set { raw.setField("selector", newValue?.raw) }
-  }
 }
 
-public struct RuleWithOperations: ObjectView {
+public struct RuleWithOperations: HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.RuleWithOperations" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiGroups: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x61706947726f7570, 0x7300000000000009, "apiGroups")) }
-    set { raw.setField("apiGroups", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var apiVersions: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6170695665727369, 0x6f6e73000000000b, "apiVersions")) }
     set { raw.setField("apiVersions", unlessEmpty: newValue.raw) }
@@ -288,17 +259,13 @@ public struct RuleWithOperations: ObjectView {
     get { ListView<ByteString>(raw: raw.field(0x6f7065726174696f, 0x6e7300000000000a, "operations")) }
     set { raw.setField("operations", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var resources: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
-    set { raw.setField("resources", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var scope: RuleScope? {
     get { RuleScope(ifPresent: raw.field(0x73636f7065000000, 0x0000000000000005, "scope")) }
     set { raw.setField("scope", newValue?.raw) }
   }
 }
 
-public struct ServiceReference: NameFields {
+public struct ServiceReference: HasName {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ServiceReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -412,26 +379,18 @@ public struct ValidatingAdmissionPolicySpec: ObjectView {
   }
 }
 
-public struct ValidatingAdmissionPolicyStatus: ObjectView {
+public struct ValidatingAdmissionPolicyStatus: HasObservedGeneration, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
-    get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
-    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
-    get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
-    set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var typeChecking: TypeChecking? {
     get { TypeChecking(ifPresent: raw.field(0x7479706543686563, 0x6b696e670000000c, "typeChecking")) }
     set { raw.setField("typeChecking", newValue?.raw) }
   }
 }
 
-public struct ValidatingWebhook: NameFields, WebhookFields {
+public struct ValidatingWebhook: WebhookFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingWebhook" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -448,19 +407,11 @@ public struct ValidatingWebhookConfiguration: KindFields, MetadataFields {
   }
 }
 
-public struct Validation: ObjectView {
+public struct Validation: HasMessage, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.Validation" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var expression: ByteString {
-    get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
-    set { raw.setField("expression", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var messageExpression: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676545, 0x78707265737369ff, "messageExpression")) }
     set { raw.setField("messageExpression", unlessEmpty: newValue.raw) }
@@ -471,15 +422,10 @@ public struct Validation: ObjectView {
   }
 }
 
-public struct Variable: NameFields {
+public struct Variable: HasName, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.Variable" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var expression: ByteString {
-    get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
-    set { raw.setField("expression", newValue.raw) }
-  }
 }
 
 public struct WebhookClientConfig: ObjectView {

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct CustomResourceColumnDefinition: NameFields {
+public struct CustomResourceColumnDefinition: HasName, HasType {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -24,10 +24,6 @@ public struct CustomResourceColumnDefinition: NameFields {
   @_alwaysEmitIntoClient public var priority: Int64? {
     get { Int64(ifPresent: raw.field(0x7072696f72697479, 0x0000000000000008, "priority")) }
     set { raw.setField("priority", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -72,7 +68,7 @@ public struct CustomResourceDefinitionCondition: ConditionFields {
   }
 }
 
-public struct CustomResourceDefinitionNames: ObjectView {
+public struct CustomResourceDefinitionNames: HasKind {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -80,10 +76,6 @@ public struct CustomResourceDefinitionNames: ObjectView {
   @_alwaysEmitIntoClient public var categories: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x63617465676f7269, 0x657300000000000a, "categories")) }
     set { raw.setField("categories", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var listKind: ByteString {
     get { ByteString(raw: raw.field(0x6c6973744b696e64, 0x0000000000000008, "listKind")) }
@@ -157,7 +149,7 @@ public struct CustomResourceDefinitionStatus: ObjectView {
   }
 }
 
-public struct CustomResourceDefinitionVersion: NameFields {
+public struct CustomResourceDefinitionVersion: HasName {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -456,7 +448,7 @@ public struct ApiextensionsV1SelectableField: ObjectView {
   }
 }
 
-public struct ApiextensionsV1ServiceReference: NameFields {
+public struct ApiextensionsV1ServiceReference: HasName {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ServiceReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -475,7 +467,7 @@ public struct ApiextensionsV1ServiceReference: NameFields {
   }
 }
 
-public struct ApiextensionsV1ValidationRule: ObjectView {
+public struct ApiextensionsV1ValidationRule: HasMessage {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -483,10 +475,6 @@ public struct ApiextensionsV1ValidationRule: ObjectView {
   @_alwaysEmitIntoClient public var fieldPath: ByteString {
     get { ByteString(raw: raw.field(0x6669656c64506174, 0x6800000000000009, "fieldPath")) }
     set { raw.setField("fieldPath", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var messageExpression: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676545, 0x78707265737369ff, "messageExpression")) }

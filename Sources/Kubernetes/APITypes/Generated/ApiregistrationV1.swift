@@ -25,7 +25,7 @@ public struct APIServiceCondition: ConditionFields {
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct APIServiceSpec: ObjectView {
+public struct APIServiceSpec: HasGroup {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -33,10 +33,6 @@ public struct APIServiceSpec: ObjectView {
   @_alwaysEmitIntoClient public var caBundle: ByteString {
     get { ByteString(raw: raw.field(0x636142756e646c65, 0x0000000000000008, "caBundle")) }
     set { raw.setField("caBundle", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var group: ByteString {
-    get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
-    set { raw.setField("group", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var groupPriorityMinimum: Int64 {
     get { Int64(raw: raw.field(0x67726f7570507269, 0x6f726974794d69ff, "groupPriorityMinimum")) }
@@ -71,7 +67,7 @@ public struct APIServiceStatus: ObjectView {
   }
 }
 
-public struct ApiregistrationV1ServiceReference: ObjectView {
+public struct ApiregistrationV1ServiceReference: HasNamespace {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -79,10 +75,6 @@ public struct ApiregistrationV1ServiceReference: ObjectView {
   @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var namespace: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
-    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var port: Int64? {
     get { Int64(ifPresent: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }

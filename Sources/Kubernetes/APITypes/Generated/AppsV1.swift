@@ -40,7 +40,7 @@ public struct DaemonSetCondition: ConditionFields {
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct DaemonSetSpec: ObjectView {
+public struct DaemonSetSpec: HasSelector, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DaemonSetSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -53,21 +53,13 @@ public struct DaemonSetSpec: ObjectView {
     get { Int64(ifPresent: raw.field(0x7265766973696f6e, 0x486973746f7279ff, "revisionHistoryLimit")) }
     set { raw.setField("revisionHistoryLimit", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
-    set { raw.setField("selector", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
-    get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
-    set { raw.setField("template", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var updateStrategy: DaemonSetUpdateStrategy {
     get { DaemonSetUpdateStrategy(raw: raw.field(0x7570646174655374, 0x726174656779000e, "updateStrategy")) }
     set { raw.setField("updateStrategy", newValue.raw) }
   }
 }
 
-public struct DaemonSetStatus: ObjectView {
+public struct DaemonSetStatus: HasObservedGeneration {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DaemonSetStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -103,10 +95,6 @@ public struct DaemonSetStatus: ObjectView {
   @_alwaysEmitIntoClient public var numberUnavailable: Int64 {
     get { Int64(raw: raw.field(0x6e756d626572556e, 0x617661696c6162ff, "numberUnavailable")) }
     set { raw.setField("numberUnavailable", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
-    get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
-    set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var updatedNumberScheduled: Int64 {
     get { Int64(raw: raw.field(0x757064617465644e, 0x756d6265725363ff, "updatedNumberScheduled")) }
@@ -155,7 +143,7 @@ public struct DeploymentCondition: ConditionFields {
   }
 }
 
-public struct DeploymentSpec: ObjectView {
+public struct DeploymentSpec: HasSelector, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DeploymentSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -180,21 +168,13 @@ public struct DeploymentSpec: ObjectView {
     get { Int64(ifPresent: raw.field(0x7265766973696f6e, 0x486973746f7279ff, "revisionHistoryLimit")) }
     set { raw.setField("revisionHistoryLimit", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
-    set { raw.setField("selector", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var strategy: AppsV1DeploymentStrategy {
     get { AppsV1DeploymentStrategy(raw: raw.field(0x7374726174656779, 0x0000000000000008, "strategy")) }
     set { raw.setField("strategy", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
-    get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
-    set { raw.setField("template", newValue.raw) }
-  }
 }
 
-public struct DeploymentStatus: ObjectView {
+public struct DeploymentStatus: HasObservedGeneration {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DeploymentStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -210,10 +190,6 @@ public struct DeploymentStatus: ObjectView {
   @_alwaysEmitIntoClient public var conditions: ListView<DeploymentCondition> {
     get { ListView<DeploymentCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
-    get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
-    set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var readyReplicas: Int64 {
     get { Int64(raw: raw.field(0x7265616479526570, 0x6c6963617300000d, "readyReplicas")) }
@@ -273,7 +249,7 @@ public struct ReplicaSetCondition: ConditionFields {
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ReplicaSetSpec: ObjectView {
+public struct ReplicaSetSpec: HasSelector, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.ReplicaSetSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -286,44 +262,16 @@ public struct ReplicaSetSpec: ObjectView {
     get { Int64(ifPresent: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
     set { raw.setField("replicas", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
-    set { raw.setField("selector", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
-    get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
-    set { raw.setField("template", newValue.raw) }
-  }
 }
 
-public struct ReplicaSetStatus: ObjectView {
+public struct ReplicaSetStatus: ReplicaStatusFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.ReplicaSetStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var availableReplicas: Int64 {
-    get { Int64(raw: raw.field(0x617661696c61626c, 0x655265706c6963ff, "availableReplicas")) }
-    set { raw.setField("availableReplicas", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var conditions: ListView<ReplicaSetCondition> {
     get { ListView<ReplicaSetCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var fullyLabeledReplicas: Int64 {
-    get { Int64(raw: raw.field(0x66756c6c794c6162, 0x656c6564526570ff, "fullyLabeledReplicas")) }
-    set { raw.setField("fullyLabeledReplicas", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
-    get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
-    set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readyReplicas: Int64 {
-    get { Int64(raw: raw.field(0x7265616479526570, 0x6c6963617300000d, "readyReplicas")) }
-    set { raw.setField("readyReplicas", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var replicas: Int64 {
-    get { Int64(raw: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
-    set { raw.setField("replicas", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var terminatingReplicas: Int64? {
     get { Int64(ifPresent: raw.field(0x7465726d696e6174, 0x696e675265706cff, "terminatingReplicas")) }
@@ -423,7 +371,7 @@ public struct StatefulSetPersistentVolumeClaimRetentionPolicy: ObjectView {
   }
 }
 
-public struct StatefulSetSpec: ObjectView {
+public struct StatefulSetSpec: HasSelector, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.StatefulSetSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -452,17 +400,9 @@ public struct StatefulSetSpec: ObjectView {
     get { Int64(ifPresent: raw.field(0x7265766973696f6e, 0x486973746f7279ff, "revisionHistoryLimit")) }
     set { raw.setField("revisionHistoryLimit", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
-    set { raw.setField("selector", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var serviceName: ByteString {
     get { ByteString(raw: raw.field(0x736572766963654e, 0x616d65000000000b, "serviceName")) }
     set { raw.setField("serviceName", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
-    get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
-    set { raw.setField("template", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var updateStrategy: StatefulSetUpdateStrategy {
     get { StatefulSetUpdateStrategy(raw: raw.field(0x7570646174655374, 0x726174656779000e, "updateStrategy")) }
@@ -474,7 +414,7 @@ public struct StatefulSetSpec: ObjectView {
   }
 }
 
-public struct StatefulSetStatus: ObjectView {
+public struct StatefulSetStatus: HasObservedGeneration {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.StatefulSetStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -498,10 +438,6 @@ public struct StatefulSetStatus: ObjectView {
   @_alwaysEmitIntoClient public var currentRevision: ByteString {
     get { ByteString(raw: raw.field(0x63757272656e7452, 0x65766973696f6e0f, "currentRevision")) }
     set { raw.setField("currentRevision", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
-    get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
-    set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var readyReplicas: Int64 {
     get { Int64(raw: raw.field(0x7265616479526570, 0x6c6963617300000d, "readyReplicas")) }

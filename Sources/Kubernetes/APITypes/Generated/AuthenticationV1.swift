@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct BoundObjectReference: KindFields {
+public struct BoundObjectReference: KindFields, HasUid {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.BoundObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -12,10 +12,6 @@ public struct BoundObjectReference: KindFields {
   @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var uid: ByteString {
-    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
-    set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -147,7 +143,7 @@ public struct TokenReviewStatus: ObjectView {
   }
 }
 
-public struct AuthenticationV1UserInfo: ObjectView {
+public struct AuthenticationV1UserInfo: HasUid {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.UserInfo" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -159,10 +155,6 @@ public struct AuthenticationV1UserInfo: ObjectView {
   @_alwaysEmitIntoClient public var groups: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x67726f7570730000, 0x0000000000000006, "groups")) }
     set { raw.setField("groups", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var uid: ByteString {
-    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
-    set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var username: ByteString {
     get { ByteString(raw: raw.field(0x757365726e616d65, 0x0000000000000008, "username")) }

@@ -64,7 +64,7 @@ public struct NonResourceAttributes: ObjectView {
   }
 }
 
-public struct NonResourceRule: ObjectView {
+public struct NonResourceRule: HasVerbs {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.NonResourceRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -73,13 +73,9 @@ public struct NonResourceRule: ObjectView {
     get { ListView<ByteString>(raw: raw.field(0x6e6f6e5265736f75, 0x72636555524c730f, "nonResourceURLs")) }
     set { raw.setField("nonResourceURLs", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
-    set { raw.setField("verbs", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct ResourceAttributes: ObjectView {
+public struct ResourceAttributes: HasNamespace, HasGroup {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.ResourceAttributes" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -88,10 +84,6 @@ public struct ResourceAttributes: ObjectView {
     get { FieldSelectorAttributes(ifPresent: raw.field(0x6669656c6453656c, 0x6563746f7200000d, "fieldSelector")) }
     set { raw.setField("fieldSelector", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var group: ByteString {
-    get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
-    set { raw.setField("group", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var labelSelector: LabelSelectorAttributes? {
     get { LabelSelectorAttributes(ifPresent: raw.field(0x6c6162656c53656c, 0x6563746f7200000d, "labelSelector")) }
     set { raw.setField("labelSelector", newValue?.raw) }
@@ -99,10 +91,6 @@ public struct ResourceAttributes: ObjectView {
   @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var namespace: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
-    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var resource: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
@@ -122,26 +110,14 @@ public struct ResourceAttributes: ObjectView {
   }
 }
 
-public struct ResourceRule: ObjectView {
+public struct ResourceRule: HasVerbs, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.ResourceRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiGroups: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x61706947726f7570, 0x7300000000000009, "apiGroups")) }
-    set { raw.setField("apiGroups", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var resourceNames: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x4e616d657300000d, "resourceNames")) }
     set { raw.setField("resourceNames", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var resources: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
-    set { raw.setField("resources", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
-    set { raw.setField("verbs", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -190,15 +166,10 @@ public struct SelfSubjectRulesReview: KindFields, MetadataFields {
   }
 }
 
-public struct SelfSubjectRulesReviewSpec: ObjectView {
+public struct SelfSubjectRulesReviewSpec: HasNamespace {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectRulesReviewSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var namespace: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
-    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
-  }
 }
 
 public struct SubjectAccessReview: KindFields, MetadataFields {
@@ -216,7 +187,7 @@ public struct SubjectAccessReview: KindFields, MetadataFields {
   }
 }
 
-public struct SubjectAccessReviewSpec: ObjectView {
+public struct SubjectAccessReviewSpec: HasUid, HasUser {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectAccessReviewSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -237,17 +208,9 @@ public struct SubjectAccessReviewSpec: ObjectView {
     get { ResourceAttributes(ifPresent: raw.field(0x7265736f75726365, 0x41747472696275ff, "resourceAttributes")) }
     set { raw.setField("resourceAttributes", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var uid: ByteString {
-    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
-    set { raw.setField("uid", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var user: ByteString {
-    get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
-    set { raw.setField("user", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct SubjectAccessReviewStatus: ObjectView {
+public struct SubjectAccessReviewStatus: HasReason {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectAccessReviewStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -263,10 +226,6 @@ public struct SubjectAccessReviewStatus: ObjectView {
   @_alwaysEmitIntoClient public var evaluationError: ByteString {
     get { ByteString(raw: raw.field(0x6576616c75617469, 0x6f6e4572726f720f, "evaluationError")) }
     set { raw.setField("evaluationError", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
 }
 

@@ -45,7 +45,7 @@ public struct ScaleStatus: ObjectView {
   }
 }
 
-public struct AutoscalingV1CrossVersionObjectReference: NameFields {
+public struct AutoscalingV1CrossVersionObjectReference: HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.CrossVersionObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -53,10 +53,6 @@ public struct AutoscalingV1CrossVersionObjectReference: NameFields {
   @_alwaysEmitIntoClient public var apiVersion: ByteString {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", newValue.raw) }
   }
 }
 

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct ContainerResourceMetricSource: NameFields {
+public struct ContainerResourceMetricSource: HasName, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ContainerResourceMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -13,13 +13,9 @@ public struct ContainerResourceMetricSource: NameFields {
     get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x7200000000000009, "container")) }
     set { raw.setField("container", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var target: MetricTarget {
-    get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
-    set { raw.setField("target", newValue.raw) }
-  }
 }
 
-public struct ContainerResourceMetricStatus: NameFields {
+public struct ContainerResourceMetricStatus: HasName, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -28,13 +24,9 @@ public struct ContainerResourceMetricStatus: NameFields {
     get { ByteString(raw: raw.field(0x636f6e7461696e65, 0x7200000000000009, "container")) }
     set { raw.setField("container", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var current: MetricValueStatus {
-    get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
-    set { raw.setField("current", newValue.raw) }
-  }
 }
 
-public struct CrossVersionObjectReference: NameFields {
+public struct CrossVersionObjectReference: HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.CrossVersionObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -43,43 +35,21 @@ public struct CrossVersionObjectReference: NameFields {
     get { ByteString(raw: raw.field(0x6170695665727369, 0x6f6e00000000000a, "apiVersion")) }
     set { raw.setField("apiVersion", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", newValue.raw) }
-  }
 }
 
-public struct ExternalMetricSource: ObjectView {
+public struct ExternalMetricSource: HasMetric, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ExternalMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
-    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
-    set { raw.setField("metric", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var target: MetricTarget {
-    get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
-    set { raw.setField("target", newValue.raw) }
-  }
 }
 
-public struct ExternalMetricStatus: ObjectView {
+public struct ExternalMetricStatus: HasMetric, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ExternalMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var current: MetricValueStatus {
-    get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
-    set { raw.setField("current", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
-    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
-    set { raw.setField("metric", newValue.raw) }
-  }
 }
 
-public struct HPAScalingPolicy: ObjectView {
+public struct HPAScalingPolicy: HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HPAScalingPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -87,10 +57,6 @@ public struct HPAScalingPolicy: ObjectView {
   @_alwaysEmitIntoClient public var periodSeconds: Int64 {
     get { Int64(raw: raw.field(0x706572696f645365, 0x636f6e647300000d, "periodSeconds")) }
     set { raw.setField("periodSeconds", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var value: Int64 {
     get { Int64(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
@@ -220,18 +186,13 @@ public struct HorizontalPodAutoscalerStatus: ObjectView {
   }
 }
 
-public struct MetricIdentifier: NameFields {
+public struct MetricIdentifier: HasName, HasSelector {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricIdentifier" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
-    set { raw.setField("selector", newValue?.raw) }
-  }
 }
 
-public struct MetricSpec: ObjectView {
+public struct MetricSpec: HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -256,13 +217,9 @@ public struct MetricSpec: ObjectView {
     get { ResourceMetricSource(ifPresent: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
     set { raw.setField("resource", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
-  }
 }
 
-public struct MetricStatus: ObjectView {
+public struct MetricStatus: HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -287,13 +244,9 @@ public struct MetricStatus: ObjectView {
     get { ResourceMetricStatus(ifPresent: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
     set { raw.setField("resource", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
-  }
 }
 
-public struct MetricTarget: ObjectView {
+public struct MetricTarget: HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricTarget" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -305,10 +258,6 @@ public struct MetricTarget: ObjectView {
   @_alwaysEmitIntoClient public var averageValue: Value? {
     get { Value(ifPresent: raw.field(0x6176657261676556, 0x616c75650000000c, "averageValue")) }
     set { raw.setField("averageValue", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var value: Value? {
     get { Value(ifPresent: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
@@ -335,7 +284,7 @@ public struct MetricValueStatus: ObjectView {
   }
 }
 
-public struct ObjectMetricSource: ObjectView {
+public struct ObjectMetricSource: HasMetric, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ObjectMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -344,83 +293,39 @@ public struct ObjectMetricSource: ObjectView {
     get { CrossVersionObjectReference(raw: raw.field(0x6465736372696265, 0x644f626a6563740f, "describedObject")) }
     set { raw.setField("describedObject", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
-    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
-    set { raw.setField("metric", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var target: MetricTarget {
-    get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
-    set { raw.setField("target", newValue.raw) }
-  }
 }
 
-public struct ObjectMetricStatus: ObjectView {
+public struct ObjectMetricStatus: HasMetric, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ObjectMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var current: MetricValueStatus {
-    get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
-    set { raw.setField("current", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var describedObject: CrossVersionObjectReference {
     get { CrossVersionObjectReference(raw: raw.field(0x6465736372696265, 0x644f626a6563740f, "describedObject")) }
     set { raw.setField("describedObject", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
-    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
-    set { raw.setField("metric", newValue.raw) }
-  }
 }
 
-public struct PodsMetricSource: ObjectView {
+public struct PodsMetricSource: HasMetric, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.PodsMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
-    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
-    set { raw.setField("metric", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var target: MetricTarget {
-    get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
-    set { raw.setField("target", newValue.raw) }
-  }
 }
 
-public struct PodsMetricStatus: ObjectView {
+public struct PodsMetricStatus: HasMetric, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.PodsMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var current: MetricValueStatus {
-    get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
-    set { raw.setField("current", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var metric: MetricIdentifier {
-    get { MetricIdentifier(raw: raw.field(0x6d65747269630000, 0x0000000000000006, "metric")) }
-    set { raw.setField("metric", newValue.raw) }
-  }
 }
 
-public struct ResourceMetricSource: NameFields {
+public struct ResourceMetricSource: HasName, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ResourceMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var target: MetricTarget {
-    get { MetricTarget(raw: raw.field(0x7461726765740000, 0x0000000000000006, "target")) }
-    set { raw.setField("target", newValue.raw) }
-  }
 }
 
-public struct ResourceMetricStatus: NameFields {
+public struct ResourceMetricStatus: HasName, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ResourceMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var current: MetricValueStatus {
-    get { MetricValueStatus(raw: raw.field(0x63757272656e7400, 0x0000000000000007, "current")) }
-    set { raw.setField("current", newValue.raw) }
-  }
 }

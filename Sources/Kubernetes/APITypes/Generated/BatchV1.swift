@@ -103,7 +103,7 @@ public struct JobCondition: ConditionFields {
   }
 }
 
-public struct JobSpec: ObjectView {
+public struct JobSpec: HasSelector, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.JobSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -156,10 +156,6 @@ public struct JobSpec: ObjectView {
     get { JobSchedulingConfiguration(ifPresent: raw.field(0x7363686564756c69, 0x6e6700000000000a, "scheduling")) }
     set { raw.setField("scheduling", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
-    set { raw.setField("selector", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var successPolicy: SuccessPolicy? {
     get { SuccessPolicy(ifPresent: raw.field(0x7375636365737350, 0x6f6c69637900000d, "successPolicy")) }
     set { raw.setField("successPolicy", newValue?.raw) }
@@ -167,10 +163,6 @@ public struct JobSpec: ObjectView {
   @_alwaysEmitIntoClient public var suspend: Bool? {
     get { Bool(ifPresent: raw.field(0x73757370656e6400, 0x0000000000000007, "suspend")) }
     set { raw.setField("suspend", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
-    get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
-    set { raw.setField("template", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var ttlSecondsAfterFinished: Int64? {
     get { Int64(ifPresent: raw.field(0x74746c5365636f6e, 0x64734166746572ff, "ttlSecondsAfterFinished")) }
@@ -270,7 +262,7 @@ public struct PodFailurePolicyOnExitCodesRequirement: ObjectView {
   }
 }
 
-public struct PodFailurePolicyOnPodConditionsPattern: ObjectView {
+public struct PodFailurePolicyOnPodConditionsPattern: HasType {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.PodFailurePolicyOnPodConditionsPattern" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -278,10 +270,6 @@ public struct PodFailurePolicyOnPodConditionsPattern: ObjectView {
   @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 

@@ -30,7 +30,7 @@ public struct CertificateSigningRequestCondition: ConditionFields {
   }
 }
 
-public struct CertificateSigningRequestSpec: ObjectView {
+public struct CertificateSigningRequestSpec: HasUid {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.CertificateSigningRequestSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -54,10 +54,6 @@ public struct CertificateSigningRequestSpec: ObjectView {
   @_alwaysEmitIntoClient public var signerName: ByteString {
     get { ByteString(raw: raw.field(0x7369676e65724e61, 0x6d6500000000000a, "signerName")) }
     set { raw.setField("signerName", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var uid: ByteString {
-    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
-    set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var usages: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7573616765730000, 0x0000000000000006, "usages")) }
@@ -172,7 +168,7 @@ public struct PodCertificateRequestSpec: ObjectView {
   }
 }
 
-public struct PodCertificateRequestStatus: ObjectView {
+public struct PodCertificateRequestStatus: HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.PodCertificateRequestStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -184,10 +180,6 @@ public struct PodCertificateRequestStatus: ObjectView {
   @_alwaysEmitIntoClient public var certificateChain: ByteString {
     get { ByteString(raw: raw.field(0x6365727469666963, 0x61746543686169ff, "certificateChain")) }
     set { raw.setField("certificateChain", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
-    get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
-    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var notAfter: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e6f744166746572, 0x0000000000000008, "notAfter")) }

@@ -53,7 +53,7 @@ public struct AppArmorProfile: ObjectView {
   }
 }
 
-public struct AttachedVolume: NameFields {
+public struct AttachedVolume: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.AttachedVolume" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -95,15 +95,11 @@ public struct AzureDiskVolumeSource: ObjectView {
   }
 }
 
-public struct AzureFilePersistentVolumeSource: ObjectView {
+public struct AzureFilePersistentVolumeSource: HasReadOnly {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.AzureFilePersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretName: ByteString {
     get { ByteString(raw: raw.field(0x7365637265744e61, 0x6d6500000000000a, "secretName")) }
     set { raw.setField("secretName", newValue.raw) }
@@ -118,15 +114,11 @@ public struct AzureFilePersistentVolumeSource: ObjectView {
   }
 }
 
-public struct AzureFileVolumeSource: ObjectView {
+public struct AzureFileVolumeSource: HasReadOnly {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.AzureFileVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretName: ByteString {
     get { ByteString(raw: raw.field(0x7365637265744e61, 0x6d6500000000000a, "secretName")) }
     set { raw.setField("secretName", newValue.raw) }
@@ -148,7 +140,7 @@ public struct Binding: KindFields, MetadataFields {
   }
 }
 
-public struct CSIPersistentVolumeSource: MountFields {
+public struct CSIPersistentVolumeSource: MountFields, HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CSIPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -160,10 +152,6 @@ public struct CSIPersistentVolumeSource: MountFields {
   @_alwaysEmitIntoClient public var controllerPublishSecretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x636f6e74726f6c6c, 0x65725075626c69ff, "controllerPublishSecretRef")) }
     set { raw.setField("controllerPublishSecretRef", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var driver: ByteString {
-    get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
-    set { raw.setField("driver", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var nodeExpandSecretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x6e6f646545787061, 0x6e645365637265ff, "nodeExpandSecretRef")) }
@@ -187,15 +175,11 @@ public struct CSIPersistentVolumeSource: MountFields {
   }
 }
 
-public struct CSIVolumeSource: ObjectView {
+public struct CSIVolumeSource: HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CSIVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var driver: ByteString {
-    get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
-    set { raw.setField("driver", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var fsType: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", newValue?.raw) }
@@ -229,7 +213,7 @@ public struct Capabilities: ObjectView {
   }
 }
 
-public struct CephFSPersistentVolumeSource: ObjectView {
+public struct CephFSPersistentVolumeSource: HasReadOnly, HasUser {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CephFSPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -242,10 +226,6 @@ public struct CephFSPersistentVolumeSource: ObjectView {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretFile: ByteString {
     get { ByteString(raw: raw.field(0x7365637265744669, 0x6c6500000000000a, "secretFile")) }
     set { raw.setField("secretFile", unlessEmpty: newValue.raw) }
@@ -254,13 +234,9 @@ public struct CephFSPersistentVolumeSource: ObjectView {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var user: ByteString {
-    get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
-    set { raw.setField("user", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct CephFSVolumeSource: ObjectView {
+public struct CephFSVolumeSource: HasReadOnly, HasSecretRef, HasUser {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CephFSVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -273,21 +249,9 @@ public struct CephFSVolumeSource: ObjectView {
     get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
     set { raw.setField("path", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretFile: ByteString {
     get { ByteString(raw: raw.field(0x7365637265744669, 0x6c6500000000000a, "secretFile")) }
     set { raw.setField("secretFile", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
-    get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
-    set { raw.setField("secretRef", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var user: ByteString {
-    get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
-    set { raw.setField("user", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -306,15 +270,11 @@ public struct CinderPersistentVolumeSource: MountFields {
   }
 }
 
-public struct CinderVolumeSource: MountFields {
+public struct CinderVolumeSource: MountFields, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CinderVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
-    get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
-    set { raw.setField("secretRef", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var volumeID: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654944, 0x0000000000000008, "volumeID")) }
     set { raw.setField("volumeID", newValue.raw) }
@@ -332,7 +292,7 @@ public struct ClientIPConfig: ObjectView {
   }
 }
 
-public struct ClusterTrustBundleProjection: ObjectView {
+public struct ClusterTrustBundleProjection: HasOptional, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ClusterTrustBundleProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -345,14 +305,6 @@ public struct ClusterTrustBundleProjection: ObjectView {
     get { ByteString(ifPresent: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var optional: Bool? {
-    get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
-    set { raw.setField("optional", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var path: ByteString {
-    get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
-    set { raw.setField("path", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var signerName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7369676e65724e61, 0x6d6500000000000a, "signerName")) }
     set { raw.setField("signerName", newValue?.raw) }
@@ -363,7 +315,7 @@ public struct ClusterTrustBundleProjection: ObjectView {
   }
 }
 
-public struct ComponentCondition: ObjectView {
+public struct ComponentCondition: HasMessage, HasType {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ComponentCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -372,17 +324,9 @@ public struct ComponentCondition: ObjectView {
     get { ByteString(raw: raw.field(0x6572726f72000000, 0x0000000000000005, "error")) }
     set { raw.setField("error", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -416,33 +360,19 @@ public struct ConfigMap: KindFields, MetadataFields {
   }
 }
 
-public struct ConfigMapEnvSource: NameFields {
+public struct ConfigMapEnvSource: HasName, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapEnvSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var optional: Bool? {
-    get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
-    set { raw.setField("optional", newValue?.raw) }
-  }
 }
 
-public struct ConfigMapKeySelector: NameFields {
+public struct ConfigMapKeySelector: HasName, HasKey, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapKeySelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var optional: Bool? {
-    get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
-    set { raw.setField("optional", newValue?.raw) }
-  }
 }
 
-public struct ConfigMapNodeConfigSource: NameFields {
+public struct ConfigMapNodeConfigSource: HasName, HasUid, HasResourceVersion {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapNodeConfigSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -455,17 +385,9 @@ public struct ConfigMapNodeConfigSource: NameFields {
     get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var resourceVersion: ByteString {
-    get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
-    set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var uid: ByteString {
-    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
-    set { raw.setField("uid", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct ConfigMapProjection: NameFields {
+public struct ConfigMapProjection: HasName, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -474,13 +396,9 @@ public struct ConfigMapProjection: NameFields {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var optional: Bool? {
-    get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
-    set { raw.setField("optional", newValue?.raw) }
-  }
 }
 
-public struct ConfigMapVolumeSource: NameFields {
+public struct ConfigMapVolumeSource: HasName, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -497,13 +415,9 @@ public struct ConfigMapVolumeSource: NameFields {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var optional: Bool? {
-    get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
-    set { raw.setField("optional", newValue?.raw) }
-  }
 }
 
-public struct Container: NameFields, ContainerFields {
+public struct Container: ContainerFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Container" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -645,7 +559,7 @@ public struct ContainerStateRunning: ObjectView {
   }
 }
 
-public struct ContainerStateTerminated: ObjectView {
+public struct ContainerStateTerminated: HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerStateTerminated" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -662,14 +576,6 @@ public struct ContainerStateTerminated: ObjectView {
     get { ByteString(ifPresent: raw.field(0x66696e6973686564, 0x417400000000000a, "finishedAt")) }
     set { raw.setField("finishedAt", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var signal: Int64 {
     get { Int64(raw: raw.field(0x7369676e616c0000, 0x0000000000000006, "signal")) }
     set { raw.setField("signal", unlessEmpty: newValue.raw) }
@@ -680,22 +586,13 @@ public struct ContainerStateTerminated: ObjectView {
   }
 }
 
-public struct ContainerStateWaiting: ObjectView {
+public struct ContainerStateWaiting: HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerStateWaiting" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct ContainerStatus: NameFields {
+public struct ContainerStatus: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -791,7 +688,7 @@ public struct DownwardAPIProjection: ObjectView {
   }
 }
 
-public struct DownwardAPIVolumeFile: ObjectView {
+public struct DownwardAPIVolumeFile: HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.DownwardAPIVolumeFile" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -803,10 +700,6 @@ public struct DownwardAPIVolumeFile: ObjectView {
   @_alwaysEmitIntoClient public var mode: Int64? {
     get { Int64(ifPresent: raw.field(0x6d6f646500000000, 0x0000000000000004, "mode")) }
     set { raw.setField("mode", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var path: ByteString {
-    get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
-    set { raw.setField("path", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var resourceFieldRef: ResourceFieldSelector? {
     get { ResourceFieldSelector(ifPresent: raw.field(0x7265736f75726365, 0x4669656c645265ff, "resourceFieldRef")) }
@@ -879,7 +772,7 @@ public struct EndpointAddress: ObjectView {
   }
 }
 
-public struct EndpointPort: ObjectView {
+public struct EndpointPort: HasPort {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EndpointPort" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -891,10 +784,6 @@ public struct EndpointPort: ObjectView {
   @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var port: Int64 {
-    get { Int64(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
-    set { raw.setField("port", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var `protocol`: PortProtocol {
     get { PortProtocol(raw: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
@@ -951,15 +840,11 @@ public struct EnvFromSource: ObjectView {
   }
 }
 
-public struct EnvVar: NameFields {
+public struct EnvVar: HasName, HasValue {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EnvVar" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var value: ByteString {
-    get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
-    set { raw.setField("value", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var valueFrom: EnvVarSource? {
     get { EnvVarSource(ifPresent: raw.field(0x76616c756546726f, 0x6d00000000000009, "valueFrom")) }
     set { raw.setField("valueFrom", newValue?.raw) }
@@ -993,7 +878,7 @@ public struct EnvVarSource: ObjectView {
   }
 }
 
-public struct EphemeralContainer: NameFields, ContainerFields {
+public struct EphemeralContainer: ContainerFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EphemeralContainer" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1015,7 +900,7 @@ public struct EphemeralVolumeSource: ObjectView {
   }
 }
 
-public struct Event: KindFields, MetadataFields {
+public struct Event: KindFields, MetadataFields, HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Event" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1043,14 +928,6 @@ public struct Event: KindFields, MetadataFields {
   @_alwaysEmitIntoClient public var lastTimestamp: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737454696d65, 0x7374616d7000000d, "lastTimestamp")) }
     set { raw.setField("lastTimestamp", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var related: ObjectReference? {
     get { ObjectReference(ifPresent: raw.field(0x72656c6174656400, 0x0000000000000007, "related")) }
@@ -1138,38 +1015,22 @@ public struct FCVolumeSource: MountFields {
   }
 }
 
-public struct FileKeySelector: ObjectView {
+public struct FileKeySelector: HasKey, HasOptional, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.FileKeySelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var optional: Bool? {
-    get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
-    set { raw.setField("optional", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var path: ByteString {
-    get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
-    set { raw.setField("path", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var volumeName: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6500000000000a, "volumeName")) }
     set { raw.setField("volumeName", newValue.raw) }
   }
 }
 
-public struct FlexPersistentVolumeSource: MountFields {
+public struct FlexPersistentVolumeSource: MountFields, HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.FlexPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var driver: ByteString {
-    get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
-    set { raw.setField("driver", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var options: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6f7074696f6e7300, 0x0000000000000007, "options")) }
     set { raw.setField("options", unlessEmpty: newValue.raw) }
@@ -1180,22 +1041,14 @@ public struct FlexPersistentVolumeSource: MountFields {
   }
 }
 
-public struct FlexVolumeSource: MountFields {
+public struct FlexVolumeSource: MountFields, HasDriver, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.FlexVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var driver: ByteString {
-    get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
-    set { raw.setField("driver", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var options: MapView<ByteString> {
     get { MapView<ByteString>(raw: raw.field(0x6f7074696f6e7300, 0x0000000000000007, "options")) }
     set { raw.setField("options", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
-    get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
-    set { raw.setField("secretRef", newValue?.raw) }
   }
 }
 
@@ -1229,7 +1082,7 @@ public struct GCEPersistentDiskVolumeSource: MountFields {
   }
 }
 
-public struct GRPCAction: ObjectView {
+public struct GRPCAction: HasPort {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.GRPCAction" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1237,10 +1090,6 @@ public struct GRPCAction: ObjectView {
   @_alwaysEmitIntoClient public var mode: GRPCActionMode? {
     get { GRPCActionMode(ifPresent: raw.field(0x6d6f646500000000, 0x0000000000000004, "mode")) }
     set { raw.setField("mode", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var port: Int64 {
-    get { Int64(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
-    set { raw.setField("port", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var service: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7365727669636500, 0x0000000000000007, "service")) }
@@ -1267,7 +1116,7 @@ public struct GitRepoVolumeSource: ObjectView {
   }
 }
 
-public struct GlusterfsPersistentVolumeSource: ObjectView {
+public struct GlusterfsPersistentVolumeSource: HasReadOnly, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.GlusterfsPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1280,17 +1129,9 @@ public struct GlusterfsPersistentVolumeSource: ObjectView {
     get { ByteString(ifPresent: raw.field(0x656e64706f696e74, 0x734e616d657370ff, "endpointsNamespace")) }
     set { raw.setField("endpointsNamespace", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var path: ByteString {
-    get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
-    set { raw.setField("path", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct GlusterfsVolumeSource: ObjectView {
+public struct GlusterfsVolumeSource: HasReadOnly, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.GlusterfsVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1298,14 +1139,6 @@ public struct GlusterfsVolumeSource: ObjectView {
   @_alwaysEmitIntoClient public var endpoints: ByteString {
     get { ByteString(raw: raw.field(0x656e64706f696e74, 0x7300000000000009, "endpoints")) }
     set { raw.setField("endpoints", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var path: ByteString {
-    get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
-    set { raw.setField("path", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -1340,7 +1173,7 @@ public struct HTTPGetAction: ObjectView {
   }
 }
 
-public struct HTTPHeader: NameFields {
+public struct HTTPHeader: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.HTTPHeader" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1377,105 +1210,32 @@ public struct HostIP: ObjectView {
   }
 }
 
-public struct HostPathVolumeSource: ObjectView {
+public struct HostPathVolumeSource: HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.HostPathVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var path: ByteString {
-    get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
-    set { raw.setField("path", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var type: HostPathVolumeSourceType? {
     get { HostPathVolumeSourceType(ifPresent: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", newValue?.raw) }
   }
 }
 
-public struct ISCSIPersistentVolumeSource: MountFields {
+public struct ISCSIPersistentVolumeSource: ISCSIFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ISCSIPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var chapAuthDiscovery: Bool {
-    get { Bool(raw: raw.field(0x6368617041757468, 0x446973636f7665ff, "chapAuthDiscovery")) }
-    set { raw.setField("chapAuthDiscovery", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var chapAuthSession: Bool {
-    get { Bool(raw: raw.field(0x6368617041757468, 0x53657373696f6e0f, "chapAuthSession")) }
-    set { raw.setField("chapAuthSession", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var initiatorName: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x696e69746961746f, 0x724e616d6500000d, "initiatorName")) }
-    set { raw.setField("initiatorName", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var iqn: ByteString {
-    get { ByteString(raw: raw.field(0x69716e0000000000, 0x0000000000000003, "iqn")) }
-    set { raw.setField("iqn", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var iscsiInterface: ByteString {
-    get { ByteString(raw: raw.field(0x6973637369496e74, 0x657266616365000e, "iscsiInterface")) }
-    set { raw.setField("iscsiInterface", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var lun: Int64 {
-    get { Int64(raw: raw.field(0x6c756e0000000000, 0x0000000000000003, "lun")) }
-    set { raw.setField("lun", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var portals: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x706f7274616c7300, 0x0000000000000007, "portals")) }
-    set { raw.setField("portals", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var targetPortal: ByteString {
-    get { ByteString(raw: raw.field(0x746172676574506f, 0x7274616c0000000c, "targetPortal")) }
-    set { raw.setField("targetPortal", newValue.raw) }
-  }
 }
 
-public struct ISCSIVolumeSource: MountFields {
+public struct ISCSIVolumeSource: ISCSIFields, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ISCSIVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var chapAuthDiscovery: Bool {
-    get { Bool(raw: raw.field(0x6368617041757468, 0x446973636f7665ff, "chapAuthDiscovery")) }
-    set { raw.setField("chapAuthDiscovery", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var chapAuthSession: Bool {
-    get { Bool(raw: raw.field(0x6368617041757468, 0x53657373696f6e0f, "chapAuthSession")) }
-    set { raw.setField("chapAuthSession", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var initiatorName: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x696e69746961746f, 0x724e616d6500000d, "initiatorName")) }
-    set { raw.setField("initiatorName", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var iqn: ByteString {
-    get { ByteString(raw: raw.field(0x69716e0000000000, 0x0000000000000003, "iqn")) }
-    set { raw.setField("iqn", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var iscsiInterface: ByteString {
-    get { ByteString(raw: raw.field(0x6973637369496e74, 0x657266616365000e, "iscsiInterface")) }
-    set { raw.setField("iscsiInterface", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var lun: Int64 {
-    get { Int64(raw: raw.field(0x6c756e0000000000, 0x0000000000000003, "lun")) }
-    set { raw.setField("lun", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var portals: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x706f7274616c7300, 0x0000000000000007, "portals")) }
-    set { raw.setField("portals", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
-    get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
-    set { raw.setField("secretRef", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var targetPortal: ByteString {
-    get { ByteString(raw: raw.field(0x746172676574506f, 0x7274616c0000000c, "targetPortal")) }
-    set { raw.setField("targetPortal", newValue.raw) }
-  }
 }
 
 public struct ImageVolumeSource: ObjectView {
@@ -1504,22 +1264,14 @@ public struct ImageVolumeStatus: ObjectView {
   }
 }
 
-public struct KeyToPath: ObjectView {
+public struct KeyToPath: HasKey, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.KeyToPath" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var mode: Int64? {
     get { Int64(ifPresent: raw.field(0x6d6f646500000000, 0x0000000000000004, "mode")) }
     set { raw.setField("mode", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var path: ByteString {
-    get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
-    set { raw.setField("path", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var user: Int64? {
     get { Int64(ifPresent: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
@@ -1580,7 +1332,7 @@ public struct LimitRange: KindFields, MetadataFields {
   }
 }
 
-public struct LimitRangeItem: ObjectView {
+public struct LimitRangeItem: HasType {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LimitRangeItem" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1604,10 +1356,6 @@ public struct LimitRangeItem: ObjectView {
   @_alwaysEmitIntoClient public var min: MapView<Value> {
     get { MapView<Value>(raw: raw.field(0x6d696e0000000000, 0x0000000000000003, "min")) }
     set { raw.setField("min", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -1675,13 +1423,13 @@ public struct LoadBalancerStatus: ObjectView {
   }
 }
 
-public struct LocalObjectReference: NameFields {
+public struct LocalObjectReference: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LocalObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct LocalVolumeSource: ObjectView {
+public struct LocalVolumeSource: HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LocalVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1689,10 +1437,6 @@ public struct LocalVolumeSource: ObjectView {
   @_alwaysEmitIntoClient public var fsType: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
     set { raw.setField("fsType", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var path: ByteString {
-    get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
-    set { raw.setField("path", newValue.raw) }
   }
 }
 
@@ -1711,19 +1455,11 @@ public struct ModifyVolumeStatus: ObjectView {
   }
 }
 
-public struct NFSVolumeSource: ObjectView {
+public struct NFSVolumeSource: HasReadOnly, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NFSVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var path: ByteString {
-    get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
-    set { raw.setField("path", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var server: ByteString {
     get { ByteString(raw: raw.field(0x7365727665720000, 0x0000000000000006, "server")) }
     set { raw.setField("server", newValue.raw) }
@@ -1792,7 +1528,7 @@ public struct Node: KindFields, MetadataFields {
   }
 }
 
-public struct NodeAddress: ObjectView {
+public struct NodeAddress: HasType {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAddress" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1800,10 +1536,6 @@ public struct NodeAddress: ObjectView {
   @_alwaysEmitIntoClient public var address: ByteString {
     get { ByteString(raw: raw.field(0x6164647265737300, 0x0000000000000007, "address")) }
     set { raw.setField("address", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -1916,7 +1648,7 @@ public struct NodeFeatures: ObjectView {
   }
 }
 
-public struct NodeRuntimeHandler: NameFields {
+public struct NodeRuntimeHandler: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeRuntimeHandler" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1953,22 +1685,14 @@ public struct NodeSelector: ObjectView {
   }
 }
 
-public struct NodeSelectorRequirement: ObjectView {
+public struct NodeSelectorRequirement: HasKey, HasValues {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeSelectorRequirement" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var `operator`: NodeSelectorRequirementOperator {
     get { NodeSelectorRequirementOperator(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
     set { raw.setField("operator", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var values: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
-    set { raw.setField("values", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -2170,7 +1894,7 @@ public struct ObjectFieldSelector: ObjectView {
   }
 }
 
-public struct ObjectReference: KindFields {
+public struct ObjectReference: KindFields, HasNamespace, HasUid, HasResourceVersion {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2182,18 +1906,6 @@ public struct ObjectReference: KindFields {
   @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var namespace: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
-    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var resourceVersion: ByteString {
-    get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
-    set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var uid: ByteString {
-    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
-    set { raw.setField("uid", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -2238,7 +1950,7 @@ public struct PersistentVolumeClaimCondition: ConditionFields {
   }
 }
 
-public struct PersistentVolumeClaimSpec: ObjectView {
+public struct PersistentVolumeClaimSpec: HasSelector {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeClaimSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2258,10 +1970,6 @@ public struct PersistentVolumeClaimSpec: ObjectView {
   @_alwaysEmitIntoClient public var resources: VolumeResourceRequirements {
     get { VolumeResourceRequirements(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
     set { raw.setField("resources", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
-    set { raw.setField("selector", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var storageClassName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x73746f7261676543, 0x6c6173734e616dff, "storageClassName")) }
@@ -2335,7 +2043,7 @@ public struct PersistentVolumeClaimTemplate: MetadataFields {
   }
 }
 
-public struct PersistentVolumeClaimVolumeSource: ObjectView {
+public struct PersistentVolumeClaimVolumeSource: HasReadOnly {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeClaimVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2343,10 +2051,6 @@ public struct PersistentVolumeClaimVolumeSource: ObjectView {
   @_alwaysEmitIntoClient public var claimName: ByteString {
     get { ByteString(raw: raw.field(0x636c61696d4e616d, 0x6500000000000009, "claimName")) }
     set { raw.setField("claimName", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -2437,7 +2141,7 @@ public struct PersistentVolumeSpec: VolumeSourceFields {
   }
 }
 
-public struct PersistentVolumeStatus: ObjectView {
+public struct PersistentVolumeStatus: HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2446,17 +2150,9 @@ public struct PersistentVolumeStatus: ObjectView {
     get { ByteString(ifPresent: raw.field(0x6c61737450686173, 0x655472616e7369ff, "lastPhaseTransitionTime")) }
     set { raw.setField("lastPhaseTransitionTime", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var phase: PersistentVolumePhase {
     get { PersistentVolumePhase(raw: raw.field(0x7068617365000000, 0x0000000000000005, "phase")) }
     set { raw.setField("phase", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -2590,7 +2286,7 @@ public struct PodCertificateProjection: ObjectView {
   }
 }
 
-public struct PodCondition: ConditionFields {
+public struct PodCondition: ConditionFields, HasObservedGeneration {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2598,10 +2294,6 @@ public struct PodCondition: ConditionFields {
   @_alwaysEmitIntoClient public var lastProbeTime: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6c61737450726f62, 0x6554696d6500000d, "lastProbeTime")) }
     set { raw.setField("lastProbeTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
-    get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
-    set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -2665,7 +2357,7 @@ public struct PodIP: ObjectView {
   }
 }
 
-public struct PodOS: NameFields {
+public struct PodOS: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodOS" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2682,7 +2374,7 @@ public struct PodReadinessGate: ObjectView {
   }
 }
 
-public struct PodResourceClaim: NameFields {
+public struct PodResourceClaim: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodResourceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2697,7 +2389,7 @@ public struct PodResourceClaim: NameFields {
   }
 }
 
-public struct PodResourceClaimStatus: NameFields {
+public struct PodResourceClaimStatus: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodResourceClaimStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2708,7 +2400,7 @@ public struct PodResourceClaimStatus: NameFields {
   }
 }
 
-public struct PodSchedulingGate: NameFields {
+public struct PodSchedulingGate: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodSchedulingGate" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2725,15 +2417,11 @@ public struct PodSchedulingGroup: ObjectView {
   }
 }
 
-public struct PodSecurityContext: ObjectView {
+public struct PodSecurityContext: SecurityFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodSecurityContext" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var appArmorProfile: AppArmorProfile? {
-    get { AppArmorProfile(ifPresent: raw.field(0x61707041726d6f72, 0x50726f66696c650f, "appArmorProfile")) }
-    set { raw.setField("appArmorProfile", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var fsGroup: Int64? {
     get { Int64(ifPresent: raw.field(0x667347726f757000, 0x0000000000000007, "fsGroup")) }
     set { raw.setField("fsGroup", newValue?.raw) }
@@ -2742,29 +2430,9 @@ public struct PodSecurityContext: ObjectView {
     get { PodSecurityContextFsGroupChangePolicy(ifPresent: raw.field(0x667347726f757043, 0x68616e6765506fff, "fsGroupChangePolicy")) }
     set { raw.setField("fsGroupChangePolicy", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var runAsGroup: Int64? {
-    get { Int64(ifPresent: raw.field(0x72756e417347726f, 0x757000000000000a, "runAsGroup")) }
-    set { raw.setField("runAsGroup", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var runAsNonRoot: Bool? {
-    get { Bool(ifPresent: raw.field(0x72756e41734e6f6e, 0x526f6f740000000c, "runAsNonRoot")) }
-    set { raw.setField("runAsNonRoot", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var runAsUser: Int64? {
-    get { Int64(ifPresent: raw.field(0x72756e4173557365, 0x7200000000000009, "runAsUser")) }
-    set { raw.setField("runAsUser", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var seLinuxChangePolicy: ByteString? {
     get { ByteString(ifPresent: raw.field(0x73654c696e757843, 0x68616e6765506fff, "seLinuxChangePolicy")) }
     set { raw.setField("seLinuxChangePolicy", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var seLinuxOptions: SELinuxOptions? {
-    get { SELinuxOptions(ifPresent: raw.field(0x73654c696e75784f, 0x7074696f6e73000e, "seLinuxOptions")) }
-    set { raw.setField("seLinuxOptions", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var seccompProfile: SeccompProfile? {
-    get { SeccompProfile(ifPresent: raw.field(0x736563636f6d7050, 0x726f66696c65000e, "seccompProfile")) }
-    set { raw.setField("seccompProfile", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var supplementalGroups: ListView<Int64> {
     get { ListView<Int64>(raw: raw.field(0x737570706c656d65, 0x6e74616c47726fff, "supplementalGroups")) }
@@ -2777,10 +2445,6 @@ public struct PodSecurityContext: ObjectView {
   @_alwaysEmitIntoClient public var sysctls: ListView<Sysctl> {
     get { ListView<Sysctl>(raw: raw.field(0x73797363746c7300, 0x0000000000000007, "sysctls")) }
     set { raw.setField("sysctls", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var windowsOptions: WindowsSecurityContextOptions? {
-    get { WindowsSecurityContextOptions(ifPresent: raw.field(0x77696e646f77734f, 0x7074696f6e73000e, "windowsOptions")) }
-    set { raw.setField("windowsOptions", newValue?.raw) }
   }
 }
 
@@ -2963,7 +2627,7 @@ public struct PodSpec: ObjectView {
   }
 }
 
-public struct PodStatus: ObjectView {
+public struct PodStatus: HasMessage, HasReason, HasObservedGeneration {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3000,10 +2664,6 @@ public struct PodStatus: ObjectView {
     get { ListView<ContainerStatus>(raw: raw.field(0x696e6974436f6e74, 0x61696e65725374ff, "initContainerStatuses")) }
     set { raw.setField("initContainerStatuses", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var nodeAllocatableResourceClaimStatuses: ListView<NodeAllocatableResourceClaimStatus> {
     get { ListView<NodeAllocatableResourceClaimStatus>(raw: raw.field(0x6e6f6465416c6c6f, 0x63617461626c65ff, "nodeAllocatableResourceClaimStatuses")) }
     set { raw.setField("nodeAllocatableResourceClaimStatuses", unlessEmpty: newValue.raw) }
@@ -3011,10 +2671,6 @@ public struct PodStatus: ObjectView {
   @_alwaysEmitIntoClient public var nominatedNodeName: ByteString {
     get { ByteString(raw: raw.field(0x6e6f6d696e617465, 0x644e6f64654e61ff, "nominatedNodeName")) }
     set { raw.setField("nominatedNodeName", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
-    get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
-    set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var phase: PodPhase {
     get { PodPhase(raw: raw.field(0x7068617365000000, 0x0000000000000005, "phase")) }
@@ -3031,10 +2687,6 @@ public struct PodStatus: ObjectView {
   @_alwaysEmitIntoClient public var qosClass: PodQosClass {
     get { PodQosClass(raw: raw.field(0x716f73436c617373, 0x0000000000000008, "qosClass")) }
     set { raw.setField("qosClass", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var resize: ByteString {
     get { ByteString(raw: raw.field(0x726573697a650000, 0x0000000000000006, "resize")) }
@@ -3058,15 +2710,10 @@ public struct PodStatus: ObjectView {
   }
 }
 
-public struct PodTemplate: KindFields, MetadataFields {
+public struct PodTemplate: KindFields, MetadataFields, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodTemplate" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var template: PodTemplateSpec {
-    get { PodTemplateSpec(raw: raw.field(0x74656d706c617465, 0x0000000000000008, "template")) }
-    set { raw.setField("template", newValue.raw) }
-  }
 }
 
 public struct PodTemplateSpec: MetadataFields {
@@ -3080,7 +2727,7 @@ public struct PodTemplateSpec: MetadataFields {
   }
 }
 
-public struct PortStatus: ObjectView {
+public struct PortStatus: HasPort {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PortStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3088,10 +2735,6 @@ public struct PortStatus: ObjectView {
   @_alwaysEmitIntoClient public var error: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6572726f72000000, 0x0000000000000005, "error")) }
     set { raw.setField("error", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var port: Int64 {
-    get { Int64(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
-    set { raw.setField("port", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var `protocol`: PortProtocol {
     get { PortProtocol(raw: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
@@ -3191,19 +2834,11 @@ public struct ProjectedVolumeSource: ObjectView {
   }
 }
 
-public struct QuobyteVolumeSource: ObjectView {
+public struct QuobyteVolumeSource: HasReadOnly, HasGroup, HasUser {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.QuobyteVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var group: ByteString {
-    get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
-    set { raw.setField("group", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var registry: ByteString {
     get { ByteString(raw: raw.field(0x7265676973747279, 0x0000000000000008, "registry")) }
     set { raw.setField("registry", newValue.raw) }
@@ -3212,76 +2847,27 @@ public struct QuobyteVolumeSource: ObjectView {
     get { ByteString(raw: raw.field(0x74656e616e740000, 0x0000000000000006, "tenant")) }
     set { raw.setField("tenant", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var user: ByteString {
-    get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
-    set { raw.setField("user", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var volume: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d650000, 0x0000000000000006, "volume")) }
     set { raw.setField("volume", newValue.raw) }
   }
 }
 
-public struct RBDPersistentVolumeSource: MountFields {
+public struct RBDPersistentVolumeSource: RBDFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.RBDPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var image: ByteString {
-    get { ByteString(raw: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
-    set { raw.setField("image", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var keyring: ByteString {
-    get { ByteString(raw: raw.field(0x6b657972696e6700, 0x0000000000000007, "keyring")) }
-    set { raw.setField("keyring", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var monitors: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x6d6f6e69746f7273, 0x0000000000000008, "monitors")) }
-    set { raw.setField("monitors", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var pool: ByteString {
-    get { ByteString(raw: raw.field(0x706f6f6c00000000, 0x0000000000000004, "pool")) }
-    set { raw.setField("pool", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var user: ByteString {
-    get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
-    set { raw.setField("user", newValue.raw) }
-  }
 }
 
-public struct RBDVolumeSource: MountFields {
+public struct RBDVolumeSource: RBDFields, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.RBDVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var image: ByteString {
-    get { ByteString(raw: raw.field(0x696d616765000000, 0x0000000000000005, "image")) }
-    set { raw.setField("image", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var keyring: ByteString {
-    get { ByteString(raw: raw.field(0x6b657972696e6700, 0x0000000000000007, "keyring")) }
-    set { raw.setField("keyring", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var monitors: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x6d6f6e69746f7273, 0x0000000000000008, "monitors")) }
-    set { raw.setField("monitors", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var pool: ByteString {
-    get { ByteString(raw: raw.field(0x706f6f6c00000000, 0x0000000000000004, "pool")) }
-    set { raw.setField("pool", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
-    get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
-    set { raw.setField("secretRef", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var user: ByteString {
-    get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
-    set { raw.setField("user", newValue.raw) }
-  }
 }
 
 public struct ReplicationController: KindFields, MetadataFields {
@@ -3328,38 +2914,18 @@ public struct ReplicationControllerSpec: ObjectView {
   }
 }
 
-public struct ReplicationControllerStatus: ObjectView {
+public struct ReplicationControllerStatus: ReplicaStatusFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ReplicationControllerStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var availableReplicas: Int64 {
-    get { Int64(raw: raw.field(0x617661696c61626c, 0x655265706c6963ff, "availableReplicas")) }
-    set { raw.setField("availableReplicas", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var conditions: ListView<ReplicationControllerCondition> {
     get { ListView<ReplicationControllerCondition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
     set { raw.setField("conditions", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var fullyLabeledReplicas: Int64 {
-    get { Int64(raw: raw.field(0x66756c6c794c6162, 0x656c6564526570ff, "fullyLabeledReplicas")) }
-    set { raw.setField("fullyLabeledReplicas", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
-    get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
-    set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readyReplicas: Int64 {
-    get { Int64(raw: raw.field(0x7265616479526570, 0x6c6963617300000d, "readyReplicas")) }
-    set { raw.setField("readyReplicas", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var replicas: Int64 {
-    get { Int64(raw: raw.field(0x7265706c69636173, 0x0000000000000008, "replicas")) }
-    set { raw.setField("replicas", newValue.raw) }
-  }
 }
 
-public struct CoreV1ResourceClaim: NameFields {
+public struct CoreV1ResourceClaim: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3476,7 +3042,7 @@ public struct ResourceRequirements: ObjectView {
   }
 }
 
-public struct ResourceStatus: NameFields {
+public struct ResourceStatus: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3487,7 +3053,7 @@ public struct ResourceStatus: NameFields {
   }
 }
 
-public struct SELinuxOptions: ObjectView {
+public struct SELinuxOptions: HasUser {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SELinuxOptions" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3504,104 +3070,23 @@ public struct SELinuxOptions: ObjectView {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var user: ByteString {
-    get { ByteString(raw: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
-    set { raw.setField("user", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct ScaleIOPersistentVolumeSource: ObjectView {
+public struct ScaleIOPersistentVolumeSource: ScaleIOFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ScaleIOPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var gateway: ByteString {
-    get { ByteString(raw: raw.field(0x6761746577617900, 0x0000000000000007, "gateway")) }
-    set { raw.setField("gateway", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var protectionDomain: ByteString {
-    get { ByteString(raw: raw.field(0x70726f7465637469, 0x6f6e446f6d6169ff, "protectionDomain")) }
-    set { raw.setField("protectionDomain", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var secretRef: SecretReference? {
     get { SecretReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
     set { raw.setField("secretRef", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var sslEnabled: Bool {
-    get { Bool(raw: raw.field(0x73736c456e61626c, 0x656400000000000a, "sslEnabled")) }
-    set { raw.setField("sslEnabled", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var storageMode: ByteString {
-    get { ByteString(raw: raw.field(0x73746f726167654d, 0x6f6465000000000b, "storageMode")) }
-    set { raw.setField("storageMode", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var storagePool: ByteString {
-    get { ByteString(raw: raw.field(0x73746f7261676550, 0x6f6f6c000000000b, "storagePool")) }
-    set { raw.setField("storagePool", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var system: ByteString {
-    get { ByteString(raw: raw.field(0x73797374656d0000, 0x0000000000000006, "system")) }
-    set { raw.setField("system", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var volumeName: ByteString {
-    get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6500000000000a, "volumeName")) }
-    set { raw.setField("volumeName", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct ScaleIOVolumeSource: ObjectView {
+public struct ScaleIOVolumeSource: ScaleIOFields, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ScaleIOVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var fsType: ByteString {
-    get { ByteString(raw: raw.field(0x6673547970650000, 0x0000000000000006, "fsType")) }
-    set { raw.setField("fsType", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var gateway: ByteString {
-    get { ByteString(raw: raw.field(0x6761746577617900, 0x0000000000000007, "gateway")) }
-    set { raw.setField("gateway", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var protectionDomain: ByteString {
-    get { ByteString(raw: raw.field(0x70726f7465637469, 0x6f6e446f6d6169ff, "protectionDomain")) }
-    set { raw.setField("protectionDomain", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
-    get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
-    set { raw.setField("secretRef", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var sslEnabled: Bool {
-    get { Bool(raw: raw.field(0x73736c456e61626c, 0x656400000000000a, "sslEnabled")) }
-    set { raw.setField("sslEnabled", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var storageMode: ByteString {
-    get { ByteString(raw: raw.field(0x73746f726167654d, 0x6f6465000000000b, "storageMode")) }
-    set { raw.setField("storageMode", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var storagePool: ByteString {
-    get { ByteString(raw: raw.field(0x73746f7261676550, 0x6f6f6c000000000b, "storagePool")) }
-    set { raw.setField("storagePool", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var system: ByteString {
-    get { ByteString(raw: raw.field(0x73797374656d0000, 0x0000000000000006, "system")) }
-    set { raw.setField("system", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var volumeName: ByteString {
-    get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6500000000000a, "volumeName")) }
-    set { raw.setField("volumeName", unlessEmpty: newValue.raw) }
-  }
 }
 
 public struct ScopeSelector: ObjectView {
@@ -3615,7 +3100,7 @@ public struct ScopeSelector: ObjectView {
   }
 }
 
-public struct ScopedResourceSelectorRequirement: ObjectView {
+public struct ScopedResourceSelectorRequirement: HasValues {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ScopedResourceSelectorRequirement" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3627,10 +3112,6 @@ public struct ScopedResourceSelectorRequirement: ObjectView {
   @_alwaysEmitIntoClient public var scopeName: ScopedResourceSelectorRequirementScopeName {
     get { ScopedResourceSelectorRequirementScopeName(raw: raw.field(0x73636f70654e616d, 0x6500000000000009, "scopeName")) }
     set { raw.setField("scopeName", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var values: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
-    set { raw.setField("values", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -3672,33 +3153,19 @@ public struct Secret: KindFields, MetadataFields {
   }
 }
 
-public struct SecretEnvSource: NameFields {
+public struct SecretEnvSource: HasName, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretEnvSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var optional: Bool? {
-    get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
-    set { raw.setField("optional", newValue?.raw) }
-  }
 }
 
-public struct SecretKeySelector: NameFields {
+public struct SecretKeySelector: HasName, HasKey, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretKeySelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var optional: Bool? {
-    get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
-    set { raw.setField("optional", newValue?.raw) }
-  }
 }
 
-public struct SecretProjection: NameFields {
+public struct SecretProjection: HasName, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3707,13 +3174,9 @@ public struct SecretProjection: NameFields {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var optional: Bool? {
-    get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
-    set { raw.setField("optional", newValue?.raw) }
-  }
 }
 
-public struct SecretReference: ObjectView {
+public struct SecretReference: HasNamespace {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3722,13 +3185,9 @@ public struct SecretReference: ObjectView {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var namespace: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
-    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct SecretVolumeSource: ObjectView {
+public struct SecretVolumeSource: HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3745,17 +3204,13 @@ public struct SecretVolumeSource: ObjectView {
     get { ListView<KeyToPath>(raw: raw.field(0x6974656d73000000, 0x0000000000000005, "items")) }
     set { raw.setField("items", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var optional: Bool? {
-    get { Bool(ifPresent: raw.field(0x6f7074696f6e616c, 0x0000000000000008, "optional")) }
-    set { raw.setField("optional", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var secretName: ByteString {
     get { ByteString(raw: raw.field(0x7365637265744e61, 0x6d6500000000000a, "secretName")) }
     set { raw.setField("secretName", unlessEmpty: newValue.raw) }
   }
 }
 
-public struct SecurityContext: ObjectView {
+public struct SecurityContext: SecurityFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecurityContext" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3763,10 +3218,6 @@ public struct SecurityContext: ObjectView {
   @_alwaysEmitIntoClient public var allowPrivilegeEscalation: Bool? {
     get { Bool(ifPresent: raw.field(0x616c6c6f77507269, 0x76696c65676545ff, "allowPrivilegeEscalation")) }
     set { raw.setField("allowPrivilegeEscalation", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var appArmorProfile: AppArmorProfile? {
-    get { AppArmorProfile(ifPresent: raw.field(0x61707041726d6f72, 0x50726f66696c650f, "appArmorProfile")) }
-    set { raw.setField("appArmorProfile", newValue?.raw) }
   }
   @_alwaysEmitIntoClient public var capabilities: Capabilities? {
     get { Capabilities(ifPresent: raw.field(0x6361706162696c69, 0x746965730000000c, "capabilities")) }
@@ -3783,30 +3234,6 @@ public struct SecurityContext: ObjectView {
   @_alwaysEmitIntoClient public var readOnlyRootFilesystem: Bool? {
     get { Bool(ifPresent: raw.field(0x726561644f6e6c79, 0x526f6f7446696cff, "readOnlyRootFilesystem")) }
     set { raw.setField("readOnlyRootFilesystem", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var runAsGroup: Int64? {
-    get { Int64(ifPresent: raw.field(0x72756e417347726f, 0x757000000000000a, "runAsGroup")) }
-    set { raw.setField("runAsGroup", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var runAsNonRoot: Bool? {
-    get { Bool(ifPresent: raw.field(0x72756e41734e6f6e, 0x526f6f740000000c, "runAsNonRoot")) }
-    set { raw.setField("runAsNonRoot", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var runAsUser: Int64? {
-    get { Int64(ifPresent: raw.field(0x72756e4173557365, 0x7200000000000009, "runAsUser")) }
-    set { raw.setField("runAsUser", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var seLinuxOptions: SELinuxOptions? {
-    get { SELinuxOptions(ifPresent: raw.field(0x73654c696e75784f, 0x7074696f6e73000e, "seLinuxOptions")) }
-    set { raw.setField("seLinuxOptions", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var seccompProfile: SeccompProfile? {
-    get { SeccompProfile(ifPresent: raw.field(0x736563636f6d7050, 0x726f66696c65000e, "seccompProfile")) }
-    set { raw.setField("seccompProfile", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var windowsOptions: WindowsSecurityContextOptions? {
-    get { WindowsSecurityContextOptions(ifPresent: raw.field(0x77696e646f77734f, 0x7074696f6e73000e, "windowsOptions")) }
-    set { raw.setField("windowsOptions", newValue?.raw) }
   }
 }
 
@@ -3844,7 +3271,7 @@ public struct ServiceAccount: KindFields, MetadataFields {
   }
 }
 
-public struct ServiceAccountTokenProjection: ObjectView {
+public struct ServiceAccountTokenProjection: HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ServiceAccountTokenProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3857,17 +3284,13 @@ public struct ServiceAccountTokenProjection: ObjectView {
     get { Int64(ifPresent: raw.field(0x6578706972617469, 0x6f6e5365636f6eff, "expirationSeconds")) }
     set { raw.setField("expirationSeconds", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var path: ByteString {
-    get { ByteString(raw: raw.field(0x7061746800000000, 0x0000000000000004, "path")) }
-    set { raw.setField("path", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var user: Int64? {
     get { Int64(ifPresent: raw.field(0x7573657200000000, 0x0000000000000004, "user")) }
     set { raw.setField("user", newValue?.raw) }
   }
 }
 
-public struct ServicePort: ObjectView {
+public struct ServicePort: HasPort {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ServicePort" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3883,10 +3306,6 @@ public struct ServicePort: ObjectView {
   @_alwaysEmitIntoClient public var nodePort: Int64 {
     get { Int64(raw: raw.field(0x6e6f6465506f7274, 0x0000000000000008, "nodePort")) }
     set { raw.setField("nodePort", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var port: Int64 {
-    get { Int64(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
-    set { raw.setField("port", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var `protocol`: PortProtocol {
     get { PortProtocol(raw: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
@@ -3985,15 +3404,11 @@ public struct ServiceSpec: ObjectView {
   }
 }
 
-public struct ServiceStatus: ObjectView {
+public struct ServiceStatus: HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ServiceStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
-    get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
-    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var loadBalancer: LoadBalancerStatus {
     get { LoadBalancerStatus(raw: raw.field(0x6c6f616442616c61, 0x6e6365720000000c, "loadBalancer")) }
     set { raw.setField("loadBalancer", newValue.raw) }
@@ -4041,15 +3456,11 @@ public struct StorageOSPersistentVolumeSource: MountFields {
   }
 }
 
-public struct StorageOSVolumeSource: MountFields {
+public struct StorageOSVolumeSource: MountFields, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.StorageOSVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var secretRef: LocalObjectReference? {
-    get { LocalObjectReference(ifPresent: raw.field(0x7365637265745265, 0x6600000000000009, "secretRef")) }
-    set { raw.setField("secretRef", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var volumeName: ByteString {
     get { ByteString(raw: raw.field(0x766f6c756d654e61, 0x6d6500000000000a, "volumeName")) }
     set { raw.setField("volumeName", unlessEmpty: newValue.raw) }
@@ -4060,7 +3471,7 @@ public struct StorageOSVolumeSource: MountFields {
   }
 }
 
-public struct Sysctl: NameFields {
+public struct Sysctl: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Sysctl" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4086,7 +3497,7 @@ public struct TCPSocketAction: ObjectView {
   }
 }
 
-public struct Taint: ObjectView {
+public struct Taint: HasKey, HasValue {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Taint" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4095,21 +3506,13 @@ public struct Taint: ObjectView {
     get { TaintEffect(raw: raw.field(0x6566666563740000, 0x0000000000000006, "effect")) }
     set { raw.setField("effect", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var timeAdded: ByteString? {
     get { ByteString(ifPresent: raw.field(0x74696d6541646465, 0x6400000000000009, "timeAdded")) }
     set { raw.setField("timeAdded", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var value: ByteString {
-    get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
-    set { raw.setField("value", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct Toleration: ObjectView {
+public struct Toleration: HasValue {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Toleration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4129,10 +3532,6 @@ public struct Toleration: ObjectView {
   @_alwaysEmitIntoClient public var tolerationSeconds: Int64? {
     get { Int64(ifPresent: raw.field(0x746f6c6572617469, 0x6f6e5365636f6eff, "tolerationSeconds")) }
     set { raw.setField("tolerationSeconds", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var value: ByteString {
-    get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
-    set { raw.setField("value", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -4175,7 +3574,7 @@ public struct TopologySpreadConstraint: ObjectView {
   }
 }
 
-public struct TypedLocalObjectReference: NameFields {
+public struct TypedLocalObjectReference: HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.TypedLocalObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4184,13 +3583,9 @@ public struct TypedLocalObjectReference: NameFields {
     get { ByteString(ifPresent: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", newValue.raw) }
-  }
 }
 
-public struct TypedObjectReference: NameFields {
+public struct TypedObjectReference: HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.TypedObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4199,17 +3594,13 @@ public struct TypedObjectReference: NameFields {
     get { ByteString(ifPresent: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var namespace: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
     set { raw.setField("namespace", newValue?.raw) }
   }
 }
 
-public struct Volume: NameFields, VolumeSourceFields {
+public struct Volume: VolumeSourceFields, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Volume" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4292,7 +3683,7 @@ public struct Volume: NameFields, VolumeSourceFields {
   }
 }
 
-public struct VolumeDevice: NameFields {
+public struct VolumeDevice: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeDevice" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4303,7 +3694,7 @@ public struct VolumeDevice: NameFields {
   }
 }
 
-public struct VolumeMount: NameFields {
+public struct VolumeMount: HasName, HasReadOnly {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeMount" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4320,10 +3711,6 @@ public struct VolumeMount: NameFields {
     get { VolumeMountMountPropagation(ifPresent: raw.field(0x6d6f756e7450726f, 0x7061676174696fff, "mountPropagation")) }
     set { raw.setField("mountPropagation", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var recursiveReadOnly: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265637572736976, 0x65526561644f6eff, "recursiveReadOnly")) }
     set { raw.setField("recursiveReadOnly", newValue?.raw) }
@@ -4338,7 +3725,7 @@ public struct VolumeMount: NameFields {
   }
 }
 
-public struct VolumeMountStatus: NameFields {
+public struct VolumeMountStatus: HasName, HasReadOnly {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeMountStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4346,10 +3733,6 @@ public struct VolumeMountStatus: NameFields {
   @_alwaysEmitIntoClient public var mountPath: ByteString {
     get { ByteString(raw: raw.field(0x6d6f756e74506174, 0x6800000000000009, "mountPath")) }
     set { raw.setField("mountPath", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var readOnly: Bool {
-    get { Bool(raw: raw.field(0x726561644f6e6c79, 0x0000000000000008, "readOnly")) }
-    set { raw.setField("readOnly", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var recursiveReadOnly: ByteString? {
     get { ByteString(ifPresent: raw.field(0x7265637572736976, 0x65526561644f6eff, "recursiveReadOnly")) }
@@ -4490,19 +3873,10 @@ public struct WindowsSecurityContextOptions: ObjectView {
   }
 }
 
-public struct TopologySelectorLabelRequirement: ObjectView {
+public struct TopologySelectorLabelRequirement: HasKey, HasValues {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.TopologySelectorLabelRequirement" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var values: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
-    set { raw.setField("values", unlessEmpty: newValue.raw) }
-  }
 }
 
 public struct TopologySelectorTerm: ObjectView {
@@ -4516,7 +3890,7 @@ public struct TopologySelectorTerm: ObjectView {
   }
 }
 
-public struct EvictionResponder: NameFields {
+public struct EvictionResponder: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EvictionResponder" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4527,7 +3901,7 @@ public struct EvictionResponder: NameFields {
   }
 }
 
-public struct NodeAllocatableMappedResources: NameFields {
+public struct NodeAllocatableMappedResources: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAllocatableMappedResources" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4538,7 +3912,7 @@ public struct NodeAllocatableMappedResources: NameFields {
   }
 }
 
-public struct NodeAllocatableOverheadResources: NameFields {
+public struct NodeAllocatableOverheadResources: HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAllocatableOverheadResources" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4564,7 +3938,7 @@ public struct NodePodPreemptionPolicy: ObjectView {
   }
 }
 
-public struct PodVolumeHealth: NameFields {
+public struct PodVolumeHealth: HasName, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodVolumeHealth" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4573,21 +3947,13 @@ public struct PodVolumeHealth: NameFields {
     get { ListView<VolumeHealthCondition>(raw: raw.field(0x6865616c7468436f, 0x6e646974696f6eff, "healthConditions")) }
     set { raw.setField("healthConditions", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
 }
 
-public struct VolumeHealthCondition: ObjectView {
+public struct VolumeHealthCondition: HasMessage {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeHealthCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", newValue.raw) }
@@ -4598,7 +3964,7 @@ public struct VolumeHealthCondition: ObjectView {
   }
 }
 
-public struct VolumeHealthStatus: ObjectView {
+public struct VolumeHealthStatus: HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeHealthStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -4606,9 +3972,5 @@ public struct VolumeHealthStatus: ObjectView {
   @_alwaysEmitIntoClient public var healthConditions: ListView<VolumeHealthCondition> {
     get { ListView<VolumeHealthCondition>(raw: raw.field(0x6865616c7468436f, 0x6e646974696f6eff, "healthConditions")) }
     set { raw.setField("healthConditions", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
   }
 }

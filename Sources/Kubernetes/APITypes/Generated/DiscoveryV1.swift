@@ -119,13 +119,13 @@ public struct EndpointSlice: KindFields, MetadataFields {
   }
 }
 
-public struct ForNode: NameFields {
+public struct ForNode: HasName {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.ForNode" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ForZone: NameFields {
+public struct ForZone: HasName {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.ForZone" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

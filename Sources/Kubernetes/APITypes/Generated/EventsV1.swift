@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct EventsV1Event: KindFields, MetadataFields {
+public struct EventsV1Event: KindFields, MetadataFields, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.events.v1.Event" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -36,10 +36,6 @@ public struct EventsV1Event: KindFields, MetadataFields {
   @_alwaysEmitIntoClient public var note: ByteString {
     get { ByteString(raw: raw.field(0x6e6f746500000000, 0x0000000000000004, "note")) }
     set { raw.setField("note", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var regarding: ObjectReference {
     get { ObjectReference(raw: raw.field(0x726567617264696e, 0x6700000000000009, "regarding")) }

@@ -19,15 +19,10 @@ public struct ExemptPriorityLevelConfiguration: ObjectView {
   }
 }
 
-public struct FlowDistinguisherMethod: ObjectView {
+public struct FlowDistinguisherMethod: HasType {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowDistinguisherMethod" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
-  }
 }
 
 public struct FlowSchema: KindFields, MetadataFields {
@@ -45,23 +40,11 @@ public struct FlowSchema: KindFields, MetadataFields {
   }
 }
 
-public struct FlowSchemaCondition: ObjectView {
+public struct FlowSchemaCondition: HasMessage, HasReason, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowSchemaCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", unlessEmpty: newValue.raw) }
@@ -106,13 +89,13 @@ public struct FlowSchemaStatus: ObjectView {
   }
 }
 
-public struct GroupSubject: NameFields {
+public struct GroupSubject: HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.GroupSubject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct LimitResponse: ObjectView {
+public struct LimitResponse: HasType {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.LimitResponse" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -120,10 +103,6 @@ public struct LimitResponse: ObjectView {
   @_alwaysEmitIntoClient public var queuing: QueuingConfiguration? {
     get { QueuingConfiguration(ifPresent: raw.field(0x71756575696e6700, 0x0000000000000007, "queuing")) }
     set { raw.setField("queuing", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -150,7 +129,7 @@ public struct LimitedPriorityLevelConfiguration: ObjectView {
   }
 }
 
-public struct NonResourcePolicyRule: ObjectView {
+public struct NonResourcePolicyRule: HasVerbs {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.NonResourcePolicyRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -158,10 +137,6 @@ public struct NonResourcePolicyRule: ObjectView {
   @_alwaysEmitIntoClient public var nonResourceURLs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6e6f6e5265736f75, 0x72636555524c730f, "nonResourceURLs")) }
     set { raw.setField("nonResourceURLs", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
-    set { raw.setField("verbs", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -199,23 +174,11 @@ public struct PriorityLevelConfiguration: KindFields, MetadataFields {
   }
 }
 
-public struct PriorityLevelConfigurationCondition: ObjectView {
+public struct PriorityLevelConfigurationCondition: HasMessage, HasReason, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", unlessEmpty: newValue.raw) }
@@ -226,13 +189,13 @@ public struct PriorityLevelConfigurationCondition: ObjectView {
   }
 }
 
-public struct PriorityLevelConfigurationReference: NameFields {
+public struct PriorityLevelConfigurationReference: HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct PriorityLevelConfigurationSpec: ObjectView {
+public struct PriorityLevelConfigurationSpec: HasType {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -244,10 +207,6 @@ public struct PriorityLevelConfigurationSpec: ObjectView {
   @_alwaysEmitIntoClient public var limited: LimitedPriorityLevelConfiguration? {
     get { LimitedPriorityLevelConfiguration(ifPresent: raw.field(0x6c696d6974656400, 0x0000000000000007, "limited")) }
     set { raw.setField("limited", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -281,15 +240,11 @@ public struct QueuingConfiguration: ObjectView {
   }
 }
 
-public struct ResourcePolicyRule: ObjectView {
+public struct ResourcePolicyRule: HasVerbs, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.ResourcePolicyRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiGroups: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x61706947726f7570, 0x7300000000000009, "apiGroups")) }
-    set { raw.setField("apiGroups", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var clusterScope: Bool {
     get { Bool(raw: raw.field(0x636c757374657253, 0x636f70650000000c, "clusterScope")) }
     set { raw.setField("clusterScope", unlessEmpty: newValue.raw) }
@@ -298,17 +253,9 @@ public struct ResourcePolicyRule: ObjectView {
     get { ListView<ByteString>(raw: raw.field(0x6e616d6573706163, 0x657300000000000a, "namespaces")) }
     set { raw.setField("namespaces", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var resources: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
-    set { raw.setField("resources", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
-    set { raw.setField("verbs", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct ServiceAccountSubject: NameFields {
+public struct ServiceAccountSubject: HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.ServiceAccountSubject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -319,7 +266,7 @@ public struct ServiceAccountSubject: NameFields {
   }
 }
 
-public struct FlowcontrolV1Subject: ObjectView {
+public struct FlowcontrolV1Subject: HasKind {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.Subject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -327,10 +274,6 @@ public struct FlowcontrolV1Subject: ObjectView {
   @_alwaysEmitIntoClient public var group: GroupSubject? {
     get { GroupSubject(ifPresent: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
     set { raw.setField("group", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var serviceAccount: ServiceAccountSubject? {
     get { ServiceAccountSubject(ifPresent: raw.field(0x7365727669636541, 0x63636f756e74000e, "serviceAccount")) }
@@ -342,7 +285,7 @@ public struct FlowcontrolV1Subject: ObjectView {
   }
 }
 
-public struct UserSubject: NameFields {
+public struct UserSubject: HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.UserSubject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

@@ -34,7 +34,7 @@ public struct ServerAddressByClientCIDR: ObjectView {
   }
 }
 
-public struct APIResource: NameFields {
+public struct APIResource: HasName, HasKind, HasGroup, HasVerbs {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIResource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -42,14 +42,6 @@ public struct APIResource: NameFields {
   @_alwaysEmitIntoClient public var categories: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x63617465676f7269, 0x657300000000000a, "categories")) }
     set { raw.setField("categories", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var group: ByteString {
-    get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
-    set { raw.setField("group", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var namespaced: Bool {
     get { Bool(raw: raw.field(0x6e616d6573706163, 0x656400000000000a, "namespaced")) }
@@ -66,10 +58,6 @@ public struct APIResource: NameFields {
   @_alwaysEmitIntoClient public var storageVersionHash: ByteString {
     get { ByteString(raw: raw.field(0x73746f7261676556, 0x657273696f6e48ff, "storageVersionHash")) }
     set { raw.setField("storageVersionHash", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
-    set { raw.setField("verbs", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var version: ByteString {
     get { ByteString(raw: raw.field(0x76657273696f6e00, 0x0000000000000007, "version")) }
@@ -92,22 +80,14 @@ public struct APIResourceList: KindFields {
   }
 }
 
-public struct Condition: ObjectView {
+public struct Condition: HasType, HasObservedGeneration, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.Condition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var message: ByteString {
     get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
     set { raw.setField("message", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
-    get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
-    set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
@@ -116,10 +96,6 @@ public struct Condition: ObjectView {
   @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
   }
 }
 
@@ -169,26 +145,18 @@ public struct MetaV1LabelSelector: ObjectView {
   }
 }
 
-public struct LabelSelectorRequirement: ObjectView {
+public struct LabelSelectorRequirement: HasKey, HasValues {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var `operator`: ByteString {
     get { ByteString(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
     set { raw.setField("operator", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var values: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
-    set { raw.setField("values", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct ListMeta: ObjectView {
+public struct ListMeta: HasResourceVersion {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -200,10 +168,6 @@ public struct ListMeta: ObjectView {
   @_alwaysEmitIntoClient public var remainingItemCount: Int64? {
     get { Int64(ifPresent: raw.field(0x72656d61696e696e, 0x674974656d436fff, "remainingItemCount")) }
     set { raw.setField("remainingItemCount", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var resourceVersion: ByteString {
-    get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
-    set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var selfLink: ByteString {
     get { ByteString(raw: raw.field(0x73656c664c696e6b, 0x0000000000000008, "selfLink")) }
@@ -250,7 +214,7 @@ public struct ManagedFieldsEntry: ObjectView {
   }
 }
 
-public struct ObjectMeta: ObjectView {
+public struct ObjectMeta: HasNamespace, HasUid, HasResourceVersion {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -295,29 +259,17 @@ public struct ObjectMeta: ObjectView {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var namespace: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
-    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var ownerReferences: ListView<OwnerReference> {
     get { ListView<OwnerReference>(raw: raw.field(0x6f776e6572526566, 0x6572656e6365730f, "ownerReferences")) }
     set { raw.setField("ownerReferences", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var resourceVersion: ByteString {
-    get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
-    set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var selfLink: ByteString {
     get { ByteString(raw: raw.field(0x73656c664c696e6b, 0x0000000000000008, "selfLink")) }
     set { raw.setField("selfLink", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var uid: ByteString {
-    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
-    set { raw.setField("uid", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct OwnerReference: NameFields {
+public struct OwnerReference: HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -333,10 +285,6 @@ public struct OwnerReference: NameFields {
   @_alwaysEmitIntoClient public var controller: Bool? {
     get { Bool(ifPresent: raw.field(0x636f6e74726f6c6c, 0x657200000000000a, "controller")) }
     set { raw.setField("controller", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var uid: ByteString {
     get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
@@ -370,7 +318,7 @@ public struct ShardInfo: ObjectView {
   }
 }
 
-public struct Status: KindFields {
+public struct Status: KindFields, HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.Status" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -383,17 +331,9 @@ public struct Status: KindFields {
     get { StatusDetails(ifPresent: raw.field(0x64657461696c7300, 0x0000000000000007, "details")) }
     set { raw.setField("details", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var metadata: ListMeta {
     get { ListMeta(raw: raw.field(0x6d65746164617461, 0x0000000000000008, "metadata")) }
     set { raw.setField("metadata", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
@@ -401,7 +341,7 @@ public struct Status: KindFields {
   }
 }
 
-public struct StatusCause: ObjectView {
+public struct StatusCause: HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.StatusCause" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -410,17 +350,9 @@ public struct StatusCause: ObjectView {
     get { ByteString(raw: raw.field(0x6669656c64000000, 0x0000000000000005, "field")) }
     set { raw.setField("field", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var reason: ByteString {
-    get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
-    set { raw.setField("reason", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct StatusDetails: ObjectView {
+public struct StatusDetails: HasUid, HasGroup {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.StatusDetails" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -428,10 +360,6 @@ public struct StatusDetails: ObjectView {
   @_alwaysEmitIntoClient public var causes: ListView<StatusCause> {
     get { ListView<StatusCause>(raw: raw.field(0x6361757365730000, 0x0000000000000006, "causes")) }
     set { raw.setField("causes", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var group: ByteString {
-    get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
-    set { raw.setField("group", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var kind: ByteString {
     get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
@@ -445,13 +373,9 @@ public struct StatusDetails: ObjectView {
     get { Int64(raw: raw.field(0x7265747279416674, 0x65725365636f6eff, "retryAfterSeconds")) }
     set { raw.setField("retryAfterSeconds", unlessEmpty: newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var uid: ByteString {
-    get { ByteString(raw: raw.field(0x7569640000000000, 0x0000000000000003, "uid")) }
-    set { raw.setField("uid", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct WatchEvent: ObjectView {
+public struct WatchEvent: HasType {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.WatchEvent" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -460,13 +384,9 @@ public struct WatchEvent: ObjectView {
     get { Value(ifPresent: raw.field(0x6f626a6563740000, 0x0000000000000006, "object")) }
     set { raw.setField("object", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var type: ByteString {
-    get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
-    set { raw.setField("type", newValue.raw) }
-  }
 }
 
-public struct APIGroup: KindFields, NameFields {
+public struct APIGroup: KindFields, HasName {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroup" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -511,22 +431,14 @@ public struct GroupVersionForDiscovery: ObjectView {
   }
 }
 
-public struct FieldSelectorRequirement: ObjectView {
+public struct FieldSelectorRequirement: HasKey, HasValues {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.FieldSelectorRequirement" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var `operator`: ByteString {
     get { ByteString(raw: raw.field(0x6f70657261746f72, 0x0000000000000008, "operator")) }
     set { raw.setField("operator", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var values: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x76616c7565730000, 0x0000000000000006, "values")) }
-    set { raw.setField("values", unlessEmpty: newValue.raw) }
   }
 }
 

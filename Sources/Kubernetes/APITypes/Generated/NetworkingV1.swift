@@ -112,7 +112,7 @@ public struct IngressClass: KindFields, MetadataFields {
   }
 }
 
-public struct IngressClassParametersReference: NameFields {
+public struct IngressClassParametersReference: HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressClassParametersReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -120,10 +120,6 @@ public struct IngressClassParametersReference: NameFields {
   @_alwaysEmitIntoClient public var apiGroup: ByteString? {
     get { ByteString(ifPresent: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var namespace: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
@@ -180,7 +176,7 @@ public struct IngressLoadBalancerStatus: ObjectView {
   }
 }
 
-public struct IngressPortStatus: ObjectView {
+public struct IngressPortStatus: HasPort {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressPortStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -188,10 +184,6 @@ public struct IngressPortStatus: ObjectView {
   @_alwaysEmitIntoClient public var error: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6572726f72000000, 0x0000000000000005, "error")) }
     set { raw.setField("error", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var port: Int64 {
-    get { Int64(raw: raw.field(0x706f727400000000, 0x0000000000000004, "port")) }
-    set { raw.setField("port", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var `protocol`: PortProtocol {
     get { PortProtocol(raw: raw.field(0x70726f746f636f6c, 0x0000000000000008, "protocol")) }
@@ -214,7 +206,7 @@ public struct IngressRule: ObjectView {
   }
 }
 
-public struct IngressServiceBackend: NameFields {
+public struct IngressServiceBackend: HasName {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressServiceBackend" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -376,22 +368,14 @@ public struct NetworkPolicySpec: ObjectView {
   }
 }
 
-public struct ParentReference: ObjectView {
+public struct ParentReference: HasNamespace, HasGroup {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.ParentReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var group: ByteString {
-    get { ByteString(raw: raw.field(0x67726f7570000000, 0x0000000000000005, "group")) }
-    set { raw.setField("group", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var name: ByteString {
     get { ByteString(raw: raw.field(0x6e616d6500000000, 0x0000000000000004, "name")) }
     set { raw.setField("name", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var namespace: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
-    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var resource: ByteString {
     get { ByteString(raw: raw.field(0x7265736f75726365, 0x0000000000000008, "resource")) }
@@ -440,13 +424,8 @@ public struct ServiceCIDRSpec: ObjectView {
   }
 }
 
-public struct ServiceCIDRStatus: ObjectView {
+public struct ServiceCIDRStatus: HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.ServiceCIDRStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
-    get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
-    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
-  }
 }

@@ -30,7 +30,7 @@ public struct PodDisruptionBudget: KindFields, MetadataFields {
   }
 }
 
-public struct PodDisruptionBudgetSpec: ObjectView {
+public struct PodDisruptionBudgetSpec: HasSelector {
   public static var schemaName: StaticString { "io.k8s.api.policy.v1.PodDisruptionBudgetSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -43,25 +43,17 @@ public struct PodDisruptionBudgetSpec: ObjectView {
     get { Value(ifPresent: raw.field(0x6d696e417661696c, 0x61626c650000000c, "minAvailable")) }
     set { raw.setField("minAvailable", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var selector: MetaV1LabelSelector? {
-    get { MetaV1LabelSelector(ifPresent: raw.field(0x73656c6563746f72, 0x0000000000000008, "selector")) }
-    set { raw.setField("selector", newValue?.raw) }
-  }
   @_alwaysEmitIntoClient public var unhealthyPodEvictionPolicy: PodDisruptionBudgetUnhealthyPodEvictionPolicy? {
     get { PodDisruptionBudgetUnhealthyPodEvictionPolicy(ifPresent: raw.field(0x756e6865616c7468, 0x79506f64457669ff, "unhealthyPodEvictionPolicy")) }
     set { raw.setField("unhealthyPodEvictionPolicy", newValue?.raw) }
   }
 }
 
-public struct PodDisruptionBudgetStatus: ObjectView {
+public struct PodDisruptionBudgetStatus: HasObservedGeneration, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.policy.v1.PodDisruptionBudgetStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
-    get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
-    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var currentHealthy: Int64 {
     get { Int64(raw: raw.field(0x63757272656e7448, 0x65616c746879000e, "currentHealthy")) }
     set { raw.setField("currentHealthy", newValue.raw) }
@@ -81,9 +73,5 @@ public struct PodDisruptionBudgetStatus: ObjectView {
   @_alwaysEmitIntoClient public var expectedPods: Int64 {
     get { Int64(raw: raw.field(0x6578706563746564, 0x506f64730000000c, "expectedPods")) }
     set { raw.setField("expectedPods", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var observedGeneration: Int64 {
-    get { Int64(raw: raw.field(0x6f62736572766564, 0x47656e65726174ff, "observedGeneration")) }
-    set { raw.setField("observedGeneration", unlessEmpty: newValue.raw) }
   }
 }

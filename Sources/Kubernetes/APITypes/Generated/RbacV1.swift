@@ -45,15 +45,11 @@ public struct ClusterRoleBinding: KindFields, MetadataFields {
   }
 }
 
-public struct RbacV1PolicyRule: ObjectView {
+public struct RbacV1PolicyRule: HasVerbs, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.PolicyRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var apiGroups: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x61706947726f7570, 0x7300000000000009, "apiGroups")) }
-    set { raw.setField("apiGroups", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var nonResourceURLs: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x6e6f6e5265736f75, 0x72636555524c730f, "nonResourceURLs")) }
     set { raw.setField("nonResourceURLs", unlessEmpty: newValue.raw) }
@@ -61,14 +57,6 @@ public struct RbacV1PolicyRule: ObjectView {
   @_alwaysEmitIntoClient public var resourceNames: ListView<ByteString> {
     get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x4e616d657300000d, "resourceNames")) }
     set { raw.setField("resourceNames", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var resources: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x7265736f75726365, 0x7300000000000009, "resources")) }
-    set { raw.setField("resources", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var verbs: ListView<ByteString> {
-    get { ListView<ByteString>(raw: raw.field(0x7665726273000000, 0x0000000000000005, "verbs")) }
-    set { raw.setField("verbs", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -98,7 +86,7 @@ public struct RoleBinding: KindFields, MetadataFields {
   }
 }
 
-public struct RoleRef: NameFields {
+public struct RoleRef: HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.RoleRef" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -107,13 +95,9 @@ public struct RoleRef: NameFields {
     get { ByteString(raw: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", newValue.raw) }
-  }
 }
 
-public struct Subject: NameFields {
+public struct Subject: HasName, HasKind, HasNamespace {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.Subject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -121,13 +105,5 @@ public struct Subject: NameFields {
   @_alwaysEmitIntoClient public var apiGroup: ByteString {
     get { ByteString(raw: raw.field(0x61706947726f7570, 0x0000000000000008, "apiGroup")) }
     set { raw.setField("apiGroup", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var kind: ByteString {
-    get { ByteString(raw: raw.field(0x6b696e6400000000, 0x0000000000000004, "kind")) }
-    set { raw.setField("kind", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var namespace: ByteString {
-    get { ByteString(raw: raw.field(0x6e616d6573706163, 0x6500000000000009, "namespace")) }
-    set { raw.setField("namespace", unlessEmpty: newValue.raw) }
   }
 }

@@ -4,15 +4,11 @@
 public import Documents
 public import Primitives
 
-public struct AllocatedDeviceStatus: ObjectView {
+public struct AllocatedDeviceStatus: HasDriver, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.AllocatedDeviceStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
-    get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
-    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var data: Value? {
     get { Value(ifPresent: raw.field(0x6461746100000000, 0x0000000000000004, "data")) }
     set { raw.setField("data", newValue?.raw) }
@@ -20,10 +16,6 @@ public struct AllocatedDeviceStatus: ObjectView {
   @_alwaysEmitIntoClient public var device: ByteString {
     get { ByteString(raw: raw.field(0x6465766963650000, 0x0000000000000006, "device")) }
     set { raw.setField("device", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var driver: ByteString {
-    get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
-    set { raw.setField("driver", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var networkData: NetworkDeviceData? {
     get { NetworkDeviceData(ifPresent: raw.field(0x6e6574776f726b44, 0x617461000000000b, "networkData")) }
@@ -58,15 +50,10 @@ public struct AllocationResult: ObjectView {
   }
 }
 
-public struct CELDeviceSelector: ObjectView {
+public struct CELDeviceSelector: HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CELDeviceSelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var expression: ByteString {
-    get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
-    set { raw.setField("expression", newValue.raw) }
-  }
 }
 
 public struct CapacityRequestPolicy: ObjectView {
@@ -129,7 +116,7 @@ public struct Counter: ObjectView {
   }
 }
 
-public struct CounterSet: NameFields {
+public struct CounterSet: HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CounterSet" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -140,7 +127,7 @@ public struct CounterSet: NameFields {
   }
 }
 
-public struct Device: NameFields {
+public struct Device: HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.Device" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -400,7 +387,7 @@ public struct DeviceCounterConsumption: ObjectView {
   }
 }
 
-public struct DeviceRequest: NameFields {
+public struct DeviceRequest: HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -415,7 +402,7 @@ public struct DeviceRequest: NameFields {
   }
 }
 
-public struct DeviceRequestAllocationResult: ObjectView {
+public struct DeviceRequestAllocationResult: HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceRequestAllocationResult" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -439,10 +426,6 @@ public struct DeviceRequestAllocationResult: ObjectView {
   @_alwaysEmitIntoClient public var device: ByteString {
     get { ByteString(raw: raw.field(0x6465766963650000, 0x0000000000000006, "device")) }
     set { raw.setField("device", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var driver: ByteString {
-    get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
-    set { raw.setField("driver", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var pool: ByteString {
     get { ByteString(raw: raw.field(0x706f6f6c00000000, 0x0000000000000004, "pool")) }
@@ -477,42 +460,13 @@ public struct DeviceSelector: ObjectView {
   }
 }
 
-public struct DeviceSubRequest: NameFields {
+public struct DeviceSubRequest: DeviceRequestFields, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceSubRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var allocationMode: DeviceAllocationMode {
-    get { DeviceAllocationMode(raw: raw.field(0x616c6c6f63617469, 0x6f6e4d6f6465000e, "allocationMode")) }
-    set { raw.setField("allocationMode", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var capacity: CapacityRequirements? {
-    get { CapacityRequirements(ifPresent: raw.field(0x6361706163697479, 0x0000000000000008, "capacity")) }
-    set { raw.setField("capacity", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var count: Int64 {
-    get { Int64(raw: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
-    set { raw.setField("count", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var derivedAttributes: ListView<DeviceDerivedAttribute> {
-    get { ListView<DeviceDerivedAttribute>(raw: raw.field(0x6465726976656441, 0x74747269627574ff, "derivedAttributes")) }
-    set { raw.setField("derivedAttributes", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var deviceClassName: ByteString {
-    get { ByteString(raw: raw.field(0x646576696365436c, 0x6173734e616d650f, "deviceClassName")) }
-    set { raw.setField("deviceClassName", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var selectors: ListView<DeviceSelector> {
-    get { ListView<DeviceSelector>(raw: raw.field(0x73656c6563746f72, 0x7300000000000009, "selectors")) }
-    set { raw.setField("selectors", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var tolerations: ListView<DeviceToleration> {
-    get { ListView<DeviceToleration>(raw: raw.field(0x746f6c6572617469, 0x6f6e73000000000b, "tolerations")) }
-    set { raw.setField("tolerations", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct DeviceTaint: ObjectView {
+public struct DeviceTaint: HasKey, HasValue {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaint" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -521,21 +475,13 @@ public struct DeviceTaint: ObjectView {
     get { DeviceTaintEffect(raw: raw.field(0x6566666563740000, 0x0000000000000006, "effect")) }
     set { raw.setField("effect", newValue.raw) }
   }
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var timeAdded: ByteString? {
     get { ByteString(ifPresent: raw.field(0x74696d6541646465, 0x6400000000000009, "timeAdded")) }
     set { raw.setField("timeAdded", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var value: ByteString {
-    get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
-    set { raw.setField("value", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct DeviceToleration: ObjectView {
+public struct DeviceToleration: HasValue {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceToleration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -556,13 +502,9 @@ public struct DeviceToleration: ObjectView {
     get { Int64(ifPresent: raw.field(0x746f6c6572617469, 0x6f6e5365636f6eff, "tolerationSeconds")) }
     set { raw.setField("tolerationSeconds", newValue?.raw) }
   }
-  @_alwaysEmitIntoClient public var value: ByteString {
-    get { ByteString(raw: raw.field(0x76616c7565000000, 0x0000000000000005, "value")) }
-    set { raw.setField("value", unlessEmpty: newValue.raw) }
-  }
 }
 
-public struct ExactDeviceRequest: ObjectView {
+public struct ExactDeviceRequest: DeviceRequestFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ExactDeviceRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -570,34 +512,6 @@ public struct ExactDeviceRequest: ObjectView {
   @_alwaysEmitIntoClient public var adminAccess: Bool? {
     get { Bool(ifPresent: raw.field(0x61646d696e416363, 0x657373000000000b, "adminAccess")) }
     set { raw.setField("adminAccess", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var allocationMode: DeviceAllocationMode {
-    get { DeviceAllocationMode(raw: raw.field(0x616c6c6f63617469, 0x6f6e4d6f6465000e, "allocationMode")) }
-    set { raw.setField("allocationMode", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var capacity: CapacityRequirements? {
-    get { CapacityRequirements(ifPresent: raw.field(0x6361706163697479, 0x0000000000000008, "capacity")) }
-    set { raw.setField("capacity", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var count: Int64 {
-    get { Int64(raw: raw.field(0x636f756e74000000, 0x0000000000000005, "count")) }
-    set { raw.setField("count", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var derivedAttributes: ListView<DeviceDerivedAttribute> {
-    get { ListView<DeviceDerivedAttribute>(raw: raw.field(0x6465726976656441, 0x74747269627574ff, "derivedAttributes")) }
-    set { raw.setField("derivedAttributes", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var deviceClassName: ByteString {
-    get { ByteString(raw: raw.field(0x646576696365436c, 0x6173734e616d650f, "deviceClassName")) }
-    set { raw.setField("deviceClassName", newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var selectors: ListView<DeviceSelector> {
-    get { ListView<DeviceSelector>(raw: raw.field(0x73656c6563746f72, 0x7300000000000009, "selectors")) }
-    set { raw.setField("selectors", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var tolerations: ListView<DeviceToleration> {
-    get { ListView<DeviceToleration>(raw: raw.field(0x746f6c6572617469, 0x6f6e73000000000b, "tolerations")) }
-    set { raw.setField("tolerations", unlessEmpty: newValue.raw) }
   }
 }
 
@@ -635,15 +549,11 @@ public struct NodeAllocatableResourceMapping: ObjectView {
   }
 }
 
-public struct OpaqueDeviceConfiguration: ObjectView {
+public struct OpaqueDeviceConfiguration: HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.OpaqueDeviceConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
-  @_alwaysEmitIntoClient public var driver: ByteString {
-    get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
-    set { raw.setField("driver", newValue.raw) }
-  }
   @_alwaysEmitIntoClient public var parameters: Value? {
     get { Value(ifPresent: raw.field(0x706172616d657465, 0x727300000000000a, "parameters")) }
     set { raw.setField("parameters", newValue?.raw) }
@@ -665,7 +575,7 @@ public struct ResourceClaim: KindFields, MetadataFields {
   }
 }
 
-public struct ResourceClaimConsumerReference: NameFields {
+public struct ResourceClaimConsumerReference: HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimConsumerReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -736,7 +646,7 @@ public struct ResourceClaimTemplateSpec: MetadataFields {
   }
 }
 
-public struct ResourcePool: NameFields {
+public struct ResourcePool: HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourcePool" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -762,7 +672,7 @@ public struct ResourceSlice: KindFields, MetadataFields {
   }
 }
 
-public struct ResourceSliceSpec: ObjectView {
+public struct ResourceSliceSpec: HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceSliceSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -774,10 +684,6 @@ public struct ResourceSliceSpec: ObjectView {
   @_alwaysEmitIntoClient public var devices: ListView<Device> {
     get { ListView<Device>(raw: raw.field(0x6465766963657300, 0x0000000000000007, "devices")) }
     set { raw.setField("devices", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var driver: ByteString {
-    get { ByteString(raw: raw.field(0x6472697665720000, 0x0000000000000006, "driver")) }
-    set { raw.setField("driver", newValue.raw) }
   }
   @_alwaysEmitIntoClient public var nodeName: ByteString? {
     get { ByteString(ifPresent: raw.field(0x6e6f64654e616d65, 0x0000000000000008, "nodeName")) }
@@ -809,15 +715,10 @@ public struct ResourceSliceSpec: ObjectView {
   }
 }
 
-public struct DeviceDerivedAttribute: NameFields {
+public struct DeviceDerivedAttribute: HasName, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceDerivedAttribute" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var expression: ByteString {
-    get { ByteString(raw: raw.field(0x6578707265737369, 0x6f6e00000000000a, "expression")) }
-    set { raw.setField("expression", newValue.raw) }
-  }
 }
 
 public struct DeviceTaintRule: KindFields, MetadataFields {
@@ -850,15 +751,10 @@ public struct DeviceTaintRuleSpec: ObjectView {
   }
 }
 
-public struct DeviceTaintRuleStatus: ObjectView {
+public struct DeviceTaintRuleStatus: HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintRuleStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
-    get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
-    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
-  }
 }
 
 public struct DeviceTaintSelector: ObjectView {

@@ -19,7 +19,7 @@ public struct WorkloadPodGroupDisruptionMode: ObjectView {
   }
 }
 
-public struct WorkloadPodGroupResourceClaim: NameFields {
+public struct WorkloadPodGroupResourceClaim: HasName {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupResourceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -60,15 +60,10 @@ public struct WorkloadPodGroupSchedulingPolicy: ObjectView {
   }
 }
 
-public struct TopologyConstraint: ObjectView {
+public struct TopologyConstraint: HasKey {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1alpha3.TopologyConstraint" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var key: ByteString {
-    get { ByteString(raw: raw.field(0x6b65790000000000, 0x0000000000000003, "key")) }
-    set { raw.setField("key", newValue.raw) }
-  }
 }
 
 public struct WorkloadPodGroupGangSchedulingPolicy: ObjectView {

@@ -81,7 +81,7 @@ public struct CSINode: KindFields, MetadataFields {
   }
 }
 
-public struct CSINodeDriver: NameFields {
+public struct CSINodeDriver: HasName {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINodeDriver" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -271,7 +271,7 @@ public struct VolumeAttributesClass: KindFields, MetadataFields {
   }
 }
 
-public struct VolumeError: ObjectView {
+public struct VolumeError: HasMessage {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeError" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -279,10 +279,6 @@ public struct VolumeError: ObjectView {
   @_alwaysEmitIntoClient public var errorCode: Int64? {
     get { Int64(ifPresent: raw.field(0x6572726f72436f64, 0x6500000000000009, "errorCode")) }
     set { raw.setField("errorCode", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var time: ByteString? {
     get { ByteString(ifPresent: raw.field(0x74696d6500000000, 0x0000000000000004, "time")) }
@@ -312,7 +308,7 @@ public struct CSINodeStatus: ObjectView {
   }
 }
 
-public struct StorageHealth: NameFields {
+public struct StorageHealth: HasName {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageHealth" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -323,7 +319,7 @@ public struct StorageHealth: NameFields {
   }
 }
 
-public struct StorageHealthCondition: ObjectView {
+public struct StorageHealthCondition: HasMessage, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageHealthCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -331,14 +327,6 @@ public struct StorageHealthCondition: ObjectView {
   @_alwaysEmitIntoClient public var accessMode: StorageHealthConditionAccessMode? {
     get { StorageHealthConditionAccessMode(ifPresent: raw.field(0x6163636573734d6f, 0x646500000000000a, "accessMode")) }
     set { raw.setField("accessMode", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var lastTransitionTime: ByteString? {
-    get { ByteString(ifPresent: raw.field(0x6c6173745472616e, 0x736974696f6e54ff, "lastTransitionTime")) }
-    set { raw.setField("lastTransitionTime", newValue?.raw) }
-  }
-  @_alwaysEmitIntoClient public var message: ByteString {
-    get { ByteString(raw: raw.field(0x6d65737361676500, 0x0000000000000007, "message")) }
-    set { raw.setField("message", unlessEmpty: newValue.raw) }
   }
   @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }

@@ -30,17 +30,8 @@ public struct StorageVersionMigrationSpec: ObjectView {
   }
 }
 
-public struct StorageVersionMigrationStatus: ObjectView {
+public struct StorageVersionMigrationStatus: HasConditions, HasResourceVersion {
   public static var schemaName: StaticString { "io.k8s.api.storagemigration.v1.StorageVersionMigrationStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
-
-  @_alwaysEmitIntoClient public var conditions: ListView<Condition> {
-    get { ListView<Condition>(raw: raw.field(0x636f6e646974696f, 0x6e7300000000000a, "conditions")) }
-    set { raw.setField("conditions", unlessEmpty: newValue.raw) }
-  }
-  @_alwaysEmitIntoClient public var resourceVersion: ByteString {
-    get { ByteString(raw: raw.field(0x7265736f75726365, 0x56657273696f6e0f, "resourceVersion")) }
-    set { raw.setField("resourceVersion", unlessEmpty: newValue.raw) }
-  }
 }
