@@ -20,7 +20,7 @@ struct KubernetesStructureTests {
     "NodeRestriction": "an owner reference's kind", "PodBinding": "`target.kind`",
     "PodTopologyLabelsPlugin": "`target.kind`",
     "AdmissionSettings": "none: plugins are named after kinds",
-    "WebhookChain": "none: an authorizer is named after a kind",
+    "AuthorizationConfiguration": "none: an authorizer is named after a kind",
     "NodeTokenRules": "`boundObjectRef.kind`", "TokenRequest": "`boundObjectRef.kind`",
     "Webhook": "the configuration's own `kind`", "ObjectDifference": "the manifest's own `kind`",
   ]
