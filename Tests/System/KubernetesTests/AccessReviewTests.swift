@@ -33,6 +33,17 @@ struct AccessReviewTests {
     arguments: ["reports", "escalation", "paths", "history", "sign_in", "hardening", "formats"])
   func script(_ name: String) async throws { try await runPythonTests("review/" + name) }
 
+  @Test("every shown author is right", arguments: TestSettings.seeds(1, long: 5))
+  func authors(seed: UInt64) async throws {
+    try await runPythonTests(
+      "review/authors",
+      environment: ["SEED": "\(seed)", "ROUNDS": TestSettings.size("2", long: "10")],
+      replay: TestSettings.replay(seed: seed, filter: "AccessReviewTests/authors"))
+  }
+
+  @Test("the audit log sees each resource of a request")
+  func auditing() async throws { try await runPythonTests("review/auditing") }
+
   @Test("the tutorial's controller needs exactly its suggested role", .release)
   func suggestedRole() async throws { try await runPythonTests("review/suggestion") }
 

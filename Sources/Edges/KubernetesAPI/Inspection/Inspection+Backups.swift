@@ -39,8 +39,10 @@ extension Inspection {
   /// Reads segments from the newest to the oldest, and no full backup.
   private func timeline(in archive: Archive, _ catalog: TimelineCatalog) throws -> Value {
     var (items, last, gap) = ([Value](), try newestRevision(), Value?.none)
-    let (newest, since) = (last, try sinceTime() ?? WallTime(nanoseconds: 0))
-    while last == newest || hasTimeLeft && items.isEmpty && gap == nil {
+    let since = try sinceTime() ?? WallTime(nanoseconds: 0)
+    // Each page lists the target again, so it gets more time than one from the store.
+    let deadline = ContinuousClock.now + .seconds(5)
+    while .now < deadline, items.count < KubernetesLimits.inspectionItems, gap == nil {
       // Of segments that overlap, the one that starts last is the shortest.
       let earlier = catalog.segments.filter { $0.start.revision < min(last, $0.end.revision) }
       guard let end = earlier.map({ min(last, $0.end.revision) }).max(),

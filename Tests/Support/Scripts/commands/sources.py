@@ -34,9 +34,9 @@ PLUGIN = {"get", "history", "who-can", "rights", "check-access", "export", "diff
 
 
 def masked(text):
-    """Hides ages, and what only some sources have: the times of versions, and the clients of the etcd API."""
+    """Hides ages, and what only some sources have: the times and authors of versions, and the clients of the etcd API."""
     text = re.sub(r"(?m)^EtcdClient .*\n", "", re.sub(r" AGE +", " AGE ", text))
-    return re.sub(r"(?m) +(\d+[sm])+( +|$)", " AGE ", re.sub(r"(?m)^((# )?revision .*?)(, \d{4}-.*Z)?$", r"\1", text))
+    return re.sub(r"(?m) +(\d+[sm])+( +|$)", " AGE ", re.sub(r"(?m)^((# )?revision .*?)(, \d{4}-.*Z)?(, by .*)?$", r"\1", text))
 
 
 class Sources(Commands):

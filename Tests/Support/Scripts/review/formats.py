@@ -8,8 +8,11 @@ import json
 import unittest
 from pathlib import Path
 
-from harness import Case
+from harness import Case, must_run
 from support import Cluster
+
+HISTORY = "/apis/keelson.dev/v1/history?namespace=default&resource=configmaps"
+LEVEL_5 = Path(__file__).parents[3] / "Runtime/MemberTests/Released/member-5.tar.gz"
 
 
 class Formats(Case):
@@ -21,7 +24,8 @@ class Formats(Case):
             response = cluster.etcd("/v3/kv/txn", {"success": [{"request_put": each} for each in records]})
             revision = int(response.content["header"]["revision"])
 
-        entry = cluster.get(f"/apis/keelson.dev/v1/history?namespace=default&resource=configmaps&before={revision + 1}")["items"][0]
+        # Apart from its batch, the index has no author.
+        entry = cluster.get(f"{HISTORY}&all=true&before={revision + 1}")["items"][0]
         self.assertEqual((entry["applySet"]["name"], entry["applySet"]["version"]), ("shop", 1))
         self.assertEqual([change["name"] for change in entry["changes"]], ["a", "b"])
 
@@ -32,6 +36,18 @@ class Formats(Case):
         result = cluster.attempt("kube", "revoke", "carol")
         self.assertEqual((result.returncode, result.stdout), (1, ""))
         self.assertIn(issued["id"], result.stderr)
+
+    def test_feature_level_5(self):
+        must_run("tar", "-xzf", LEVEL_5, "-C", self.folder)
+        (self.folder / "data").rename(self.folder / "m")
+        cluster = Cluster(self, "--auto-compaction-retention=0")
+
+        self.assertEqual(cluster.get("/apis/resource.k8s.io/v1/devicetaintrules/broken")["spec"]["taint"]["effect"], "NoSchedule")
+        self.assertIn("budget of 1.0 KiB", cluster.attempt("put", "/tenant/k", "v" * 2000).stderr)
+        self.assertEqual([item["author"] for item in cluster.get(f"{HISTORY}&name=settings")["items"]], [
+            {"user": "kubernetes-admin", "manager": "second"}, {"user": "ann", "impersonator": "kubernetes-admin", "manager": "first"}])
+        archived = cluster.ctl("kube", "history", "configmap/gone", f"--target=file://{self.folder}/target")
+        self.assertRegex(archived, r"created, .*, by kubernetes-admin \(first\)\n\n.* deleted, .*, by kubernetes-admin \(cleaner\)\n")
 
 
 unittest.main()
