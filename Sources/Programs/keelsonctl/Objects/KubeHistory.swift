@@ -23,13 +23,13 @@ struct KubeHistory: AsyncParsableCommand {
 
       Without a name, it lists the changes in all namespaces, except those of Leases, Events and \
       status. There, --user means --author, unless --author or a password is given too.
-
-      Example:
-        keelsonctl kube history deployment web -n shop
-        keelsonctl kube history deploy/web -o table
-        keelsonctl kube history --since 1h --user ann
-        keelsonctl kube get deploy/web -o yaml --revision 1200
-      """)
+      """,
+    examples: [
+      "keelsonctl kube history deployment web -n shop",
+      "keelsonctl kube history deploy/web -o table",
+      "keelsonctl kube history --since 1h --user ann",
+      "keelsonctl kube get deploy/web -o yaml --revision 1200",
+    ])
 
   /// The number of changes at which a list ends.
   private static let changesMax = 10_000
@@ -41,9 +41,8 @@ struct KubeHistory: AsyncParsableCommand {
   @OptionGroup var scope: NamespaceOptions
 
   @Option(
-    name: [.customShort("o"), .long], parsing: .unconditional,
-    help: ArgumentHelp(
-      "diff, table, or yaml for each version in full (default: diff).", valueName: "format"),
+    name: [.customShort("o"), .long], valueName: "format",
+    help: "diff, table, or yaml for each version in full (default: diff).",
     completion: .list(Style.allCases.map(\.rawValue)))
   var output: String?
 
@@ -51,16 +50,12 @@ struct KubeHistory: AsyncParsableCommand {
   var showManagedFields = false
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Only the changes of this period (1h), or since this time (2026-01-31T12:00:00Z).",
-      valueName: "time"))
+    valueName: "time",
+    help: "Only the changes of this period (1h), or since this time (2026-01-31T12:00:00Z).")
   var since: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "Only the changes by this user, also while impersonating another.", valueName: "name"))
+    valueName: "name", help: "Only the changes by this user, also while impersonating another.")
   var author: String?
 
   @Flag(help: "Also read the member's backup target. --since does that by itself if it must.")

@@ -28,12 +28,12 @@ struct KubeRecover: AsyncParsableCommand {
       with the Kubernetes API, or --target or --snapshot with the etcd API. The objects are written as they were stored, without admission. If an object \
       cannot be recovered, the command writes the others, and the exit code is 1. If owners return with \
       their dependents, restart kube-controller-manager first: the command refuses otherwise.
-
-      Example:
-        keelsonctl kube recover namespace/shop
-        keelsonctl kube recover deployment/web -n shop --at 20m --overwrite
-        keelsonctl kube recover secrets -l app=web --from-backups
-      """)
+      """,
+    examples: [
+      "keelsonctl kube recover namespace/shop",
+      "keelsonctl kube recover deployment/web -n shop --at 20m --overwrite",
+      "keelsonctl kube recover secrets -l app=web --from-backups",
+    ])
 
   @OptionGroup var scope: NamespaceOptions
   @OptionGroup var selectors: SelectorOptions

@@ -14,28 +14,25 @@ struct KubeCheckAccess: AsyncParsableCommand {
       all users, and each subject that can become cluster-admin, with the steps. Unchanged default \
       roles are left out. The exit code is 1 with findings, 2 if the check fails or cannot read \
       all roles and bindings, and otherwise 0.
-
-      Example:
-        keelsonctl kube check-access
-        keelsonctl kube check-access -R -f manifests/ --accepted accepted.yaml --fail-on high -o sarif
-      """)
+      """,
+    examples: [
+      "keelsonctl kube check-access",
+      "keelsonctl kube check-access -R -f manifests/ --accepted accepted.yaml --fail-on high -o sarif",
+    ])
 
   @Option(
-    name: [.customShort("n"), .long], parsing: .unconditional,
-    help: ArgumentHelp("With -f, the namespace for objects that name none.", valueName: "name"))
+    name: [.customShort("n"), .long], valueName: "name",
+    help: "With -f, the namespace for objects that name none.")
   var namespace: String?
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The lowest severity that gives exit code 1: low, medium, high or never.",
-      valueName: "severity"))
+    valueName: "severity",
+    help: "The lowest severity that gives exit code 1: low, medium, high or never.")
   var failOn = "low"
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("A list of accepted findings, each with a reason.", valueName: "file"),
-    completion: .file())
+    valueName: "file", help: "A list of accepted findings, each with a reason.", completion: .file()
+  )
   var accepted: String?
 
   @OptionGroup var review: ReviewOptions

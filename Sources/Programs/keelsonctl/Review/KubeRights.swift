@@ -11,20 +11,17 @@ struct KubeRights: AsyncParsableCommand {
     discussion: """
       The namespace * stands for the whole cluster. A user's groups come with the credential, so \
       name them with --group.
-
-      Example:
-        keelsonctl kube rights ann --group devs -n shop
-        keelsonctl kube rights sa/shop/robot
-      """)
+      """,
+    examples: [
+      "keelsonctl kube rights ann --group devs -n shop",
+      "keelsonctl kube rights sa/shop/robot",
+    ])
 
   @Option(
-    name: [.customShort("n"), .long], parsing: .unconditional,
-    help: ArgumentHelp("Leave out the other namespaces.", valueName: "name"))
+    name: [.customShort("n"), .long], valueName: "name", help: "Leave out the other namespaces.")
   var namespace: String?
 
-  @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp("A group that the user is in; may be repeated.", valueName: "name"))
+  @Option(valueName: "name", help: "A group that the user is in; may be repeated.")
   var group: [String] = []
 
   @Argument(help: ArgumentHelp(AccessSubject.syntax, valueName: "subject"))

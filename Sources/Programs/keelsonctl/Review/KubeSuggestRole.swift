@@ -16,22 +16,16 @@ struct KubeSuggestRole: AsyncParsableCommand {
       It prints Roles and bindings as manifests. Comments list the denied requests, and the \
       subject's current rights that it never used. The log must cover everything that the subject \
       does, at the level Metadata or above.
-
-      Example:
-        keelsonctl kube suggest-role sa/shop/robot --audit-log audit.log
-      """)
+      """,
+    examples: ["keelsonctl kube suggest-role sa/shop/robot --audit-log audit.log"])
 
   @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp(
-      "A log in JSON, or - for standard input; may be repeated.", valueName: "file"),
+    valueName: "file", help: "A log in JSON, or - for standard input; may be repeated.",
     completion: .file())
   var auditLog: [String] = []
 
   @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp(
-      "The name of the roles and bindings (default: suggested:<subject>).", valueName: "name"))
+    valueName: "name", help: "The name of the roles and bindings (default: suggested:<subject>).")
   var name: String?
 
   @Flag(help: "Allow only the objects that the log names, where RBAC can express that.")

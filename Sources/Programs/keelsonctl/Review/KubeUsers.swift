@@ -19,10 +19,8 @@ struct KubeUsers: AsyncParsableCommand {
     discussion: """
       It lists the certificates of 'kube user' and of CertificateSigningRequests. The ID is the \
       credential-id in the audit log. If authentication is enabled, only root can read the records.
-
-      Example:
-        keelsonctl kube users -o json
-      """)
+      """,
+    examples: ["keelsonctl kube users -o json"])
 
   @OptionGroup var review: ReviewOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions

@@ -9,17 +9,15 @@ struct KubeWhoCan: AsyncParsableCommand {
       Besides the subjects of bindings, it lists system:masters, kubelets, and the clients of the \
       etcd API that can use the object's key. The verb read stands for get, list and watch. With -A, \
       the RoleBindings of all namespaces count too.
-
-      Example:
-        keelsonctl kube who-can read secrets/database -n shop --indirect
-        keelsonctl kube who-can create pods/exec -A --at 2h
-      """)
+      """,
+    examples: [
+      "keelsonctl kube who-can read secrets/database -n shop --indirect",
+      "keelsonctl kube who-can create pods/exec -A --at 2h",
+    ])
 
   @OptionGroup var scope: NamespaceOptions
 
-  @Option(
-    parsing: .unconditional,
-    help: ArgumentHelp("The subresource, such as log or scale.", valueName: "part"))
+  @Option(valueName: "part", help: "The subresource, such as log or scale.")
   var subresource: String?
 
   @Flag(help: "Also list those who can obtain the right, with their steps.")

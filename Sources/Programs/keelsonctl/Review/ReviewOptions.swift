@@ -8,9 +8,8 @@ internal import Primitives
 /// The flags that all commands of the access review have.
 struct ReviewOptions: ParsableArguments {
   @Option(
-    name: [.customShort("o"), .long], parsing: .unconditional,
-    help: ArgumentHelp("json, or sarif for check-access, instead of text.", valueName: "format"),
-    completion: .list(["json"]))
+    name: [.customShort("o"), .long], valueName: "format",
+    help: "json, or sarif for check-access, instead of text.", completion: .list(["json"]))
   var output: String?
 
   @OptionGroup var source: SourceOptions
