@@ -109,11 +109,13 @@ extension RuleChecker {
     _ status: PodCertificateRequestStatus, replacing old: PodCertificateRequestStatus,
     of spec: PodCertificateRequestSpec
   ) {
-    each(\.conditions, of: status) { checker, index, condition in
-      checker.check(\.type, of: condition, .alwaysOneOf(Status.outcomes))
-      guard Status.outcomes.contains(condition.type) else { return }
-      checker.check(\.status, of: condition, .alwaysOneOf(["True"]))
-      if index > 0 {
+    for (index, condition) in status.conditions.enumerated() {
+      // kube-apiserver names the index like a field here.
+      inside(.field(\Status.conditions), .field("[\(index)]")) { checker in
+        checker.check(\.type, of: condition, .alwaysOneOf(Status.outcomes))
+        guard Status.outcomes.contains(condition.type) else { return }
+        checker.check(\.status, of: condition, .alwaysOneOf(["True"]))
+        if index == 0 { return }
         checker.invalid(
           \.type, of: condition,
           #"There may be at most one condition with type "Issued", "Denied", or "Failed""#)
