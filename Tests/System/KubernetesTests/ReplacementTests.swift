@@ -13,7 +13,9 @@ struct ReplacementTests {
 
   @Test(
     "with a member, or under the name kube-apiserver",
-    arguments: ["credentials", "settings", "clients", "problems", "standalone", "export"])
+    arguments: [
+      "credentials", "settings", "clients", "problems", "standalone", "export", "shortcuts",
+    ])
   func script(_ name: String) async throws { try await runScript(name) }
 
   @Test(
@@ -37,4 +39,9 @@ struct ReplacementTests {
     "CSRs have one signer, and a CA rotation waits for the pods' bundles", .release,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func signing() async throws { try await runScript("signing") }
+
+  @Test(
+    "pod certificate requests and migrations get the verdicts of their alpha versions", .release,
+    .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
+  func alphaKinds() async throws { try await runScript("alpha_kinds") }
 }

@@ -104,9 +104,11 @@ struct ReadShortcutTests {
 
   /// Compares each shortcut with what the whole decoded object gives.
   private static func compare(_ value: Bytes, _ type: ResourceType, _ comment: Comment) throws {
-    let version = ResourceTable.groupAndVersion(type.storageVersion).version
+    let stored = ResourceTable.groupAndVersion(type.storageVersion).version
+    let version = type.isStoredAsProtobuf ? stored : type.versions[0]
+    let apiVersion = type.apiVersion(version)
     let record = StoredRecord(key: [], value: value, modRevision: Revision(7))
-    let object = try record.object(type, in: type.storageVersion)
+    let object = try record.object(type, in: apiVersion)
 
     let fields: [ByteString] = type.isCustom ? ["fieldSelector=spec.color=red"] : []
     for query in selectors + fields {
@@ -122,7 +124,7 @@ struct ReadShortcutTests {
     let table = try #require(ResponseEncoder(type, version: version, form: form, now: 0).table)
     var (short, full) = (Bytes(), Bytes())
     table.appendCells(
-      try record.object(type, in: type.storageVersion, readAs: table.decode(record)), to: &short)
+      try record.object(type, in: apiVersion, readAs: table.decode(record)), to: &short)
     table.appendCells(object, to: &full)
     #expect(text(short) == text(full), comment)
 
@@ -184,12 +186,20 @@ struct ReadShortcutTests {
   func builtIn(seed: UInt64) throws {
     var maker = ObjectMaker(state: seed)
     var writer = Writer(random: SplitMix64(seed: seed), rarity: 10)
+    var kinds: Set<ByteString> = []
     for type in ResourceTable.kubernetes.types {
-      let made = maker.object(try #require(type.storageSchema))
+      // Some alpha and beta kinds have no message, and CRDs are stored in a version that has no schema.
+      let version = type.apiVersion(type.versions[0])
+      guard let served = Schema.kubernetes.type(apiVersion: version, kind: type.kind),
+        served.hasMessage
+      else { continue }
+      kinds.insert(type.kind)
+      let made = maker.object(type.storageSchema ?? served)
       let object = made.with("metadata", Self.metadata(&writer, &maker))
       let value = try ObjectCodec.encodeForStorage(object, type).bytes
       try Self.compare(value, type, "seed \(seed), \(type.kind)")
     }
+    #expect(kinds.count > 55 && kinds.contains("CustomResourceDefinition"))
   }
 
   @Test("copy nothing but the metadata for a metadata list")
