@@ -46,7 +46,8 @@ struct Page {
 
   private static let method = """
     `make bench` writes this page. `make bench BENCH="--etcd PATH"` compares with another etcd. \
-    `make bench BENCH="--only NAME --keep"` repeats the tables of a run, and keeps the others.
+    `make bench BENCH="--only NAME --keep"` repeats the tables of a run, and keeps the others. \
+    [Real-sized objects](benchmarks/objects.md) have a page of their own.
 
     Unless a table says otherwise, each server is a single member. Both have the same flags and \
     disk, and sync every write. They run at the same time, and get the load in alternating \
