@@ -126,8 +126,8 @@ class Access(Case):
         events = [event for event in map(json.loads, log.read_text().splitlines())
                   if event["stage"] == "ResponseComplete" and event.get("objectRef", {}).get("name") == "good"]
         assert [(event["verb"], event["responseStatus"]["code"]) for event in events] == [
-            ("create", 201), ("create", 422), ("get", 403), ("create", 201), ("get", 200)]
-        assert events[2]["impersonatedUser"]["username"] == "eve"
+            ("get", 200), ("create", 201), ("get", 200), ("create", 422), ("get", 403), ("get", 200), ("create", 201), ("get", 200)]
+        assert events[4]["impersonatedUser"]["username"] == "eve"
         assert "swordfish" not in log.read_text()
 
 

@@ -5,11 +5,12 @@ import json
 import os
 import random
 import re
+import shutil
 import unittest
 from collections import defaultdict
 
 from harness import PROGRAMS, Case, Client, Member, encryption, must_run, named, pod, run, start_cluster, until
-from support import Cluster, binding, core, manifest, rbac, rule
+from support import Cluster, archive_and_compact, binding, core, manifest, rbac, rule
 
 HISTORY = "/apis/keelson.dev/v1/history?"
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
@@ -35,20 +36,6 @@ def entries(client, query):
         page = client.get(f"{HISTORY}{query}&before={page['before']}{source}")
 
 
-def archive_and_compact(members, *login):
-    """Compacts the whole history, once the backups have it."""
-    def control(*words):
-        return must_run(PROGRAMS / "keelsonctl", "--endpoints", members[0].endpoint, "--command-timeout=60s", *login, *words)
-
-    def archived(member):
-        found = re.search(r"\nkeelson_archive_restorable_revision (\S+)", member.etcd("/metrics").content)
-        return float(found[1]) if found else 0
-
-    revision = json.loads(control("put", "k", "v", "-w", "json"))["header"]["revision"]
-    until(lambda: max(map(archived, members)) >= revision, "the upload")
-    control("compaction", "--physical", str(revision))
-
-
 def wait_for_backup(folder, count=1):
     until(lambda: len(list(folder.glob("target/*/*/*.json"))) >= count, "a full backup")
 
@@ -59,8 +46,7 @@ class Model(Case):
     def test_every_shown_author_is_right(self):
         self.rng, self.versions, self.number = random.Random(os.environ["SEED"]), defaultdict(list), 0
         (self.folder / "tokens").write_text("".join(f"{user},{user},1,system:masters\n" for user in USERS))
-        flags = [f"--token-auth-file={self.folder}/tokens", "--bcrypt-cost=4", "--snapshot-count=10", "--snapshot-catchup-entries=2"]
-        flags += ["--unsafe-no-fsync", *backup_flags(self.folder)]
+        flags = [f"--token-auth-file={self.folder}/tokens", "--bcrypt-cost=4", "--unsafe-no-fsync", *backup_flags(self.folder)]
         members = start_cluster([Member(self, *flags, name=name) for name in "abc"])
         wait_for_backup(self.folder)
         for words in [("user", "add", "root:root"), ("auth", "enable")]:
@@ -74,6 +60,7 @@ class Model(Case):
             for _ in range(12):
                 self.step(self.rng.choice([member for member in members if member is not victim]))
             victim.start()
+        self.replace_disk(victim)
         for member in members:
             until(lambda member=member: member.status(HISTORY) == 200, "a leader")
             self.check(member)
@@ -83,6 +70,13 @@ class Model(Case):
         for member in members:
             member.process.stop()
         self.check_restore()
+
+    def replace_disk(self, member):
+        """The member gets all its authors in a snapshot from the leader."""
+        until(lambda: member.status(HISTORY) == 200, "the member to catch up")
+        member.process.kill()
+        shutil.rmtree(member.data / "member")
+        member.start().process.wait_until(lambda: "the snapshot that the leader sent is in place" in member.process.log.read_text())
 
     def step(self, member):
         self.number += 1

@@ -8,8 +8,8 @@ import unittest
 from pathlib import Path
 
 from browser import Browser, start_console
-from harness import Case, named
-from support import Cluster, binding, core, manifest, rbac, rule
+from harness import Case, named, until
+from support import Cluster, archive_and_compact, binding, core, manifest, rbac, rule
 
 EXAMPLES = Path(__file__).parents[4] / "examples/manifests"
 MARKUP = "<img src=x onerror=alert(1)>'$(id)"
@@ -170,6 +170,29 @@ class Console(Case):
         self.assertNotIn("Disconnected", page.wait_for("shop/back"))
         console.stop()
         page.wait_for("keelsonctl ui does not respond")
+
+    def test_authors_and_backups(self):
+        page, cluster = self.page, self.cluster
+        until(lambda: list(self.folder.glob("backups/*/*/*.json")), "a full backup")
+        cluster.create(rbac("rolebindings"), binding("admins", "cluster-admin", "eve"))
+        cluster.create(core("configmaps"), named("prices", data={"tea": "old"}))
+        cluster.client("eve").must("PATCH", core("configmaps/prices?fieldManager=editor"), {"data": {"tea": "new"}})
+        page.open(start_console(self, cluster.kubeconfig)[1])
+        page.wait_for("kubernetes-admin")
+        page.go("#/changes?user=eve")
+        self.assertNotIn("banner", self.check("author", "eve (editor)", "default/prices"))
+
+        archive_and_compact([cluster])
+        page.go("#/changes?user=eve&namespace=default")
+        page.click("button", "from the backups")
+        page.click("summary", "eve (editor)")
+        self.check("backups", "-  tea: old", "+  tea: new")
+        page.go("#/objects?resource=configmaps&namespace=default&name=prices")
+        page.click("summary", "eve (editor)")
+        page.click("button", "Read the change from the backups")
+        page.click("button", "Show older versions from the backups")
+        self.check("versions", "-  tea: old", "created")
+        self.assertEqual(page.errors(), [])
 
     def test_views(self):
         self.page.open(start_console(self, self.cluster.kubeconfig)[1])

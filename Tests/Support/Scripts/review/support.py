@@ -2,8 +2,9 @@
 
 import itertools
 import json
+import re
 
-from harness import PROGRAMS, RBAC, Client, Member, must_run, named, run
+from harness import PROGRAMS, RBAC, Client, Member, must_run, named, run, until
 
 GROUP = "rbac.authorization.k8s.io"
 NUMBERS = itertools.count()
@@ -99,6 +100,20 @@ def write_kubeconfig(folder, server, ca, token, namespace=""):
         )
     )
     return path
+
+
+def archive_and_compact(members, *login):
+    """Compacts the whole history, once the backups have it."""
+    def control(*words):
+        return must_run(PROGRAMS / "keelsonctl", "--endpoints", members[0].endpoint, "--command-timeout=60s", *login, *words)
+
+    def archived(member):
+        found = re.search(r"\nkeelson_archive_restorable_revision (\S+)", member.etcd("/metrics").content)
+        return float(found[1]) if found else 0
+
+    revision = json.loads(control("put", "k", "v", "-w", "json"))["header"]["revision"]
+    until(lambda: max(map(archived, members)) >= revision, "the upload")
+    control("compaction", "--physical", str(revision))
 
 
 def audit_flags(folder):
