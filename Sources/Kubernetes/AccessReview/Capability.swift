@@ -4,7 +4,7 @@ internal import Authorization
 internal import Primitives
 
 /// Something that a subject holds, or can obtain. An empty namespace stands for the whole cluster.
-enum Capability: Hashable {
+indirect enum Capability: Hashable {
   /// Has the credentials of a user, of a service account, or of a member of a group.
   case subject(AccessSubject)
   /// Has a subject's credentials, or impersonates it.

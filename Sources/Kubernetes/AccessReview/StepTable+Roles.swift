@@ -84,6 +84,7 @@ extension StepTable {
     let (type, named) = (role.type, [role.name])
     let creation = Capability.both(permission(["create"], type), permission(["escalate"], type))
     useKeys(of: type, named: role.name)
+    guard hasBinders || scope.isEmpty else { return }
     if rules(of: role) == nil { return implied(by: creation) }
     implied(
       by: .both(
@@ -120,13 +121,14 @@ extension StepTable {
   static func mayBind(_ grant: RoleGrant) -> Bool {
     let rules = grant.rules ?? []
     let binds = rules.contains { rule in
-      rule.verbs.contains { $0 == "bind" || $0 == "*" }
+      let escalates = rule.verbs.contains("escalate") && rule.resources != ["clusterroles"]
+      return (escalates || rule.verbs.contains { $0 == "bind" || $0 == "*" })
         && rule.apiGroups.contains { $0 == BootstrapPolicy.group || $0 == "*" }
     }
     return binds && !rules.contains { $0.allows(AuthorizationAttributes("*", "*", apiGroup: "*")) }
   }
 
-  /// Most namespaces have no such subject, and so need no rows that bind a role.
+  /// Most namespaces have no such subject, and so need no rows that bind or escalate a Role.
   private var hasBinders: Bool { binderScopes.contains(scope) || binderScopes.contains("") }
 
   private mutating func bindRoles(allowing permission: Permission) {

@@ -24,10 +24,12 @@ struct StepTable {
   private(set) var roleNames: [ByteString: [RoleName]] = [:]
   /// The grants, by the capability to hold their role.
   let roleGrants: [Capability: [RoleGrant]]
-  /// The namespaces in which a subject without all rights may bind some role.
+  /// The namespaces in which a subject without all rights may bind roles, or escalate Roles.
   let binderScopes: Set<ByteString>
   private var hasConstrainedImpersonation = false
   private var knownHolders: [Permission: [Evidence]] = [:]
+  /// The index of the first right that each ClusterRole allows, which is alike in all namespaces.
+  private var knownMatches: [Permission: [ByteString: Int]] = [:]
   private var steps: [Step] = []
 
   init(_ access: ClusterAccess, _ inventory: ClusterInventory) {
@@ -135,12 +137,16 @@ struct StepTable {
       return holders(of: permission) + holders(of: permission.scoped(to: ""))
     }
     if let known = knownHolders[permission] { return known }
-    let rights = permission.rights.map { (right: $0, request: $0.request) }
+    let (rights, shape) = (permission.rights, permission.scoped(to: ""))
+    let requests = rights.map(\.request)
+    var matches = knownMatches.removeValue(forKey: shape) ?? [:]
     let found = (grants[permission.target.namespace] ?? []).compactMap { grant in
-      rights.first { grant.rule(allowing: $0.request) != nil }.map {
-        Evidence(grant: grant, right: $0.right)
-      }
+      let known = grant.isClusterRole ? matches[grant.role] : nil
+      let match = known ?? requests.firstIndex { grant.rule(allowing: $0) != nil } ?? rights.count
+      if grant.isClusterRole, known == nil { matches[grant.role] = match }
+      return match < rights.count ? Evidence(grant: grant, right: rights[match]) : nil
     }
+    knownMatches[shape] = matches
     knownHolders[permission] = found
     return found
   }
