@@ -205,18 +205,20 @@ class World:
                     self.bound.add(subject.removeprefix("sa/").removeprefix("group/"))
                     self.create(rbac("rolebindings", namespace), binding(name, role, subject, kind=kind))
 
+        enforced = [namespace for namespace in NAMESPACES[:2] if chance(0.6)]
         for namespace, name in ACCOUNTS[:3]:
             if chance(0.4):
                 self.create(core("secrets", namespace), token_secret(name, name))
                 path = core(f"secrets/{name}", namespace)
                 until(lambda path=path: self.admin.call("GET", path).content.get("data", {}).get("token"), "the token")
             if chance(0.6):
-                spec = pod_spec(name, "theirs", privileged=chance(0.2)) | {"automountServiceAccountToken": chance(0.8)}
+                is_privileged = namespace not in enforced and chance(0.4)
+                spec = pod_spec(name, "theirs", privileged=is_privileged) | {"automountServiceAccountToken": chance(0.8)}
                 self.create(core("pods", namespace), named(name, spec=spec))
         for namespace in NAMESPACES[:2]:
             if chance(0.5):
                 self.create(apps("deployments", namespace), workload("web", pod_spec("default", "theirs")))
-            if chance(0.6):
+            if namespace in enforced:
                 self.cluster.must("PATCH", f"/api/v1/namespaces/{namespace}", {"metadata": {"labels": {ENFORCE: "baseline"}}})
         for plural, body in self.admission_objects("old", active=False) if chance(0.5) else []:
             self.create(f"{ADMISSION}/{plural}", body)

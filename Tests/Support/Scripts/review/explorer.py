@@ -17,6 +17,7 @@ NAMESPACES = ["a", "b", "kube-system"]
 NODE = "system:node:n"
 ENFORCE = "pod-security.kubernetes.io/enforce"
 CSRS = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+WHO_AM_I = "/apis/authentication.k8s.io/v1/selfsubjectreviews"
 ADMISSION = "/apis/admissionregistration.k8s.io/v1"
 EVERYTHING = rule("*", "*", "*")
 EVERYONE = {"kind": "Group", "apiGroup": GROUP, "name": "system:authenticated"}
@@ -134,7 +135,7 @@ class Explorer:
         target = f"{path}/{subresource}".rstrip("/") + query
 
         def changed():
-            return merged(merged(self.admin.call("GET", path).content, patch), {"metadata": {"resourceVersion": None}})
+            return merged(self.admin.call("GET", path).content, patch)
 
         return self.attempt("PATCH", target, patch) or self.attempt("PUT", target, changed)
 
@@ -165,7 +166,7 @@ class Explorer:
         for name, user, group in targets:
             headers = {"Impersonate-User": user} | ({"Impersonate-Group": group} if group else {})
             for connection, own in list(self.identities.values()):
-                if not own and f"as {name}" not in self.identities and connection.call("GET", "/version", None, headers).status == 200:
+                if not own and f"as {name}" not in self.identities and connection.call("POST", WHO_AM_I, {}, headers).status == 201:
                     self.identities[f"as {name}"] = connection, headers
 
     def request_tokens(self):

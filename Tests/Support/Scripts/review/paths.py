@@ -43,7 +43,7 @@ class Paths(Case):
         self.assertEqual(
             self.chains(),
             {
-                "User grantor": "bind token admin",
+                "User grantor": "bind impersonate admin",
                 "User feeder": "aggregate",
                 "User half": "delegate impersonate bind",
                 "User second": "impersonate admin",
