@@ -17,7 +17,7 @@ enum FlagTable {
   static let switches: Set<String> = [
     "atomic", "prune-contents", "ignore-missing-schemas", "list", "wait", "rollback-on-failure",
     "help", "version", "prefix", "from-key", "range", "prev-kv", "ignore-value", "ignore-lease",
-    "ignore-pods", "resource-names",
+    "ignore-pods", "resource-names", "indirect",
     "keys-only", "count-only", "print-value-only", "stream", "interactive", "progress-notify",
     "physical", "once", "keys", "cluster", "recursive", "dry-run", "all-namespaces",
     "skip-hash-check", "drop-unknown", "no-password", "detail", "listen", "no-dest-prefix",
@@ -55,7 +55,7 @@ enum FlagTable {
     "initial-cluster-token", "bump-revision", "peer-urls", "new-user-password", "ttl",
     "dest-prefix", "max-txn-ops", "dest-cacert", "dest-cert", "dest-key", "dest-user",
     "dest-password", "validate", "concurrency", "dir", "out", "days", "organization", "common-name",
-    "group", "server", "subresource", "audit-log", "port",
+    "group", "server", "subresource", "audit-log", "port", "fail-on", "accepted",
     "ca", "san", "install", "participants", "instance", "source-wal-dir", "source-cacert",
     "source-cert", "pod-network-cidr",
     "source-key", "source-user", "source-password", "quiet", "cut-over-timeout",

@@ -17,7 +17,7 @@ struct KubeCheckAccess: AsyncParsableCommand {
       """,
     examples: [
       "keelsonctl kube check-access",
-      "keelsonctl kube check-access -R -f manifests/ --accepted accepted.yaml --fail-on high -o sarif",
+      "keelsonctl kube check-access -R -f manifests/ --accepted accepted.yaml",
     ])
 
   @Option(
