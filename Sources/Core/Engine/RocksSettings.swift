@@ -24,7 +24,10 @@ final class RocksSettings: @unchecked Sendable {
   init(_ chosen: RocksEngine.Options) throws(EngineError) {
     unsafe cache = rocksdb_cache_create_lru(chosen.blockCacheBytes)
     unsafe options = try Self.databaseOptions(chosen, cache)
-    unsafe stateOptions = try Self.databaseOptions(chosen, cache)
+    // Each batch writes the applied index, and many write an author. The memtable remembers its last position for each
+    // key prefix, and so searches less.
+    unsafe stateOptions = try Self.databaseOptions(
+      chosen, cache, adding: "memtable_insert_with_hint_prefix_extractor=fixed:12")
     // This column family needs only a small memtable: applied indexes and leases are small, and mostly overwritten.
     unsafe rocksdb_options_set_write_buffer_size(
       stateOptions, min(chosen.memtableBytes, Self.stateMemtableBytes))
@@ -57,7 +60,7 @@ final class RocksSettings: @unchecked Sendable {
   }
 
   private static func databaseOptions(
-    _ chosen: RocksEngine.Options, _ cache: OpaquePointer
+    _ chosen: RocksEngine.Options, _ cache: OpaquePointer, adding further: String = ""
   ) throws(EngineError) -> OpaquePointer {
     guard let base = unsafe rocksdb_options_create(),
       let options = unsafe rocksdb_options_create()
@@ -67,7 +70,8 @@ final class RocksSettings: @unchecked Sendable {
     // for each `bytes_per_sync` on a slow disk, so that the log's fsync finds no long I/O queue.
     var message: UnsafeMutablePointer<CChar>?
     unsafe rocksdb_get_options_from_string(
-      base, "avoid_flush_during_shutdown=true;strict_bytes_per_sync=true", options, &message)
+      base, "avoid_flush_during_shutdown=true;strict_bytes_per_sync=true;" + further, options,
+      &message)
     if unsafe message != nil {
       unsafe rocksdb_options_destroy(options)
       throw .failed(detail: unsafe takeMessage(message))

@@ -108,6 +108,9 @@ extension StoreState {
   /// Records the author of the revision that has just been committed.
   mutating func recordAuthor(_ author: ChangeAuthor) {
     let key = StoreLayout.authorKey(revision)
+    if open.changes.isEmpty {
+      open.changes.reserve(1, extraBytes: key.count + author.encoded.count)
+    }
     open.changes.put(.meta, key: key, value: author.encoded)
     open.byteCount += key.count + author.encoded.count
     unwrittenBytes += key.count + author.encoded.count
