@@ -46,9 +46,9 @@ extension Inspection {
           items.append(entry)
           changes += entry.list("changes").count
         }
-      } else {
-        // The transaction may be outside the user's namespace.
-        let shown = namespace == nil ? try stamp(last) : try stamp(last).with("author", nil)
+      } else if mayListEverything || wantedUser == nil {
+        // The transaction may have changed only hidden objects, so neither a filter nor the entry may reveal its author.
+        let shown = mayListEverything ? try stamp(last) : try stamp(last).with("author", nil)
         items.append(shown.with("changes", .array([])).with("tooLarge", true))
       }
       last = Revision(first.rawValue - 1)

@@ -69,6 +69,10 @@ struct Inspection {
     return true
   }
 
+  var mayListEverything: Bool {
+    (try? check(AuthorizationAttributes("list", "*", apiGroup: "*"))) != nil
+  }
+
   func isAllowed(
     _ verb: ByteString, _ type: ResourceType, in namespace: ByteString?, name: ByteString = ""
   ) -> Bool {

@@ -79,6 +79,27 @@ class History(Case):
         self.assertEqual([version["revision"] for version in cluster.get(secret)["items"]], [new])
         self.assertNotIn("diff", cluster.get(f"{secret}&revision={new}"))
 
+    def test_oversized_transaction(self):
+        cluster = Cluster(self)
+        cluster.grant("ann", rule("read", "history", "keelson.dev"), namespace="default")
+
+        def encoded(key):
+            return base64.b64encode(f"/registry/other.test/{key}".encode()).decode()
+
+        for first in range(0, 20_100, 100):
+            cluster.etcd("/v3/kv/txn", {"success": [{"requestPut": {"key": encoded(f"k{first + n}")}} for n in range(100)]})
+        revision = int(cluster.etcd("/v3/kv/deleterange", {"key": encoded("k"), "rangeEnd": encoded("l")}).content["header"]["revision"])
+        # The records of a large deletion are written after its response, and the timeline ends before it until then.
+        until(lambda: cluster.get(f"{HISTORY}after={revision - 1}")["revision"] >= revision, "the deletion")
+
+        def authors(client, query=""):
+            items = client.get(f"{HISTORY}namespace=default&after={revision - 1}{query}")["items"]
+            return [item.get("author", {}).get("user") for item in items if item.get("tooLarge")]
+
+        self.assertEqual(authors(cluster, "&user=system:anonymous"), ["system:anonymous"])
+        self.assertEqual(authors(cluster.client("ann")), [None])
+        self.assertEqual(authors(cluster.client("ann"), "&user=system:anonymous"), [])
+
     def check_rights(self, cluster, secret):
         self.assertEqual([item["name"] for item in cluster.report("who-can", "read", "history")["items"]], ["system:masters"])
         ann, bob = cluster.client("ann"), cluster.client("bob")
