@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import ArgumentParser
+internal import Authorization
 internal import Documents
 internal import KubernetesConnection
 internal import ObjectClient
@@ -74,7 +75,7 @@ struct KubeHistory: AsyncParsableCommand {
     }
     try scope.check()
     var selection = HistoryQuery()
-    (selection.author, selection.usesBackups) = (author.map(ByteString.init), fromBackups)
+    (selection.author, selection.usesBackups) = (try author.map(Self.userName), fromBackups)
     if let since, case .time(let time, _) = try PastMoment(at: since, flag: "--since") {
       if source.snapshot != nil { throw Failure.badArguments("a snapshot has no times") }
       // Times are shown in whole seconds, and the first of them is included.
@@ -116,7 +117,7 @@ struct KubeHistory: AsyncParsableCommand {
   private func list(_ given: HistoryQuery) async throws {
     var (selection, global, flags) = (given, global, Plugin.flags)
     if author == nil, let name = flags?.selection.userName.take() ?? takeAuthor(from: &global) {
-      selection.author = ByteString(name)
+      selection.author = try Self.userName(name)
     }
     guard selection.author != nil || selection.since != nil else {
       throw Failure.badArguments(
@@ -162,6 +163,11 @@ struct KubeHistory: AsyncParsableCommand {
     gaps.report(of: "changes")
   }
 
+  /// Takes a service account also in the short form of the review's commands.
+  private static func userName(_ word: String) throws -> ByteString {
+    word.hasPrefix("sa/") ? try AccessSubject(arguments: [word]).user().name : ByteString(word)
+  }
+
   /// Removes and returns the value of `--user`, unless it is a login for the etcd API.
   private func takeAuthor(from global: inout ConnectionOptions) -> String? {
     guard let user = global.user else { return nil }
@@ -201,9 +207,10 @@ private struct VersionPrinter {
 
   mutating func print(_ version: ObjectVersion, isShown: Bool) {
     let object = version.object
-    let time =
-      version.seconds.map(Timestamp.text)
-      ?? object?.stored.object?.changeTime(isFirst: version.number == 1)
+    // Beside an author, a time from the object would pass for that of the change, even for a recovered object.
+    let fallback =
+      version.author == nil ? object?.stored.object?.changeTime(isFirst: version.number == 1) : nil
+    let time = version.seconds.map(Timestamp.text) ?? fallback
     var text = ""
     if let object {
       text =

@@ -38,6 +38,6 @@ struct KubeWhoCan: AsyncParsableCommand {
     review.print(
       try await target.whoCan(
         words[0], words[1], subresource: subresource ?? "", namespace: namespace,
-        isIndirect: indirect))
+        isIndirect: indirect, namesNamespace: scope.namespace == nil))
   }
 }

@@ -56,7 +56,8 @@ extension ReviewTarget {
   }
 
   func whoCan(
-    _ verb: String, _ target: String, subresource: String, namespace: String, isIndirect: Bool
+    _ verb: String, _ target: String, subresource: String, namespace: String, isIndirect: Bool,
+    namesNamespace: Bool = false
   ) async throws
     -> ReviewReport
   {
@@ -66,6 +67,9 @@ extension ReviewTarget {
     let scope = isIndirect || namespace.isEmpty ? nil : String(attributes.namespace)
     var access = try await access(in: scope, withEtcd: true)
     var report = try await access.whoCan(attributes, type: type, isIndirect: isIndirect)
+    if namesNamespace, type?.isNamespaced == true, !namespace.isEmpty {
+      report.notes.append("this is about the namespace \(namespace); -n or -A selects others")
+    }
     if let warning { report.notes.insert(ByteString(warning), at: 0) }
     return report
   }

@@ -1,7 +1,9 @@
 internal import Archive
 internal import ArgumentParser
+internal import ManifestFolders
 internal import Manifests
 internal import ObjectClient
+internal import ObjectPrinting
 internal import ObjectSources
 internal import Primitives
 internal import Recovery
@@ -97,12 +99,27 @@ struct ManifestOptions: ParsableArguments {
     (options.namespace, options.ignoresMissingSchemas) = (namespace.map(ByteString.init), true)
     let validation = ManifestValidation(
       options, now: { WallClock.seconds }, random: { SystemRandomNumberGenerator.number })
-    let errors = try await validation.assume(ManifestFiles.find(filename, isRecursive: recursive))
+    let files = try ManifestFiles.find(filename, isRecursive: recursive)
+    // Empty input usually means that the tool which wrote it has failed.
+    if files.allSatisfy({ $0.byteCount == 0 }) { throw Failure(.error, "the manifests are empty") }
+    if !recursive { warnOfSubfolders(besides: files) }
+    let errors = try await validation.assume(files)
     guard errors.isEmpty else {
       throw Failure(.error, errors.map { "\($0)" }.joined(separator: "\n"))
     }
     let source = StoreSource(validation.context)
     source.traits.isOffline = true
     return source
+  }
+
+  private func warnOfSubfolders(besides files: [any ManifestFile]) {
+    var search = ManifestSearch()
+    (search.isRecursive, search.takesKustomizations) = (true, true)
+    let all = filename.flatMap { (try? search.files(in: $0)) ?? [] }
+    let skipped = Set(all.map(\.name)).subtracting(files.map(\.name))
+    guard let first = skipped.min() else { return }
+    Output.writeError(
+      "Warning: files in subfolders are not read without -R, such as \(TerminalText.printable(first))\n"
+    )
   }
 }

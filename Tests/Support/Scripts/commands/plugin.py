@@ -187,6 +187,7 @@ class OtherServer(Commands):
         self.command("kubectl create -f", self.write("map.yaml", MAP.format("settings", "EUR")))
         self.assertIn("1 object exported", self.plugin("export -o out").stdout)
         self.assertIn("system:masters", self.plugin("who-can get secrets").stdout)
+        self.assertIn("about the namespace", self.plugin("who-can get secrets").stderr)
         self.assertIn("settings", self.plugin("get configmaps").stdout)
         for line in (
             "apply -f map.yaml",
