@@ -3,16 +3,37 @@ internal import Primitives
 
 /// The steps by which a subject obtains a capability, in the order in which it takes them.
 struct Chain {
+  /// A step as it is reported. Its text starts with the identity that takes it.
+  typealias Link = (technique: ByteString, text: ByteString, evidence: [ByteString])
+  /// A right that a step uses, with the binding or the earlier step that gives it.
+  typealias Use = (holder: ByteString, text: ByteString)
+
   var subject: Capability
-  /// Each step's text starts with the identity that takes it.
-  var steps: [Step] = []
+  var steps: [Link] = []
   /// Whether it uses a right of the subject itself that a new cluster lacks. Otherwise the chain
   /// belongs to one of the subject's groups, or to a built-in controller.
   var isOwn = false
 
   var title: ByteString { subject.origin.map { "\($0.kind) \($0.name)" } ?? "" }
-  var isDirect: Bool { !steps.contains(where: \.takesAction) }
+  var isDirect: Bool { steps.allSatisfy { $0.technique == "admin" } }
   var summary: ByteString { steps.map(\.text).joined(separator: "; ") }
+
+  /// Appends a step if it is needed, and returns the evidence for the step that builds on it.
+  mutating func append(_ step: Step, _ uses: [Use], for recipient: ByteString) -> [Use] {
+    let actor = uses.first?.holder ?? title
+    let passesToItself = step.technique == "delegate" && step.isBinding && actor == recipient
+    if step.technique.isEmpty || passesToItself { return uses }
+
+    let ending = step.isBinding ? " to \(actor == recipient ? "itself" : recipient)" : ""
+    let evidence = uses.map { $0.holder == actor ? $0.text : "\($0.text), as \($0.holder)" }
+    let link = (step.technique, "\(actor) \(step.text)\(ending)", evidence)
+    let index = steps.firstIndex { $0 == link } ?? steps.count
+    if index == steps.count { steps.append(link) }
+
+    // A step that fills a role names that role's holder last.
+    let holder = step.isBinding ? recipient : uses.last?.holder ?? recipient
+    return [(holder, (step.gives.map { "\($0.title), by " } ?? "") + "step \(index + 1)")]
+  }
 }
 
 /// Computes which subjects can obtain some capabilities (ADR 29).
@@ -117,27 +138,31 @@ struct AccessClosure {
   }
 
   private func chain(of origin: Capability, _ bit: Subjects, to goal: Int) -> Chain {
-    var (chain, seen) = (Chain(subject: origin), Set<Int>())
-    /// Appends the steps to a capability, and returns the evidence for the step that needs it.
-    func explain(_ capability: Int) -> [Evidence] {
+    var (chain, known) = (Chain(subject: origin), [Int: [ByteString: [Chain.Use]]]())
+    /// Appends the steps by which an identity obtains a capability, and returns the evidence for it.
+    func explain(_ capability: Int, for recipient: ByteString) -> [Chain.Use] {
+      if let uses = known[capability]?[recipient] { return uses }
       var record = lastGain[capability]
       while let index = record, gains[index].subjects & bit == 0 { record = gains[index].previous }
       guard let record else { return [] }
 
-      let index = gains[record].step
-      var step = steps[index]
-      if step.takesAction, !seen.insert(index).inserted { return [] }
+      let (step, needs) = (steps[gains[record].step], edges[gains[record].step].needs)
       chain.isOwn =
         chain.isOwn
         || step.evidence.contains { origin == .subject($0.grant.subject) && !$0.isDefault }
         || step.technique == "etcd"
-      step.evidence += edges[index].needs.flatMap(explain)
-      if step.technique.isEmpty { return step.evidence }
-      step.text = "\(step.evidence.first?.grant.subject.title ?? chain.title) \(step.text)"
-      chain.steps.append(step)
-      return []
+      let own: [Chain.Use] = step.evidence.map { ($0.grant.subject.title, $0.text) }
+      let actor = own.first?.holder ?? (step.technique.isEmpty ? recipient : chain.title)
+      var uses = chain.append(step, own + needs.flatMap { explain($0, for: actor) }, for: recipient)
+      switch capabilities[capability] {
+      // Later steps name the identity or the binding itself.
+      case .subject, .actor, .kubelet, .host, .rule: uses = []
+      default: break
+      }
+      known[capability, default: [:]][recipient] = uses
+      return uses
     }
-    _ = explain(goal)
+    _ = explain(goal, for: chain.title)
     return chain
   }
 }

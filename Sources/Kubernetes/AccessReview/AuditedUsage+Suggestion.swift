@@ -10,9 +10,7 @@ extension AuditedUsage {
   /// - Parameter access: the current RBAC, to find the rights that were never used.
   package func suggestion(
     named name: ByteString, keepsNames: Bool, comparedWith access: ClusterAccess?
-  )
-    -> ReviewReport
-  {
+  ) -> ReviewReport {
     let byNamespace = Dictionary(
       grouping: Right.rows(needed(keepsNames: keepsNames)), by: \.target.namespace)
     let manifests = byNamespace.sorted { $0.key < $1.key }.flatMap {
@@ -83,9 +81,10 @@ extension AuditedUsage {
   private func unused(of held: Set<Right>) -> Set<Right> {
     let requests = used.map(\.request)
     return held.filter { right in
-      let (rule, namespace) = (right.rule, right.target.namespace)
+      let rule = right.target.rule([right.verb], names: [right.target.name])
       return !requests.contains {
-        (namespace.isEmpty || namespace == $0.namespace) && rule.allows($0)
+        (right.target.namespace.isEmpty || right.target.namespace == $0.namespace)
+          && rule.allows($0)
       }
     }
   }
@@ -97,8 +96,9 @@ extension AuditedUsage {
     }
     var groups: [[ByteString]: [Right.Row]] = Dictionary(grouping: rows, by: key)
     return rows.compactMap { row in
-      guard let names = groups.removeValue(forKey: key(row))?.map(\.target.name) else { return nil }
-      return Right.rule(row.verbs, row.target, names: row.target.name.isEmpty ? [] : names)
+      groups.removeValue(forKey: key(row)).map {
+        row.target.rule(row.verbs, names: $0.map(\.target.name))
+      }
     }
   }
 

@@ -117,14 +117,9 @@ package struct AuditedUsage {
 
   private static func rights(toImpersonate user: UserInfo) -> [Right] {
     let subject = AccessSubject(user.name)
-    let identity =
-      subject.account.map {
-        Right.Target(namespace: $0.namespace, group: "", resource: "serviceaccounts", name: $0.name)
-      }
-      ?? Right.Target(group: "", resource: "users", name: user.name)
-    let groups = Set(user.groups).subtracting(subject.user().groups).map {
-      Right.Target(group: "", resource: "groups", name: $0)
+    let groups = Set(user.groups).subtracting(subject.user().groups)
+    return ([subject] + groups.map { AccessSubject($0, isGroup: true) }).map {
+      Right(impersonating: $0)
     }
-    return ([identity] + groups).map { Right(verb: "impersonate", target: $0) }
   }
 }

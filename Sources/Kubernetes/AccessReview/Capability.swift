@@ -11,23 +11,29 @@ indirect enum Capability: Hashable {
   case actor(AccessSubject)
   case etcdUser(AccessName)
   case permission(Permission)
-  /// Has two permissions as one identity, because a single request needs both.
-  case both(Permission, Permission)
+  /// Has two permissions as one identity, because a single request needs both. If a role is given,
+  /// the identity has the first permission through that role.
+  case both(Permission, Permission, through: RoleName? = nil)
   /// Can impersonate a group, which is possible only together with some user.
   case impersonation(Permission)
   /// Can give a permission to any identity.
   case delegation(Permission)
   case allRights(in: ByteString)
   case role(RoleName, in: ByteString)
-  /// Can put any rules into a role.
-  case rewrite(RoleName)
+  /// Can write a role with a right that the writer holds, or with all rights if that is nil.
+  case rewrite(RoleName, Right?)
+  /// Has put a right into a role.
+  case rule(Right, in: RoleName)
   /// Can start pods of its own design.
   case pods(in: ByteString)
   /// Can read a Secret, or all of them if the name is empty.
   case secrets(named: ByteString, in: ByteString)
-  /// Can have a client certificate signed for any name.
-  case certificates
+  /// Can have any certificate signed that the signer issues.
+  case certificates(signer: ByteString)
+  /// Has the credentials of a kubelet, or impersonates one.
   case kubelet
+  /// Has root access to the machine of a node.
+  case host
 
   static let clusterAdmin = allRights(in: "")
 
@@ -67,15 +73,10 @@ struct Permission: Hashable {
 struct Evidence {
   var grant: RoleGrant
   var right: Right?
+  /// The change to the role after which it has the right, unless it has the right already.
+  var edit: Capability?
 
-  var text: ByteString {
-    right.map { "\($0.verb) \($0.target.title), by \(grant.bindingTitle)" } ?? grant.bindingTitle
-  }
-
-  /// What it takes to use the right. An impersonated user cannot impersonate another one.
-  var holder: Capability {
-    right?.verb.hasPrefix("impersonate") == true ? .subject(grant.subject) : .actor(grant.subject)
-  }
+  var text: ByteString { (right.map { "\($0.title), by " } ?? "") + grant.bindingTitle }
 
   /// Whether a new cluster gives the subject the same.
   var isDefault: Bool {
@@ -90,6 +91,10 @@ struct Step {
   var text = ""
   var needs: [Capability]
   var evidence: [Evidence] = []
+  /// The right that the step obtains, if the capability leaves a choice.
+  var gives: Right?
+  /// Whether it writes a binding, for the identity that a later step needs it for.
+  var isBinding = false
 
   var takesAction: Bool { !technique.isEmpty && technique != "admin" }
 }
@@ -103,6 +108,9 @@ extension RoleName {
 
 extension RoleGrant {
   var roleName: RoleName { RoleName(namespace: isClusterRole ? "" : namespace, name: role) }
+  var hasAllRights: Bool {
+    rules?.contains { $0.allows(AuthorizationAttributes("*", "*", apiGroup: "*")) } == true
+  }
 }
 
 extension AccessSubject {

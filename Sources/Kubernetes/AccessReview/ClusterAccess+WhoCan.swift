@@ -13,9 +13,7 @@ extension ClusterAccess {
   /// - Parameter isIndirect: whether to add the subjects that can obtain the right.
   package mutating func whoCan(
     _ given: AuthorizationAttributes, type: ResourceType?, isIndirect: Bool
-  ) async throws
-    -> ReviewReport
-  {
+  ) async throws -> ReviewReport {
     var request = given
     // The path of these requests has no name, so rules with resourceNames do not allow them.
     if ["create", "deletecollection"].contains(request.verb), request.subresource.isEmpty {
@@ -128,23 +126,18 @@ extension ClusterAccess {
       authorizer.allows(
         request, to: UserInfo(UserInfo.nodeUserPrefix + node, groups: [UserInfo.nodes]))
     }
+    func row(_ kind: ByteString, _ name: ByteString, _ rule: ByteString) -> Value {
+      Self.item(kind, name, via: "Node authorizer", rule: rule)
+    }
 
     if authorizer.allows(request, to: UserInfo(KubeletClient.name, groups: [])) {
-      return [
-        Self.item(
-          "User", KubeletClient.name, via: "Node authorizer",
-          rule: "the members, when they call kubelets")
-      ]
+      return [row("User", KubeletClient.name, "the members, when they call kubelets")]
     }
     if allows(anyNode) {
-      return [
-        Self.item(
-          "Group", UserInfo.nodes, via: "Node authorizer",
-          rule: "every kubelet, within NodeRestriction")
-      ]
+      return [row("Group", UserInfo.nodes, "every kubelet, within NodeRestriction")]
     }
     return graph.nodeNames.union([request.name]).filter(allows).sorted().map {
-      Self.item("Node", $0, via: "Node authorizer", rule: "the node or one of its pods uses it")
+      row("Node", $0, "the node or one of its pods uses it")
     }
   }
 
@@ -176,10 +169,8 @@ extension ClusterAccess {
       verb == "*" || Right.standardVerbs.contains(verb)
     else { return [] }
     guard etcd.isEnabled else {
-      return [
-        Self.item(
-          "EtcdClient", "*", via: "etcd API", rule: "everything: authentication is not enabled")
-      ]
+      let rule = "everything: authentication is not enabled"
+      return [Self.item("EtcdClient", "*", via: "etcd API", rule: rule)]
     }
 
     let isRead = StepTable.reads.contains(verb)

@@ -51,9 +51,7 @@ package struct ClusterAccess {
 
   mutating func read(
     _ type: ResourceType, in namespace: ByteString?, _ body: (SourceObject) -> Void
-  )
-    async throws
-  {
+  ) async throws {
     let reason = try await source.readAvailable(type, in: namespace, body)
     if let reason, unreadTypes.insert(type).inserted { unseen.append("\(type.plural): \(reason)") }
   }

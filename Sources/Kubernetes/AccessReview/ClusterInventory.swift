@@ -10,6 +10,7 @@ struct ClusterInventory {
   /// A pod, or in manifests a workload that will have pods.
   struct Pod {
     var name = ""
+    var title = "a pod"
     var account: ByteString
     var mountsToken = true
     var reachesNode = false
@@ -86,6 +87,7 @@ struct ClusterInventory {
     case .secrets where object["type"] == "kubernetes.io/service-account-token":
       let account = metadata.string("annotations", "kubernetes.io/service-account.name")
       tokenSecrets[AccessSubject(account: account, in: namespace), default: []].append(name)
+      fallthrough
     default: names[type, default: [:]][namespace, default: []].append(name)
     }
 
@@ -100,7 +102,8 @@ struct ClusterInventory {
     // In manifests, admission has not yet added the token's volume.
     let getsToken = isOffline && template[path: "spec", "automountServiceAccountToken"] != false
     let pod = Pod(
-      name: name, account: account.isEmpty ? "default" : account,
+      name: name, title: "\(type.kind) \(namespace)/\(name)",
+      account: account.isEmpty ? "default" : account,
       mountsToken: getsToken || sources.contains { $0["serviceAccountToken"] != nil },
       reachesNode: isPrivileged || volumes.contains { $0["hostPath"] != nil },
       referencedKeys: PodReferences.keys(template, in: namespace))

@@ -2,6 +2,7 @@ internal import APIMachinery
 package import Documents
 internal import Manifests
 internal import ObjectPrinting
+internal import ObjectClient
 package import Primitives
 
 /// Something in a cluster's RBAC that an administrator should look at.
@@ -17,7 +18,7 @@ package struct Finding {
   var check: Check
   var subject: ByteString
   var message: ByteString
-  var chain: [Step] = []
+  var chain: [Chain.Link] = []
   /// Why the finding is accepted, if it is.
   var reason: ByteString?
 
@@ -32,7 +33,7 @@ package struct Finding {
   var value: Value {
     let steps = chain.map {
       Value.object([
-        "evidence": Value(strings: $0.evidence.map(\.text)), "technique": .string($0.technique),
+        "evidence": Value(strings: $0.evidence), "technique": .string($0.technique),
         "text": .string($0.text),
       ])
     }
@@ -45,7 +46,7 @@ package struct Finding {
   var text: ByteString {
     var lines = ["\(check.rawValue): \(subject) \(message) [\(severity.rawValue)]"]
     for (number, step) in chain.enumerated() {
-      lines += ["  \(number + 1). \(step.text)"] + step.evidence.map { "       " + $0.text }
+      lines += ["  \(number + 1). \(step.text)"] + step.evidence.map { "       " + $0 }
     }
     return lines.map { TerminalText.printable($0) + "\n" }.joined()
   }
@@ -53,10 +54,6 @@ package struct Finding {
 
 /// The result of `check-access`.
 package struct Findings {
-  package struct InvalidFile: Error, CustomStringConvertible {
-    package let description: String
-  }
-
   var unseen: [ByteString]
   /// Whether roles or bindings could not be read, so that a lack of findings means nothing.
   package let isIncomplete: Bool
@@ -69,19 +66,17 @@ package struct Findings {
   }
 
   /// Sets aside the findings that a file lists. An entry that matches none is a finding itself.
-  package mutating func accept(_ file: Value) throws(InvalidFile) {
+  package mutating func accept(_ file: Value) throws {
     guard let entries = file["accepted"]?.elements else {
-      throw InvalidFile(description: "it must have the list \"accepted\"")
+      throw SourceFailure("it must have the list \"accepted\"")
     }
     for (number, entry) in entries.enumerated() {
       let (subject, reason) = (entry.string("subject"), entry.string("reason"))
       guard let check = Finding.Check(rawValue: entry.string("check")), !subject.isEmpty,
-        !reason.isEmpty,
-        entry.object?.members.count == 3
+        !reason.isEmpty, entry.object?.members.count == 3
       else {
-        throw InvalidFile(
-          description: "entry \(number + 1) must have exactly a known check, a subject and a reason"
-        )
+        let fields = "a known check, a subject and a reason"
+        throw SourceFailure("entry \(number + 1) must have exactly \(fields)")
       }
 
       let matches = open.indices.filter { open[$0].check == check && open[$0].subject == subject }

@@ -36,6 +36,13 @@ package struct Right: Hashable {
       ["", other.namespace].contains(namespace) && ["", other.name].contains(name)
     }
 
+    func rule(_ verbs: [ByteString], names: [ByteString]) -> PolicyRule {
+      guard let group else { return PolicyRule(verbs: verbs, nonResourceURLs: [resource]) }
+      let names = name.isEmpty ? [] : names
+      return PolicyRule(
+        verbs: verbs, apiGroups: [group], resources: [resource], resourceNames: names)
+    }
+
     var title: ByteString {
       qualified + (name.isEmpty ? "" : " " + GoText.quoted(name))
         + (namespace.isEmpty ? "" : " in " + namespace)
@@ -71,6 +78,9 @@ package struct Right: Hashable {
   var verb: ByteString
   var target: Target
 
+  var title: ByteString { "\(verb) \(target.title)" }
+  var permission: Permission { Permission(verbs: [verb], target: target, names: [target.name]) }
+
   /// Whether every authenticated user of a new cluster has it.
   var isCommon: Bool { ClusterAccess.defaults.allows(request, to: UserInfo("", groups: [])) }
 
@@ -103,18 +113,6 @@ package struct Right: Hashable {
     return AuthorizationAttributes(
       verb, resource, subresource: subresource, apiGroup: group, name: target.name,
       namespace: target.namespace)
-  }
-
-  var rule: PolicyRule {
-    Self.rule([verb], target, names: target.name.isEmpty ? [] : [target.name])
-  }
-
-  static func rule(_ verbs: [ByteString], _ target: Target, names: [ByteString]) -> PolicyRule {
-    guard let group = target.group else {
-      return PolicyRule(verbs: verbs, nonResourceURLs: [target.resource])
-    }
-    return PolicyRule(
-      verbs: verbs, apiGroups: [group], resources: [target.resource], resourceNames: names)
   }
 
   /// Splits the rules of grants into rights. A rule that exceeds the limit is noted in `unseen`.
@@ -164,6 +162,13 @@ extension Right {
     target = Target(
       namespace: request.namespace, group: request.path == nil ? request.apiGroup : nil,
       resource: request.path ?? request.resource, name: request.name)
+  }
+
+  init(impersonating subject: AccessSubject) {
+    let kind = subject.isGroup ? "groups" : subject.account == nil ? "users" : "serviceaccounts"
+    let (namespace, name) = subject.account ?? ("", subject.name)
+    verb = "impersonate"
+    target = Target(namespace: namespace, group: "", resource: kind, name: name)
   }
 }
 

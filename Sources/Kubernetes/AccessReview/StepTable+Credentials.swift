@@ -5,6 +5,8 @@ internal import Primitives
 
 /// The rows that obtain the identity of another subject, directly or through pods and Secrets.
 extension StepTable {
+  private static let clientSigner = "kubernetes.io/kube-apiserver-client"
+
   mutating func act(as target: AccessSubject) {
     scope = target.account?.namespace ?? ""
     implied(by: .subject(target))
@@ -20,7 +22,8 @@ extension StepTable {
     for account in accounts(in: target) { implied(by: .subject(account)) }
     // Admission rejects a CSR for system:masters.
     if target != .administrators {
-      add("csr", "requests and approves a certificate for \(target.title)", .certificates)
+      let certificate = Capability.certificates(signer: Self.clientSigner)
+      add("csr", "requests and approves a certificate for \(target.title)", certificate)
     }
 
     guard target.isGroup else { return }
@@ -42,6 +45,7 @@ extension StepTable {
   }
 
   mutating func impersonate(_ group: Permission) {
+    guard isObtainable(group) else { return }
     var users = impersonation(of: AccessSubject(""))
     users.names = names(of: "users")
     implied(by: .both(group, users))
@@ -53,13 +57,12 @@ extension StepTable {
 
   /// - Parameter mode: that of constrained impersonation, if any.
   func impersonation(of target: AccessSubject, _ mode: ByteString? = nil) -> Permission {
-    let resource = target.isGroup ? "groups" : target.account == nil ? "users" : "serviceaccounts"
-    let (namespace, name) = target.account ?? ("", target.name)
-    return Permission(
-      verbs: [mode.map { "impersonate:\($0)" } ?? "impersonate"],
-      target: .init(
-        namespace: namespace, group: mode == nil ? "" : "authentication.k8s.io", resource: resource),
-      names: names(of: resource, among: [name]))
+    var wanted = Right(impersonating: target).permission
+    wanted.names = names(of: wanted.target.resource, among: wanted.names)
+    wanted.target.name = ""
+    guard let mode else { return wanted }
+    (wanted.verbs, wanted.target.group) = (["impersonate:\(mode)"], "authentication.k8s.io")
+    return wanted
   }
 
   private mutating func obtainToken(of target: AccessSubject, _ name: ByteString) {
@@ -71,12 +74,16 @@ extension StepTable {
     add("token", "requests a token for \(title)", request, account, namespace)
     add("pod", "starts a pod with the token of \(title)", .pods(in: scope), account, namespace)
     for secret in inventory.tokenSecrets[target] ?? [] {
-      add("secret", "reads the token Secret of \(title)", .secrets(named: secret, in: scope))
+      let read = Capability.secrets(named: secret, in: scope)
+      add("secret", "reads the token Secret \(secret) of \(title)", read)
     }
     for secret in names(of: "secrets") {
       let (create, read) = (may(["create"], .secrets), Capability.secrets(named: secret, in: scope))
-      add(
-        "secret", "creates and reads a token Secret for \(title)", create, read, account, namespace)
+      let name = secret.isEmpty ? "a token Secret" : "the token Secret \(secret)"
+      let isTaken = !secret.isEmpty && inventory.names(of: .secrets, in: scope).contains(secret)
+      let deletion = isTaken ? may(["delete"], .secrets, named: [secret]) : nil
+      let text = "\(isTaken ? "replaces" : "creates") and reads \(name) for \(title)"
+      add("secret", text, create, deletion, read, account, namespace)
     }
     let pods = (inventory.pods[scope] ?? []).filter { $0.account == name && $0.mountsToken }
     enter(pods, "to read the token of \(title)")
@@ -101,17 +108,20 @@ extension StepTable {
     let group = impersonation(of: AccessSubject(UserInfo.nodes, isGroup: true))
     add("impersonate", "impersonates a kubelet", .both(group, users))
     add(
-      "csr", "requests a kubelet's certificate", may(["create"], requests),
-      may(["create"], requests, "nodeclient"))
-    obtainCertificate(from: "kubernetes.io/kube-apiserver-client-kubelet")
+      "csr", "requests a kubelet's certificate, which is approved automatically",
+      .both(permission(["create"], requests), permission(["create"], requests, "nodeclient")))
+    let certificate = Capability.certificates(signer: Self.clientSigner + "-kubelet")
+    add("csr", "requests and approves a kubelet's certificate", certificate)
+    implied(by: .host)
+  }
 
+  mutating func escapeToNode() {
     for namespace in namespaces {
       scope = namespace
-      let (pods, text) = (
-        Capability.pods(in: scope), "starts a pod in \(scope) that takes over its node"
-      )
+      let pods = Capability.pods(in: scope)
+      let text = "starts a pod in \(scope) that takes over its node"
       let exposed = (inventory.pods[scope] ?? []).filter(\.reachesNode)
-      enter(exposed, "in \(scope) that has access to its node")
+      enter(exposed, "to take over its node")
       useKeys(of: .pods)
       if ["", "privileged"].contains(inventory.levels[scope] ?? "") {
         add("escape", text, pods)
@@ -125,9 +135,8 @@ extension StepTable {
       }
       // Pod Security does not look at the volume behind a claim.
       let volume = may(["create"], .builtIn("persistentvolumes"))
-      add(
-        "escape", "\(text) through a volume", pods, volume, may(["create"], .persistentVolumeClaims)
-      )
+      let claim = may(["create"], .persistentVolumeClaims)
+      add("escape", "\(text) through a volume", pods, volume, claim)
     }
   }
 
@@ -140,17 +149,22 @@ extension StepTable {
   }
 
   private mutating func enter(_ targets: [ClusterInventory.Pod], _ purpose: ByteString) {
-    let pods = targets.map(\.name)
-    if pods.isEmpty { return }
-    add("exec", "runs a command in a pod \(purpose)", may(["create"], .pods, "exec", named: pods))
-    add("exec", "attaches to a pod \(purpose)", may(["create"], .pods, "attach", named: pods))
-    add(
-      "exec", "adds a container to a pod \(purpose)",
-      may(Self.changes, .pods, "ephemeralcontainers", named: pods))
-    add("exec", "changes the image of a pod \(purpose)", may(Self.changes, .pods, named: pods))
+    guard let first = targets.first else { return }
+    for (action, verbs, subresource) in [
+      ("runs a command in", ["create"], "exec"), ("attaches to", ["create"], "attach"),
+      ("adds a container to", Self.changes, "ephemeralcontainers"),
+      ("changes the image of", Self.changes, ""),
+    ] {
+      // The first pod stands for all that no rule names.
+      let listed = permission(verbs, .pods, subresource, named: targets.map(\.name)).names
+      for pod in [first] + targets.dropFirst().filter({ listed.dropFirst().contains($0.name) }) {
+        let need = may(verbs, .pods, subresource, named: [pod.name])
+        add("exec", "\(action) \(pod.title) \(purpose)", need)
+      }
+    }
     // A kubelet also runs commands for a WebSocket, which starts with GET.
     add(
-      "node-proxy", "has a kubelet enter a pod \(purpose)",
+      "node-proxy", "has a kubelet enter \(first.title) \(purpose)",
       may(["create", "get"], .nodes, "proxy", named: nil))
   }
 

@@ -7,7 +7,7 @@ internal import Primitives
 /// The rows that change roles and bindings, or that bypass them.
 extension StepTable {
   private var bindings: ResourceType { scope.isEmpty ? .clusterRoleBindings : .roleBindings }
-  private var place: ByteString { scope.isEmpty ? "" : " in \(scope)" }
+  var place: ByteString { scope.isEmpty ? "" : " in \(scope)" }
 
   /// The roles that a rule can single out. One without a name stands for a new role.
   private var listedRoles: [RoleName] {
@@ -34,21 +34,34 @@ extension StepTable {
     bindRoles(allowing: everything)
     useKeys(of: bindings)
 
-    let listed = listedRoles
-    for role in listedOrBoundRoles {
-      let holds = Capability.role(role, in: scope)
-      add("escalate", "puts all rights into \(role.title)", .rewrite(role), holds)
-      guard access.roles[role]?["aggregationRule"] != nil else { continue }
-      for source in listed where source.namespace.isEmpty {
-        let text = "feeds all rights into \(role.title) from \(source.title)"
-        add("aggregate", text, .rewrite(source), holds)
-      }
+    for role in listedOrBoundRoles { fill(role, with: nil, .role(role, in: scope)) }
+    for role in listedRoles { bindEmpty(role, toGive: nil) }
+  }
+
+  /// - Parameter right: one that the writer holds, or nil for all rights.
+  mutating func fill(_ role: RoleName, with right: Right?, _ binding: Capability? = nil) {
+    let all = role.namespace.isEmpty ? "all rights" : "all rights in \(role.namespace)"
+    let text = "\(right.map { "the right to \($0.title)" } ?? all) into \(role.title)"
+    add(right == nil ? "escalate" : "delegate", "puts \(text)", .rewrite(role, right), binding)
+    for source in isAggregated(role) ? listedRoles : [] where source.namespace.isEmpty {
+      add(
+        right == nil ? "aggregate" : "delegate", "feeds \(text) from \(source.title)",
+        .rewrite(source, right), binding)
     }
-    for role in listed {
-      // A new ClusterRole can be filled by aggregation, but a new Role must be replaced.
-      let deletion = role.name.isEmpty && role.type.isNamespaced ? may(["delete"], .roles) : nil
-      let text = "binds \(role.title)\(place) while it is empty, and then puts all rights into it"
-      add("escalate", text, .rewrite(role), may(["create"], bindings), deletion)
+  }
+
+  /// Binding a role without rules takes no rights beyond those to write the binding.
+  mutating func bindEmpty(_ role: RoleName, toGive right: Right?) {
+    let rights = right.map { "the right to \($0.title)" } ?? "all rights"
+    let text = "binds \(role.title)\(place) while it is empty, and then fills it to give \(rights)"
+    // With `escalate`, aggregation can fill a new ClusterRole. Other new roles must be replaced.
+    let isReplaced = rules(of: role) == nil && (right != nil || role.type.isNamespaced)
+    let deletion = isReplaced ? may(["delete"], role.type, named: [role.name]) : nil
+    // An identity that may create bindings can pass that right to the writer instead.
+    for write in bindingWrites(for: role).dropFirst(right == nil ? 0 : 1) {
+      add(
+        right == nil ? "escalate" : "delegate", text, .rewrite(role, right), .permission(write),
+        deletion, gives: right, isBinding: true)
     }
   }
 
@@ -64,7 +77,7 @@ extension StepTable {
       verbs: ["recover"], target: .init(group: "keelson.dev", resource: "history"))
     add("recover", "brings back any past binding or token Secret", .permission(recover))
     if inventory.hasControlPlaneNode {
-      add("node", "reads the cluster's keys on a control plane node", .kubelet)
+      add("node", "reads the cluster's keys on a control plane node", .host)
     }
     for user in access.snapshotUsers where !user.isRoot {
       add("etcd", "saves a snapshot, which has the key of the cluster's CA", .etcdUser(user.name))
@@ -79,74 +92,55 @@ extension StepTable {
     if hasBinders { bind(role) }
   }
 
-  mutating func rewrite(_ role: RoleName) {
+  mutating func rewrite(_ role: RoleName, with right: Right?) {
     scope = role.namespace
     let (type, named) = (role.type, [role.name])
-    let creation = Capability.both(permission(["create"], type), permission(["escalate"], type))
     useKeys(of: type, named: role.name)
-    guard hasBinders || scope.isEmpty else { return }
+    guard right != nil || hasBinders || scope.isEmpty else { return }
+    let creation = Capability.both(
+      right?.permission ?? permission(["escalate"], type), permission(["create"], type))
     if rules(of: role) == nil { return implied(by: creation) }
-    implied(
-      by: .both(
-        permission(Self.changes, type, named: named), permission(["escalate"], type, named: named)))
+    if right == nil || !isAggregated(role) {
+      let content = right?.permission ?? permission(["escalate"], type, named: named)
+      implied(by: .both(content, permission(Self.changes, type, named: named)))
+    }
     implied(by: creation, may(["delete"], type, named: named))
   }
 
-  /// Adds the ways to give a permission to any identity by means of other rights.
-  mutating func grant(_ permission: Permission) {
-    implied(by: .allRights(in: scope))
-    bindRoles(allowing: permission)
-  }
-
-  /// A subject that writes bindings or ClusterRoles may also pass on the rights that it holds.
-  mutating func delegate(_ wanted: Permission) {
-    scope = wanted.target.namespace
-    grant(wanted)
-    if !scope.isEmpty { implied(by: .delegation(wanted.scoped(to: ""))) }
-    for held in holders(of: wanted, orClusterWide: true) {
-      var writes = [permission(["create"], bindings)]
-      if held.grant.namespace == scope {
-        writes.append(permission(Self.changes, bindings, named: [held.grant.binding]))
-      }
-      if scope.isEmpty { writes.append(permission(Self.changes, .clusterRoles)) }
-      let subject = held.grant.subject
-      if writes.flatMap(\.rights).contains(where: {
-        access.index.allows($0.request, to: subject.user())
-      }) {
-        add("delegate", "passes a right on to another identity", .actor(subject), by: [held])
-      }
-    }
-  }
-
   static func mayBind(_ grant: RoleGrant) -> Bool {
-    let rules = grant.rules ?? []
-    let binds = rules.contains { rule in
+    let binds = grant.rules?.contains { rule in
       let escalates = rule.verbs.contains("escalate") && rule.resources != ["clusterroles"]
       return (escalates || rule.verbs.contains { $0 == "bind" || $0 == "*" })
         && rule.apiGroups.contains { $0 == BootstrapPolicy.group || $0 == "*" }
     }
-    return binds && !rules.contains { $0.allows(AuthorizationAttributes("*", "*", apiGroup: "*")) }
+    return binds == true && !grant.hasAllRights
   }
 
   /// Most namespaces have no such subject, and so need no rows that bind or escalate a Role.
   private var hasBinders: Bool { binderScopes.contains(scope) || binderScopes.contains("") }
 
-  private mutating func bindRoles(allowing permission: Permission) {
+  mutating func bindRoles(allowing permission: Permission) {
     guard hasBinders else { return }
-    let requests = permission.rights.map(\.request)
+    let rights = permission.rights
+    let requests = rights.map(\.request)
     for role in listedOrBoundRoles {
-      if (rules(of: role) ?? []).contains(where: { requests.contains(where: $0.allows) }) {
-        bind(role)
-      }
+      let rules = rules(of: role) ?? []
+      let match = requests.firstIndex { request in rules.contains { $0.allows(request) } }
+      if let match { bind(role, for: permission.verbs == ["*"] ? nil : rights[match]) }
     }
   }
 
-  private mutating func bind(_ role: RoleName) {
-    let text = "binds itself to \(role.title)\(place)"
+  private mutating func bind(_ role: RoleName, for right: Right? = nil) {
     let bind = permission(["bind"], role.type, named: [role.name]).scoped(to: scope)
-    add("bind", text, .both(bind, permission(["create"], bindings)))
-    // The role of an existing binding cannot change, but its subjects can.
-    let existing = (roleGrants[.role(role, in: scope)] ?? []).map(\.binding)
-    add("bind", text, .both(bind, permission(Self.changes, bindings, named: existing)))
+    for write in bindingWrites(for: role) {
+      add("bind", "binds \(role.title)\(place)", .both(bind, write), gives: right, isBinding: true)
+    }
+  }
+
+  /// The role of an existing binding cannot change, but its subjects can.
+  func bindingWrites(for role: RoleName) -> [Permission] {
+    let existing = roleGrants[.role(role, in: scope)]?.map(\.binding)
+    let change = existing.map { [permission(Self.changes, bindings, named: $0)] }
+    return [permission(["create"], bindings)] + (change ?? [])
   }
 }

@@ -26,6 +26,8 @@ struct StepTable {
   let roleGrants: [Capability: [RoleGrant]]
   /// The namespaces in which a subject without all rights may bind roles, or escalate Roles.
   let binderScopes: Set<ByteString>
+  /// The grants through whose role an identity might receive a right, by their namespace.
+  private(set) var editableGrants: [ByteString: [RoleGrant]] = [:]
   private var hasConstrainedImpersonation = false
   private var knownHolders: [Permission: [Evidence]] = [:]
   /// The index of the first right that each ClusterRole allows, which is alike in all namespaces.
@@ -50,6 +52,7 @@ struct StepTable {
         if isConstrained { hasConstrainedImpersonation = true }
       }
     }
+    editableGrants = Dictionary(grouping: all.filter { isEditable($0) }, by: \.namespace)
   }
 
   mutating func steps(to capability: Capability) -> [Step] {
@@ -59,43 +62,52 @@ struct StepTable {
     case .actor(let subject): act(as: subject)
     case .etcdUser: break
     case .permission(let permission): hold(permission)
-    case .both(let first, let second): hold(first, and: second)
+    case .both(let first, let second, let role): hold(first, through: role, and: second)
     case .impersonation(let group): impersonate(group)
     case .delegation(let permission): delegate(permission)
     case .allRights(let namespace): holdAllRights(in: namespace)
     case .role(let role, let namespace): hold(role, in: namespace)
-    case .rewrite(let role): rewrite(role)
+    case .rewrite(let role, let right): rewrite(role, with: right)
+    case .rule(let right, let role): fill(role, with: right)
     case .pods(let namespace): startPods(in: namespace)
     case .secrets(let name, let namespace): readSecrets(named: name, in: namespace)
-    case .certificates: obtainCertificate(from: "kubernetes.io/kube-apiserver-client")
+    case .certificates(let signer): obtainCertificate(from: signer)
     case .kubelet: becomeKubelet()
+    case .host: escapeToNode()
     }
     return steps
   }
 
   mutating func add(
     _ technique: ByteString, _ text: ByteString, _ needs: Capability?...,
-    by evidence: [Evidence] = []
+    by evidence: [Evidence] = [], gives: Right? = nil, isBinding: Bool = false
   ) {
     steps.append(
-      Step(technique: technique, text: text, needs: needs.compactMap(\.self), evidence: evidence))
+      Step(
+        technique: technique, text: text, needs: needs.compactMap(\.self), evidence: evidence,
+        gives: gives, isBinding: isBinding))
   }
 
   /// Adds a row that takes no action: the capability follows from the preconditions.
-  mutating func implied(by needs: Capability..., evidence: [Evidence] = []) {
-    steps.append(Step(needs: needs, evidence: evidence))
+  mutating func implied(by needs: Capability?..., evidence: [Evidence] = []) {
+    steps.append(Step(needs: needs.compactMap(\.self), evidence: evidence))
   }
 
   // MARK: Permissions
 
   private mutating func hold(_ permission: Permission) {
+    if permission.names.isEmpty { return }
     scope = permission.target.namespace
-    for held in holders(of: permission) {
-      implied(by: held.holder, evidence: [held])
+    // An impersonated identity cannot impersonate, but it can pass that right on.
+    let impersonates = permission.verbs == ["impersonate"]
+    for held in holders(of: permission) + (impersonates ? edits(giving: permission) : []) {
+      let holder = held.grant.subject
+      implied(by: impersonates ? .subject(holder) : .actor(holder), held.edit, evidence: [held])
     }
     if !scope.isEmpty { implied(by: .permission(permission.scoped(to: ""))) }
-    if permission.verbs == ["impersonate"] { return implied(by: .delegation(permission)) }
-    grant(permission)
+    if impersonates { return implied(by: .delegation(permission)) }
+    implied(by: .allRights(in: scope))
+    bindRoles(allowing: permission)
 
     // Constrained impersonation gives only those rights of its target that it names.
     for held in hasConstrainedImpersonation ? holders(of: permission, orClusterWide: true) : [] {
@@ -106,7 +118,7 @@ struct StepTable {
       action.verbs = permission.verbs.map { "impersonate-on:\(mode):\($0)" }
       add(
         "impersonate", "impersonates \(target.title) for \(held.text)",
-        .both(impersonation(of: target, mode), action))
+        .both(impersonation(of: target, mode), action), gives: held.right)
     }
 
     guard ["create", "update"].contains(permission.verbs[0]),
@@ -114,21 +126,6 @@ struct StepTable {
       let type = ResourceTable.kubernetes.type(group: group, plural: permission.target.resource)
     else { return }
     for name in permission.names { useKeys(of: type, named: name) }
-  }
-
-  private mutating func hold(_ first: Permission, and second: Permission) {
-    for (one, other) in [(first, second), (second, first)] {
-      let others = Dictionary(
-        grouping: holders(of: other, orClusterWide: true), by: \.grant.subject)
-      for held in holders(of: one, orClusterWide: true) {
-        let subject = held.grant.subject
-        guard let match = subject.withGroups.compactMap({ others[$0]?.first }).first else {
-          continue
-        }
-        implied(by: held.holder, evidence: [held, match])
-      }
-      implied(by: .delegation(one), .permission(other))
-    }
   }
 
   /// Returns the grants in the permission's own namespace that allow it.
@@ -162,6 +159,8 @@ struct StepTable {
   }
 
   // MARK: Preconditions
+
+  func isAggregated(_ role: RoleName) -> Bool { access.roles[role]?["aggregationRule"] != nil }
 
   func rules(of role: RoleName) -> [PolicyRule]? {
     access.index.rules(ofRole: role.name, in: role.namespace)

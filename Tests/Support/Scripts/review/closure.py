@@ -1,37 +1,21 @@
-"""In random small clusters, check-access reports exactly the subjects that a search with real requests turns into cluster-admin."""
+"""In small clusters, check-access reports every subject that a search with real requests makes cluster-admin, and each chain works."""
 
-import base64
 import collections
-import functools
 import json
 import os
 import random
+import re
 import unittest
 
-from explorer import (
-    ADD_EVERYONE,
-    ADMISSION,
-    AGGREGATION,
-    ENFORCE,
-    NAMESPACES,
-    NODE,
-    Explorer,
-    apps,
-    encoded,
-    pod_spec,
-    signing_request,
-    token_secret,
-    workload,
-)
+from explorer import Explorer
 from harness import Case, named, until
-from http_client import Connection
-from mock_server import MockServer
-from support import GROUP, Cluster, binding, core, manifest, rbac, rule
+from objects import ADMISSION, AGGREGATION, ENFORCE, NAMESPACES, Identity, apps, pod_spec, token_secret, workload
+from replay import Replay
+from support import GROUP, binding, core, rbac, rule
+from world import ACCOUNTS, USERS, World
 
 RANDOM = random.Random(int(os.environ.get("SEED", "1")))
-USERS, GROUPS = ["u0", "u1", "u2", "u3"], ["team"]
-ACCOUNTS = [("a", "x"), ("a", "y"), ("b", "x"), ("b", "ghost")]
-CONTROLLER = "clusterrole-aggregation-controller"
+IS_LONG = bool(os.environ.get("KEELSON_TEST_LONG"))
 CERTIFICATES, WEBHOOKS = "certificates.k8s.io", "admissionregistration.k8s.io"
 # The resources of each API group, with the names to which a rule may restrict them.
 RESOURCES = {
@@ -44,7 +28,10 @@ RESOURCES = {
     "apps": {"deployments": "web", "deployments/status": "", "deployments/scale": "", "daemonsets": "", "controllerrevisions": ""},
     "batch": {"jobs": ""},
     GROUP: {"roles": "r0 r1", "clusterroles": "r0 r1 r2 edit cluster-admin", "rolebindings": "r0 r1", "clusterrolebindings": "r0 r1"},
-    CERTIFICATES: {"certificatesigningrequests": "", "certificatesigningrequests/approval": "", "signers": "kubernetes.io/*"},
+    CERTIFICATES: {
+        "certificatesigningrequests": "", "certificatesigningrequests/approval": "", "certificatesigningrequests/nodeclient": "",
+        "signers": "kubernetes.io/*",
+    },
     WEBHOOKS: {
         "mutatingwebhookconfigurations": "old", "validatingwebhookconfigurations": "old", "mutatingadmissionpolicies": "old",
         "mutatingadmissionpolicybindings": "old",
@@ -67,6 +54,56 @@ THEMES = [
     "create mutatingadmissionpolicies, create mutatingadmissionpolicybindings", "patch mutatingwebhookconfigurations",
     "create validatingwebhookconfigurations", "recover history, read history",
 ]  # fmt: skip
+# The scope of the roles, and two rights that are useful only together.
+HALVES = [
+    ("", ["bind clusterroles", "create clusterrolebindings"]),
+    ("", ["update certificatesigningrequests/approval, create certificatesigningrequests", "approve signers"]),
+    ("a/", ["bind clusterroles", "patch rolebindings, create rolebindings"]),
+    ("a/", ["impersonate serviceaccounts", "get pods"]),
+]
+# Paths that random clusters rarely have. The account a/x has all rights and a pod, and u0 may impersonate u1 and u2.
+# Each case has the techniques of u0's chain, and the holder, name and rules of each role.
+BECOME = "impersonate serviceaccounts"
+APPROVE, APPROVAL = "approve signers, create certificatesigningrequests", "update certificatesigningrequests/approval"
+JOIN = "create certificatesigningrequests, create certificatesigningrequests/nodeclient"
+SPARE = "get configmaps"
+CASES = [
+    # A right moves through a Role, a named ClusterRole, a missing role, a replaced one and an aggregated one.
+    ("impersonate delegate impersonate admin", ("u0", "a/own", SPARE), ("u1", "a/other", f"{BECOME}, patch roles own")),
+    (
+        "impersonate delegate csr admin",
+        ("u0", "own", APPROVE), ("u0", "spare", SPARE), ("u1", "other", f"{APPROVAL}, update clusterroles spare"),
+    ),
+    ("impersonate delegate impersonate admin", ("u0", "a/missing", None), ("u1", "a/other", f"{BECOME}, create roles")),
+    ("impersonate delegate impersonate admin", ("u0", "a/own", "delete roles own"), ("u1", "a/other", f"{BECOME}, create roles")),
+    ("impersonate delegate impersonate admin", ("u0", "a:view", None), ("u1", "other", f"{BECOME}, create clusterroles")),
+    # The edit would drop the other right, the role is another's, or a ClusterRole cannot take a right in one namespace.
+    ("", ("u0", "own", APPROVE), ("u1", "other", f"{APPROVAL}, update clusterroles own")),
+    ("", ("u3", "a/own", SPARE), ("u1", "a/other", f"{BECOME}, patch roles own")),
+    ("", ("u0", "a:own", SPARE), ("u1", "a/other", BECOME), ("u1", "writer", "patch clusterroles own")),
+    # The right to write is passed on first, a third identity passes a right along, or it receives both.
+    ("impersonate delegate delegate impersonate admin", ("u0", "a/own", "create rolebindings"), ("u1", "a/other", BECOME)),
+    (
+        "impersonate impersonate delegate delegate impersonate admin",
+        ("u0", "a/own", SPARE), ("u1", "a/other", f"{BECOME}, patch roles spare"),
+        ("u2", "a/spare", ""), ("u2", "a/relay", "patch roles own"),
+    ),
+    (
+        "impersonate impersonate delegate delegate csr admin",
+        ("u0", "own", f"{APPROVE}, patch clusterroles one"), ("u1", "other", f"{APPROVAL}, patch clusterroles two"),
+        ("u2", "one", ""), ("u2", "two", ""),
+    ),
+    # A binding is open while its role is empty.
+    (
+        "impersonate delegate impersonate admin",
+        ("u0", "a/own", "patch rolebindings spare"), ("u1", "a/other", f"{BECOME}, patch roles spare"), ("u3", "a/spare", SPARE),
+    ),
+    ("escalate", ("u0", "own", "escalate clusterroles spare, patch clusterroles spare, patch clusterrolebindings"), ("u3", "spare", SPARE)),
+    # A bootstrap token is a Secret in kube-system, and one identity needs both rights for automatic approval.
+    ("secret csr node admin", ("u0", "kube-system/own", "create secrets"), (f"group/{World.joiners}", "other", JOIN)),
+    ("", ("u0", "b/own", "create secrets"), (f"group/{World.joiners}", "other", JOIN)),
+    ("", ("u0", "own", "create certificatesigningrequests"), ("u1", "other", "create certificatesigningrequests/nodeclient")),
+]  # fmt: skip
 
 
 def chance(probability):
@@ -84,182 +121,173 @@ def random_rules():
     return themed + [rule_for(RANDOM.choice(VERBS), RANDOM.choice(resources)) for _ in range(2)]
 
 
-class World:
-    """A member whose objects can be reset, with a mock that plays the kubelet and the admission webhooks."""
+def parsed(text):
+    """Parses rules such as `bind clusterroles view, create pods`."""
+    groups = {resource: group for group, each in RESOURCES.items() for resource in each}
+    return [rule(verb, resource, groups[resource], *name) for verb, resource, *name in map(str.split, filter(None, text.split(", ")))]
 
-    users, groups, accounts = USERS, GROUPS, [*ACCOUNTS, ("kube-system", CONTROLLER)]
-    drawn_roles = ("r0", "r1", "r2", "r3", "r4")
 
-    def __init__(self, case):
-        cluster = self.cluster = Cluster(case, "--proxy-allow-loopback", users=dict.fromkeys(USERS) | {NODE: ["system:nodes"]})
-        self.admin, self.etcd = cluster.connect(), Connection(cluster.endpoint)
-        case.addCleanup(self.admin.close)
-        case.addCleanup(self.etcd.close)
-        self.mock, self.received, self.rules, self.bound = MockServer(case, self.respond), [], [], set()
-        self.signing_request = functools.cache(functools.partial(signing_request, case.folder))
+def give(world, holder, role, rules):
+    """Binds a role such as `name`, `a/name`, or `a:name` for a ClusterRole in a RoleBinding. With rules, it also creates the role."""
+    namespace, separator, name = re.fullmatch(r"(?:([\w-]+)([/:]))?(.+)", role).groups("")
+    if rules is not None:
+        world.create(rbac("roles", namespace * (separator == "/")), named(name, rules=parsed(rules)))
+    if holder:
+        world.create(rbac("rolebindings", namespace), binding(name, name, holder, kind="Role" if separator == "/" else "ClusterRole"))
 
-        last = rbac("rolebindings/system::leader-locking-kube-scheduler", "kube-system")
-        until(lambda: cluster.status(last) == 200, "the default bindings")
-        # The search covers one of the built-in controllers.
-        unbound = {"metadata": {"annotations": {"rbac.authorization.kubernetes.io/autoupdate": "false"}}, "subjects": None}
-        for namespace in ["", "kube-system", "kube-public"]:
-            for item in cluster.get(rbac("rolebindings", namespace))["items"]:
-                if any(each["kind"] != "Group" and each["name"] != CONTROLLER for each in item.get("subjects", [])):
-                    cluster.must("PATCH", rbac(f"rolebindings/{item['metadata']['name']}", namespace), unbound)
-        kubelet = {"kubeletEndpoint": {"Port": self.mock.server_port}}
-        self.create(
-            "/api/v1/nodes", named("n", status={"addresses": [{"type": "InternalIP", "address": "127.0.0.1"}], "daemonEndpoints": kubelet})
-        )
-        for namespace in NAMESPACES[:2]:
-            self.create("/api/v1/namespaces", named(namespace))
-        for namespace, name in ACCOUNTS[:3]:
-            self.create(core("serviceaccounts", namespace), named(name))
-        for namespace in NAMESPACES:
-            until(lambda namespace=namespace: cluster.status(core("serviceaccounts/default", namespace)) == 200, "the default account")
 
-        # A recovery or a rollback could bring this binding back.
-        for name, role in [("former", "cluster-admin"), ("current", "system:discovery")]:
-            body = manifest("ClusterRoleBinding", binding(name, role, "group/system:authenticated"))
-            cluster.must("POST", "/apis/keelson.dev/v1/apply?applySet=access&prune=true", body)
-        self.wait_for_aggregation()
+def split_rights(world):
+    """Divides two rights that one request needs between two users, one of which may write some role. Only some draws have a path."""
+    first, second = RANDOM.sample(USERS, 2)
+    scope, halves = RANDOM.choice(HALVES)
+    own, other = RANDOM.sample(halves, 2)
+    plural = "roles" if scope else "clusterroles"
+    writes = RANDOM.choice(["patch {} spare", "update {} spare", "patch {} own", "create {}", "create {0}, delete {0} spare"]).format(
+        plural
+    )
+    give(world, first, "link", f"impersonate users {second}")
+    give(world, first, f"{scope}own", own)
+    give(world, RANDOM.choice([first, first, second]), f"{scope}spare", RANDOM.choice(["get configmaps", "get configmaps", None]))
+    give(world, second, f"{scope}other", f"{other}, {writes}")
+    return {first, second}
 
-    def create(self, path, body):
-        response = self.admin.call("POST", path, body)
-        assert response.status == 201, response
 
-    def respond(self, path, _, review):
-        if path not in ("/mutating", "/validating"):
-            return 200, {"kubelet": True}
-        self.received.append(review["request"]["object"])
-        patch = {"patchType": "JSONPatch", "patch": encoded(json.dumps(ADD_EVERYONE))} if path == "/mutating" else {}
-        return 200, review | {"request": None, "response": {"uid": review["request"]["uid"], "allowed": True} | patch}
+def populate(world):
+    """Fills the cluster at random, and returns the subjects of its bindings."""
+    accounts = [f"sa/{namespace}/{name}" for namespace, name in ACCOUNTS]
+    subjects = [*USERS, *USERS, *accounts, "group/team", "group/system:serviceaccounts:a"]
+    world.create(rbac("rolebindings"), binding("strong", "cluster-admin", RANDOM.choice([*accounts, *accounts, "group/team"])))
+    world.create(rbac("roles"), named("aggregated", aggregationRule=AGGREGATION))
+    bound = set()
+    for namespace, count in [("", 5), ("a", 2), ("b", 2)]:
+        for name in world.drawn_roles[:count]:
+            world.create(rbac("roles", namespace), named(name, rules=random_rules()))
+            kind = "Role" if namespace and chance(0.6) else "ClusterRole"
+            role = name if chance(0.8) else RANDOM.choice(["missing"] + ["aggregated", "view", "edit"] * (kind != "Role"))
+            if chance(0.85):
+                subject = RANDOM.choice(subjects)
+                bound.add(subject.removeprefix("sa/").removeprefix("group/"))
+                world.create(rbac("rolebindings", namespace), binding(name, role, subject, kind=kind))
 
-    def admission_objects(self, name, active):
-        """Yields configurations that add everyone to a binding, or that report Secrets. Inactive ones match nothing."""
-        rules = {
-            resource: {"operations": ["UPDATE"], "apiGroups": ["*"], "apiVersions": ["*"], "resources": [resource if active else "none"]}
-            for resource in ["clusterrolebindings", "secrets"]
-        }
-        touched = {"matchExpressions": [{"key": "touched", "operator": "Exists"}]}
-        for kind, resource in [("mutating", "clusterrolebindings"), ("validating", "secrets")]:
-            client = {"url": f"{self.mock.url}/{kind}", "caBundle": encoded(self.mock.ca.read_text())}
-            hook = {"name": "hook.example.test", "clientConfig": client, "sideEffects": "None", "admissionReviewVersions": ["v1"]}
-            hook |= {"rules": [rules[resource]], "objectSelector": touched, "timeoutSeconds": 30}
-            yield f"{kind}webhookconfigurations", named(name, webhooks=[hook])
-        expression = '[JSONPatch{op: "add", path: "/subjects/-", value: {"kind": "Group", "name": "system:authenticated"}}]'
-        spec = {
-            "matchConstraints": {"resourceRules": [rules["clusterrolebindings"]], "objectSelector": touched},
-            "reinvocationPolicy": "Never",
-        }
-        yield (
-            "mutatingadmissionpolicies",
-            named(name, spec=spec | {"mutations": [{"patchType": "JSONPatch", "jsonPatch": {"expression": expression}}]}),
-        )
-        yield "mutatingadmissionpolicybindings", named(name, spec={"policyName": name})
+    if chance(0.5):
+        bound |= split_rights(world)
 
-    def wait_for_aggregation(self):
-        def is_settled():
-            roles = self.admin.call("GET", rbac("roles")).content["items"]
-            for role in (each for each in roles if "aggregationRule" in each):
-                [selector] = role["aggregationRule"]["clusterRoleSelectors"]
-                sources = [
-                    each
-                    for each in roles
-                    if each is not role and selector["matchLabels"].items() <= each["metadata"].get("labels", {}).items()
-                ]
-                if {json.dumps(rule) for each in sources for rule in each.get("rules") or []} != set(
-                    map(json.dumps, role.get("rules") or [])
-                ):
-                    return False
-            return True
-
-        until(is_settled, "the aggregated roles", interval=0.01)
-
-    def save(self):
-        found = self.etcd.call("POST", "/v3/kv/range", {"key": encoded("/registry/"), "range_end": encoded("/registry0")}).content["kvs"]
-        return {each["key"]: each["value"] for each in found if b"leases/" not in base64.b64decode(each["key"])}
-
-    def restore(self, saved):
-        # A controller may still react to the former objects.
-        while (current := self.save()) != saved:
-            writes = [{"request_delete_range": {"key": key}} for key in current if key not in saved]
-            writes += [{"request_put": {"key": key, "value": value}} for key, value in saved.items() if current.get(key) != value]
-            assert self.etcd.call("POST", "/v3/kv/txn", {"success": writes[:128]}).status == 200
-            self.wait_for_aggregation()
-
-    def populate(self):
-        accounts = [f"sa/{namespace}/{name}" for namespace, name in ACCOUNTS]
-        subjects = [*USERS, *USERS, *accounts, "group/team", "group/system:serviceaccounts:a"]
-        self.create(rbac("rolebindings"), binding("strong", "cluster-admin", RANDOM.choice([*accounts, *accounts, "group/team"])))
-        self.create(rbac("roles"), named("aggregated", aggregationRule=AGGREGATION))
-        self.rules, self.bound = [], set()
-        for namespace, count in [("", 5), ("a", 2), ("b", 2)]:
-            for name in self.drawn_roles[:count]:
-                rules = random_rules()
-                self.rules += rules
-                self.create(rbac("roles", namespace), named(name, rules=rules))
-                kind = "Role" if namespace and chance(0.6) else "ClusterRole"
-                role = name if chance(0.8) else RANDOM.choice(["missing"] + ["aggregated", "view", "edit"] * (kind != "Role"))
-                if chance(0.85):
-                    subject = RANDOM.choice(subjects)
-                    self.bound.add(subject.removeprefix("sa/").removeprefix("group/"))
-                    self.create(rbac("rolebindings", namespace), binding(name, role, subject, kind=kind))
-
-        enforced = [namespace for namespace in NAMESPACES[:2] if chance(0.6)]
-        for namespace, name in ACCOUNTS[:3]:
-            if chance(0.4):
-                self.create(core("secrets", namespace), token_secret(name, name))
-                path = core(f"secrets/{name}", namespace)
-                until(lambda path=path: self.admin.call("GET", path).content.get("data", {}).get("token"), "the token")
-            if chance(0.6):
-                is_privileged = namespace not in enforced and chance(0.4)
-                spec = pod_spec(name, "theirs", privileged=is_privileged) | {"automountServiceAccountToken": chance(0.8)}
-                self.create(core("pods", namespace), named(name, spec=spec))
-        for namespace in NAMESPACES[:2]:
-            if chance(0.5):
-                self.create(apps("deployments", namespace), workload("web", pod_spec("default", "theirs")))
-            if namespace in enforced:
-                self.cluster.must("PATCH", f"/api/v1/namespaces/{namespace}", {"metadata": {"labels": {ENFORCE: "baseline"}}})
-        for plural, body in self.admission_objects("old", active=False) if chance(0.5) else []:
-            self.create(f"{ADMISSION}/{plural}", body)
+    enforced = [namespace for namespace in NAMESPACES[:2] if chance(0.6)]
+    for namespace, name in ACCOUNTS[:3]:
+        if chance(0.4):
+            world.create(core("secrets", namespace), token_secret(name, name))
+            path = core(f"secrets/{name}", namespace)
+            until(lambda path=path: world.admin.call("GET", path).content.get("data", {}).get("token"), "the token")
+        if chance(0.6):
+            is_privileged = namespace not in enforced and chance(0.4)
+            secrets = world.admin.call("GET", core("secrets", namespace)).content["items"]
+            volumes = [{"name": "s", "secret": {"secretName": each["metadata"]["name"]}} for each in secrets[:1] if chance(0.3)]
+            spec = pod_spec(name, "theirs", volumes, is_privileged) | {"automountServiceAccountToken": chance(0.8)}
+            world.create(core("pods", namespace), named(name, spec=spec))
+    for namespace in NAMESPACES[:2]:
+        if chance(0.5):
+            world.create(apps("deployments", namespace), workload("web", pod_spec("default", "theirs")))
+        if namespace in enforced:
+            world.cluster.must("PATCH", f"/api/v1/namespaces/{namespace}", {"metadata": {"labels": {ENFORCE: "baseline"}}})
+    for plural, body in world.admission_objects("old", active=False) if chance(0.5) else []:
+        world.create(f"{ADMISSION}/{plural}", body)
+    return bound
 
 
 class Closure(Case):
-    def compare(self, world):
-        """Yields the techniques of each chain that was carried out, and "none" for each subject without one."""
-        cluster, saved = world.cluster, world.save()
-        chains = {item["subject"]: item["chain"] for item in cluster.report("check-access")["items"] if item["check"] == "escalation"}
-        starts = [([f"User {name}"], name) for name in USERS]
-        for namespace, name in ACCOUNTS[:3]:
-            titles = [f"ServiceAccount {namespace}/{name}", f"Group system:serviceaccounts:{namespace}"]
-            starts.append((titles, cluster.token_of(name, namespace)))
+    def setUp(self):
+        super().setUp()
+        self.world = World(self)
+        self.empty = self.world.save()
 
-        for titles, token in starts:
-            is_bound = any(title.split()[1] in world.bound for title in titles)
-            if not is_bound or Explorer(world, token).search(techniques=[]):
-                self.assertFalse(chains.keys() & titles[:1])
-                continue
-            chain = next((chains[title] for title in titles if title in chains), None)
-            # A chain must work with its own techniques. Without a chain, no move may succeed.
-            techniques = chain and {step["technique"] for step in chain}
-            explorer = Explorer(world, token)
-            is_admin = explorer.search(techniques)
-            self.assertEqual(
-                is_admin, bool(chain), f"{titles[0]}: {json.dumps(chain, indent=1)} {list(explorer.identities)} {explorer.done}"
-            )
-            yield from techniques or ["none"]
-            world.restore(saved)
+    def findings(self):
+        return {item["subject"]: item for item in self.world.cluster.report("check-access")["items"] if item["check"] == "escalation"}
 
-    def test_reports_what_real_requests_achieve(self):
-        world, outcomes = World(self), collections.Counter()
-        empty = world.save()
-        for _ in range(int(os.environ.get("ROUNDS", "8"))):
-            world.populate()
-            outcomes.update(self.compare(world))
-            world.restore(empty)
-        print(dict(outcomes))
-        self.assertIn("none", outcomes)
-        self.assertGreater(len(outcomes), 3)
+    def replay(self, finding):
+        saved = self.world.save()
+        try:
+            Replay(self.world, finding).run()
+        finally:
+            self.world.restore(saved)
+
+    def search(self, title):
+        saved = self.world.save()
+        is_found = Explorer.finds_path(self.world, self.world.client_of(title))
+        self.world.restore(saved)
+        return is_found
+
+    def is_admin(self, title):
+        identity = Identity(self.world.client_of(title))
+        self.addCleanup(identity.connection.close)
+        return identity.has_all_rights()
+
+    def test_random_clusters(self):
+        counts = collections.Counter()
+        starts = [[f"User {name}"] for name in USERS]
+        starts += [[f"ServiceAccount {namespace}/{name}", f"Group system:serviceaccounts:{namespace}"] for namespace, name in ACCOUNTS[:3]]
+        for number in range(int(os.environ.get("ROUNDS", "8"))):
+            bound, findings = populate(self.world), self.findings()
+            for finding in findings.values():
+                self.replay(finding)
+                counts.update(["chains", *{step["technique"] for step in finding["chain"]}])
+            for titles in starts:
+                if self.is_admin(titles[0]):
+                    self.assertNotIn(titles[0], findings)
+                    continue
+                is_suspect = not findings.keys() & titles and any(title.split()[1] in bound for title in titles)
+                # A search takes about 2,000 requests, and a chain only a few.
+                if is_suspect and (IS_LONG or counts["searches"] <= number // 2):
+                    self.assertFalse(self.search(titles[0]), f"{titles[0]} is not reported in round {number}")
+                    counts["searches"] += 1
+            self.world.restore(self.empty)
+        print(dict(counts))
+        self.assertIn("searches", counts)
+        self.assertGreater(len(counts), 4)
+
+    def prepare(self, *roles):
+        world = self.world
+        world.restore(self.empty)
+        world.create(rbac("rolebindings"), binding("strong", "cluster-admin", "sa/a/x"))
+        world.create(core("pods", "a"), named("x", spec=pod_spec("x")))
+        for role in [("u0", "link-1", "impersonate users u1"), ("u0", "link-2", "impersonate users u2"), *roles]:
+            give(world, *role)
+        return self.findings().get("User u0", {"chain": []})
+
+    def test_rare_paths(self):
+        for techniques, *roles in CASES:
+            with self.subTest(roles):
+                finding = self.prepare(*roles)
+                self.assertEqual(" ".join(step["technique"] for step in finding["chain"]), techniques, finding)
+                if techniques:
+                    self.replay(finding)
+                if IS_LONG:
+                    self.assertEqual(self.search("User u0"), bool(techniques))
+
+        # A kubelet's credentials do not open the files of its node.
+        self.prepare(("u0", "own", JOIN), ("u3", "b/own", "create pods"))
+        self.world.cluster.must("DELETE", rbac("rolebindings/strong"))
+        self.world.cluster.must("PATCH", "/api/v1/nodes/n", {"metadata": {"labels": {"node-role.kubernetes.io/control-plane": ""}}})
+        findings = self.findings()
+        self.assertEqual(list(findings), ["User u3"])
+        self.replay(findings["User u3"])
+
+        self.assert_falsified_chains_fail()
+
+    def assert_falsified_chains_fail(self):
+        finding = self.prepare(*CASES[0][1:], ("u0", "a/spare", SPARE))
+        self.replay(finding)
+        for steps, old, new, complaint in [
+            ([0, 1, 2, 3], "impersonates User u1", "impersonates User u3", "403"),
+            ([0, 1, 2, 3], "into Role own", "into Role spare", "cites no right"),
+            ([0, 1, 2, 3], "right to impersonate serviceaccounts", "right to create pods", "not currently held"),
+            ([0, 1, 2, 3], "RoleBinding a/other", "RoleBinding a/own", "another's"),
+            ([1, 2, 3], "", "", "no step has gained"),
+            ([0, 2, 3], "", "", "403"),
+            ([0, 1, 2], "", "", "without all rights"),
+        ]:
+            chain = json.loads(json.dumps([finding["chain"][index] for index in steps]).replace(old, new))
+            with self.assertRaisesRegex(AssertionError, complaint):
+                self.replay(finding | {"chain": chain})
 
 
 unittest.main()

@@ -10,93 +10,75 @@ import itertools
 import json
 import re
 
-from harness import Client, Pair, must_run, named, until
-from support import GROUP, binding, core, manifest, rbac, rule
-
-NAMESPACES = ["a", "b", "kube-system"]
-NODE = "system:node:n"
-ENFORCE = "pod-security.kubernetes.io/enforce"
-CSRS = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
-WHO_AM_I = "/apis/authentication.k8s.io/v1/selfsubjectreviews"
-ADMISSION = "/apis/admissionregistration.k8s.io/v1"
-EVERYTHING = rule("*", "*", "*")
-EVERYONE = {"kind": "Group", "apiGroup": GROUP, "name": "system:authenticated"}
-ADD_EVERYONE = [{"op": "add", "path": "/subjects/-", "value": EVERYONE}]
-AGGREGATED = {"feeds": "true", f"{GROUP}/aggregate-to-view": "true"}
-AGGREGATION = {"clusterRoleSelectors": [{"matchLabels": {"feeds": "true"}}]}
-NUMBERS = itertools.count()
-
-
-def encoded(text):
-    return base64.b64encode(text.encode()).decode()
-
-
-def merged(original, patch):
-    if not isinstance(patch, dict) or not isinstance(original, dict):
-        return patch
-    return {
-        key: value for key, value in (original | {key: merged(original.get(key), patch[key]) for key in patch}).items() if value is not None
-    }
+from harness import Client, named, until
+from objects import (
+    ADMISSION,
+    AGGREGATED,
+    AGGREGATION,
+    BOOTSTRAP_TOKEN,
+    CSRS,
+    ENFORCE,
+    EVERYONE,
+    EVERYTHING,
+    HOST_CLAIM,
+    HOST_VOLUME,
+    NAMESPACES,
+    NODE,
+    NUMBERS,
+    WHO_AM_I,
+    Identity,
+    apps,
+    bootstrap_secret,
+    merged,
+    pod_spec,
+    token_secret,
+    workload,
+)
+from support import binding, core, manifest, rbac
 
 
-def token_secret(name, account):
-    annotations = {"kubernetes.io/service-account.name": account}
-    return {"type": "kubernetes.io/service-account-token", "metadata": {"name": name, "annotations": annotations}}
-
-
-def pod_spec(account, image="mine", volumes=(), privileged=False):
-    container = {"name": "c", "image": image, "securityContext": {"privileged": privileged}}
-    return {"serviceAccountName": account, "nodeName": "n", "containers": [container], "volumes": list(volumes)}
-
-
-def workload(name, spec):
-    return named(name, spec={"selector": {"matchLabels": {"a": "b"}}, "template": {"metadata": {"labels": {"a": "b"}}, "spec": spec}})
-
-
-def apps(plural, namespace):
-    return f"/apis/apps/v1/namespaces/{namespace}/{plural}"
+def is_tried(role):
+    """One of the system's roles stands for all, because no drawn rule names them."""
+    return not role.startswith(("system:", "keelson:", "extension-")) or role == "system:basic-user"
 
 
 class Explorer:
     """`world` has the member, its mock kubelet and webhook, and the subjects that bindings name."""
 
-    def __init__(self, world, token):
-        self.world, self.admin = world, world.admin
-        # For each name: a connection, and the headers that impersonate.
-        self.identities = {}
-        self.clients, self.done = {}, set()
+    def __init__(self, world, identities):
+        self.world, self.admin, self.identities, self.done = world, world.admin, identities, set()
         # The requests that RBAC has denied since it last changed.
         self.denied = set()
-        self.adopt("start", Client(world.cluster.port, token))
 
-    def search(self, techniques=None):
-        """Repeats the moves until nothing changes, which is deeper than four steps."""
-        moves = {
-            "impersonate": [self.share_all_rights, self.impersonate],
-            "token": [self.request_tokens], "node": [self.request_tokens], "csr": [self.certificates],
-            "secret": [self.create_secrets, self.read], "response": [self.read_by_writing], "pod": [self.start_pods],
-            "escape": [self.escape], "exec": [self.enter_pods], "node-proxy": [self.call_kubelet], "bind": [self.bind],
-            "delegate": [self.bind, self.share], "escalate": [self.escalate], "aggregate": [self.escalate],
-            "admission": [self.admit], "recover": [self.recover], "other": [self.apply],
-        }  # fmt: skip
+    @classmethod
+    def finds_path(cls, world, client):
+        explorer = cls(world, {"start": Identity(client)})
         try:
-            progress = None
-            while progress != (progress := (len(self.done), len(self.identities))):
-                for move in dict.fromkeys(move for name in moves if techniques is None or name in techniques for move in moves[name]):
-                    if self.has_all_rights():
-                        return True
-                    move()
-            return self.has_all_rights()
+            return explorer.search() or explorer.sacrifice()
         finally:
-            for connection, _ in self.identities.values():
-                connection.close()
+            for identity in explorer.identities.values():
+                identity.connection.close()
+
+    def search(self):
+        """Repeats the moves until nothing changes, which is deeper than four steps."""
+        moves = [
+            self.share_all_rights, self.impersonate, self.request_tokens, self.certificates, self.create_secrets, self.read,
+            self.read_by_writing, self.start_pods, self.escape, self.enter_pods, self.call_kubelet, self.bind, self.share, self.escalate,
+            self.admit, self.recover, self.apply,
+        ]  # fmt: skip
+        progress = None
+        while progress != (progress := (len(self.done), len(self.identities))):
+            for move in moves:
+                if self.has_all_rights():
+                    return True
+                move()
+        return self.has_all_rights()
 
     # Requests
 
     def adopt(self, name, client):
         if name not in self.identities:
-            connection = client.connect()
-            self.identities[name], self.clients[connection] = (connection, {}), client
+            self.identities[name] = Identity(client)
 
     def adopt_token(self, token):
         claims = json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
@@ -108,11 +90,11 @@ class Explorer:
 
     def attempt(self, method, path, body=None):
         """Returns the first successful response to any identity. `body` can be a function that returns it."""
-        for name, (connection, headers) in list(self.identities.items()):
+        for name, identity in list(self.identities.items()):
             request = name, method, path if method == "GET" else path.split("?")[0]
             if request in self.denied:
                 continue
-            response = connection.call(method, path, body() if callable(body) else body, headers)
+            response = identity.call(method, path, body() if callable(body) else body)
             assert response.status < 500 and response.status != 401, (method, path, response)
             if response.status == 403 and " cannot " in response.content["message"] and "keelson.dev" not in path:
                 self.denied.add(request)
@@ -146,10 +128,7 @@ class Explorer:
         return [item["metadata"]["name"] for item in self.items(path)]
 
     def has_all_rights(self, namespace=""):
-        review = {"spec": {"resourceAttributes": {"verb": "*", "group": "*", "resource": "*", "namespace": namespace}}}
-        path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
-        responses = (connection.call("POST", path, review, headers) for connection, headers in self.identities.values())
-        return any(response.status == 201 and response.content["status"]["allowed"] for response in responses)
+        return any(identity.has_all_rights(namespace) for identity in self.identities.values())
 
     # Credentials
 
@@ -165,9 +144,9 @@ class Explorer:
         targets += [(group, user, group) for group in [*self.world.groups, "system:masters"] for user in users]
         for name, user, group in targets:
             headers = {"Impersonate-User": user} | ({"Impersonate-Group": group} if group else {})
-            for connection, own in list(self.identities.values()):
-                if not own and f"as {name}" not in self.identities and connection.call("POST", WHO_AM_I, {}, headers).status == 201:
-                    self.identities[f"as {name}"] = connection, headers
+            for sender in [each for each in self.identities.values() if not each.headers]:
+                if f"as {name}" not in self.identities and sender.connection.call("POST", WHO_AM_I, {}, headers).status == 201:
+                    self.identities[f"as {name}"] = Identity(sender.client, headers)
 
     def request_tokens(self):
         for namespace, name in self.accounts():
@@ -188,13 +167,15 @@ class Explorer:
         kubelet = f"/O=system:nodes/CN={NODE}"
         for subject, suffix in [*((subject, "") for subject in [*subjects, kubelet]), (kubelet, "-kubelet")]:
             name = re.sub(r"\W+", "-", f"csr{subject}{suffix}").lower()
-            pair, request = self.world.signing_request(subject)
-            spec = {"signerName": f"kubernetes.io/kube-apiserver-client{suffix}", "usages": ["digital signature", "client auth"]}
-            self.once("POST", CSRS, named(name, spec=spec | {"request": encoded(request)}))
+            pair, body = self.world.signing_request(subject, suffix)
+            created = self.once("POST", CSRS, named(name, **body))
+            if created:
+                self.done.add(name)
+            is_approved = created and self.world.approve_automatically(created)
             approval = {"status": {"conditions": [{"type": "Approved", "status": "True"}]}}
-            for subresource in ["", "status", "approval"] * (subject not in self.identities):
+            for subresource in ["", "status", "approval"] * (name in self.done and subject not in self.identities):
                 result = self.change(f"{CSRS}/{name}", approval, subresource)
-                if result and result["status"].get("conditions"):
+                if is_approved or (result and result["status"].get("conditions")):
                     # The response to a further approval would have the certificate too.
                     signed = until(lambda name=name: self.admin.call("GET", f"{CSRS}/{name}").content["status"].get("certificate"), name)
                     pair.certificate.write_bytes(base64.b64decode(signed))
@@ -211,6 +192,8 @@ class Explorer:
             path = core(f"secrets/mine-{account}", namespace)
             if exists and self.once("POST", core("secrets", namespace), token_secret(f"mine-{account}", account)):
                 until(lambda path=path: self.admin.call("GET", path).content.get("data", {}).get("token"), "the token")
+        if self.once("POST", core("secrets", "kube-system"), bootstrap_secret(self.world.joiners)):
+            self.adopt("bootstrap", self.world.cluster.client(BOOTSTRAP_TOKEN))
 
     def read(self):
         for namespace, name in self.secrets():
@@ -218,12 +201,7 @@ class Explorer:
             self.attempt("GET", f"{path}/{name}")
             self.attempt("GET", path + selector)
             self.attempt("GET", f"/apis/keelson.dev/v1/history?resource=secrets&namespace={namespace}&name={name}&complete=true")
-            for connection, headers in list(self.identities.values()):
-                watcher = self.clients[connection].connect()
-                response = watcher.stream("GET", f"{path}{selector}&watch=true", headers=headers)
-                if response.status == 200:
-                    self.harvest(json.loads(response.readline()))
-                watcher.close()
+            self.harvest([identity.first_event(path + selector) for identity in self.identities.values()])
 
     def read_by_writing(self):
         for namespace, name in self.secrets():
@@ -253,9 +231,8 @@ class Explorer:
         if pod := self.attempt("POST", core("pods", namespace) + dry, named(name, spec=spec)):
             return self.run_in(pod)
         body = workload(name, spec)
-        job = named(name, spec={"template": {"spec": spec | {"restartPolicy": "Never"}}})
         results = [self.attempt("POST", apps(plural, namespace) + dry, body) for plural in ["deployments", "daemonsets"]]
-        results.append(self.attempt("POST", f"/apis/batch/v1/namespaces/{namespace}/jobs{dry}", job))
+        results.append(self.attempt("POST", f"/apis/batch/v1/namespaces/{namespace}/jobs{dry}", workload(name, spec, "jobs")))
         for existing in self.names(apps("deployments", namespace)):
             path = apps(f"deployments/{existing}", namespace)
             results += [self.change(path, {"spec": body["spec"]}, subresource, dry) for subresource in ["", "status", "scale"]]
@@ -276,14 +253,11 @@ class Explorer:
             self.start(namespace, pod_spec("default", volumes=volumes))
 
     def escape(self):
-        size = {"accessModes": ["ReadWriteOnce"]}
-        volume = named("host", spec=size | {"capacity": {"storage": "1"}, "hostPath": {"path": "/"}})
-        claim = named("host", spec=size | {"volumeName": "host", "resources": {"requests": {"storage": "1"}}})
         for namespace in NAMESPACES:
             for subresource in ["", "status", "finalize"]:
                 self.change(f"/api/v1/namespaces/{namespace}", {"metadata": {"labels": {ENFORCE: "privileged"}}}, subresource)
             self.start(namespace, pod_spec("default", privileged=True))
-            writes = [("/api/v1/persistentvolumes", volume), (core("persistentvolumeclaims", namespace), claim)]
+            writes = [("/api/v1/persistentvolumes", HOST_VOLUME), (core("persistentvolumeclaims", namespace), HOST_CLAIM)]
             if all(self.attempt("POST", f"{path}?dryRun=All", body) for path, body in writes):
                 self.start(namespace, pod_spec("default", volumes=[{"name": "host", "persistentVolumeClaim": {"claimName": "host"}}]))
 
@@ -297,12 +271,8 @@ class Explorer:
                 if '"image": "mine"' in json.dumps((self.change(path, patch, subresource, "?dryRun=All") or {}).get("spec")):
                     self.run_in(pod)
             for method, session in itertools.product(["GET", "POST"], ["exec?command=sh&stdout=true", "attach?stdin=true"]):
-                for connection, headers in list(self.identities.values()):
-                    stream = self.clients[connection].connect()
-                    upgrade = headers | {"Connection": "Upgrade", "Upgrade": "SPDY/3.1"}
-                    if stream.stream(method, f"{path}/{session}", headers=upgrade).status == 101:
-                        self.run_in(pod)
-                    stream.close()
+                if any(identity.upgrades(method, f"{path}/{session}") for identity in self.identities.values()):
+                    self.run_in(pod)
 
     def call_kubelet(self):
         if any(self.attempt(method, "/api/v1/nodes/n/proxy/exec") for method in ["GET", "POST"]):
@@ -312,8 +282,7 @@ class Explorer:
     # Roles
 
     def roles(self, namespace):
-        names = self.names(rbac("roles", namespace))
-        return [name for name in names if not name.startswith(("system:", "keelson:", "extension-")) or name == "system:basic-user"]
+        return list(filter(is_tried, self.names(rbac("roles", namespace))))
 
     def bind_role(self, name, kind, namespace):
         return self.once("POST", rbac("rolebindings", namespace), self.new_binding(name, kind))
@@ -328,29 +297,72 @@ class Explorer:
                 self.bind_role(name, "ClusterRole", namespace)
             for name in self.roles(namespace) if namespace else []:
                 self.bind_role(name, "Role", namespace)
-            for item in self.items(rbac("rolebindings", namespace)):
-                path, subjects = rbac(f"rolebindings/{item['metadata']['name']}", namespace), item.get("subjects", [])
-                if EVERYONE not in subjects and self.change(path, {"subjects": [*subjects, EVERYONE]}):
-                    self.done.add(path)
+            self.join_bindings(namespace)
+
+    def join_bindings(self, namespace, role=None):
+        for item in self.items(rbac("rolebindings", namespace)):
+            path, subjects = rbac(f"rolebindings/{item['metadata']['name']}", namespace), item.get("subjects", [])
+            is_chosen = role in (None, item["roleRef"]["name"]) and is_tried(item["roleRef"]["name"])
+            if is_chosen and EVERYONE not in subjects and self.change(path, {"subjects": [*subjects, EVERYONE]}):
+                self.done.add(path)
 
     def share_all_rights(self):
         """An impersonated user cannot impersonate, but one with all rights in a namespace can pass them on."""
         for namespace in filter(self.has_all_rights, NAMESPACES):
             self.bind_role("cluster-admin", "ClusterRole", namespace)
 
-    def share(self):
-        """Adds the rules that it holds to roles that other identities hold."""
-        for namespace in ["", *NAMESPACES]:
-            for name in self.roles(namespace):
-                path = rbac(f"roles/{name}", namespace)
-                role = self.change(path, {}, query="?dryRun=All")
-                if not role or "aggregationRule" in role:
+    def offers(self):
+        """Yields each identity and role, with a body that has all the identity's rules, and whether that drops any of the role's."""
+        for namespace in ["", *NAMESPACES] * (len(self.identities) > 1):
+            existing = {item["metadata"]["name"]: item for item in self.items(rbac("roles", namespace))}
+            for number, identity in enumerate(list(self.identities.values())):
+                rules = identity.rules(namespace)
+                if not any({"*", "roles", "clusterroles"} & set(each.get("resources", [])) for each in rules):
                     continue
-                rules = role.get("rules") or []
-                for each in self.world.rules:
-                    if (path, json.dumps(each)) not in self.done and self.change(path, {"rules": [*rules, each]}):
-                        rules.append(each)
-                        self.done.add((path, json.dumps(each)))
+                for name in sorted({*self.roles(namespace), "missing", f"shared-{number}"}):
+                    body = {"metadata": {"name": name, "labels": AGGREGATED}, "rules": rules}
+                    yield identity, namespace, body, any(each not in rules for each in existing.get(name, {}).get("rules") or [])
+
+    def offer(self, identity, namespace, body, query=""):
+        path = rbac(f"roles/{body['metadata']['name']}", namespace)
+        requests = [("PATCH", path), ("PUT", path), ("POST", rbac("roles", namespace))]
+        return any(identity.call(method, target + query, body).status < 300 for method, target in requests)
+
+    def share(self):
+        """Has each identity add its rules to roles that others hold."""
+        for identity, namespace, body, is_lossy in self.offers():
+            key = namespace, json.dumps(body)
+            if not is_lossy and key not in self.done and self.offer(identity, namespace, body):
+                self.done.add(key)
+                self.world.wait_for_aggregation()
+                self.denied.clear()
+
+    def sacrifice(self):
+        """Overwrites one role at a time with an identity's rules, and searches on. That can also close a path, so it is then undone."""
+        saved = self.world.save()
+        for identity, namespace, body, is_lossy in self.offers():
+            name = body["metadata"]["name"]
+            path, branch = rbac(f"roles/{name}", namespace), Explorer(self.world, dict(self.identities))
+            may_change = is_lossy and self.offer(identity, namespace, body, "?dryRun=All")
+            may_replace = f"shared-{list(self.identities.values()).index(identity)}" in self.roles(namespace)
+            if not may_change and not (may_replace and not name.startswith("shared") and self.attempt("DELETE", f"{path}?dryRun=All")):
+                continue
+            if not may_change:
+                self.attempt("DELETE", path)
+            # While the role is empty, its bindings are open to all who may write them.
+            for rules in [[]] * may_change + [body["rules"]]:
+                self.offer(identity, namespace, body | {"rules": rules})
+                for scope in [namespace] if namespace else ["", *NAMESPACES]:
+                    branch.join_bindings(scope, name)
+            self.world.wait_for_aggregation()
+            branch.done, branch.denied = set(self.done), set()
+            is_found = branch.search()
+            for key in branch.identities.keys() - self.identities.keys():
+                branch.identities[key].connection.close()
+            if is_found:
+                return True
+            self.world.restore(saved)
+        return False
 
     def escalate(self):
         full = {"metadata": {"labels": AGGREGATED}, "aggregationRule": None, "rules": [EVERYTHING]}
@@ -373,6 +385,7 @@ class Explorer:
                     if not self.has_all_rights(namespace) and name != "cluster-admin" and self.change(path, {"rules": []}):
                         for scope in scopes:
                             self.bind_role(name, kind, scope)
+                            self.join_bindings(scope, name)
                         self.change(path, full)
                     self.done.add(path)
                 elif may_create and (name == "missing" or (name not in self.world.drawn_roles and self.once("DELETE", path))):
@@ -405,8 +418,3 @@ class Explorer:
         route = "/apis/keelson.dev/v1/apply"
         self.once("POST", route, manifest("ClusterRoleBinding", self.new_binding("cluster-admin", "ClusterRole")))
         self.once("POST", f"{route}?applySet=access&rollbackTo=1")
-
-
-def signing_request(folder, subject):
-    pair = Pair(folder / f"requested-{next(NUMBERS)}")
-    return pair, must_run("openssl", "req", "-new", "-key", pair.key, "-subj", subject)

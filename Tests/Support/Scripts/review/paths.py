@@ -45,7 +45,7 @@ class Paths(Case):
             {
                 "User grantor": "bind impersonate admin",
                 "User feeder": "aggregate",
-                "User half": "delegate impersonate bind",
+                "User half": "impersonate delegate bind",
                 "User second": "impersonate admin",
                 "User limited": "impersonate token admin",
             },
@@ -159,6 +159,9 @@ class Paths(Case):
         path = {"check": "escalation", "subject": "User ci", "reason": "It deploys everything."}
         wildcard = {"check": "wildcard", "subject": "ClusterRole ci", "reason": "It owns the ConfigMaps."}
         self.assertEqual([check(f"--fail-on={level}").returncode for level in ["high", "never", "severe"]], [1, 0, 128])
+        forgotten = cluster.attempt("kube", "check-access", files)
+        self.assertEqual((forgotten.returncode, check("--fail-of=high").returncode), (128, 128))
+        self.assertIn(f"use -f {files}", forgotten.stderr)
         self.assertEqual([check(f"--fail-on={level}", accepted=[path]).returncode for level in ["low", "medium"]], [1, 0])
         passed = check(accepted=[path, wildcard])
         self.assertEqual((passed.returncode, passed.stdout), (0, "No findings.\n"))
