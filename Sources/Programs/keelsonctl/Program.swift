@@ -34,7 +34,8 @@ enum Program {
       if !lines.isEmpty {
         Output.writeError("Error: " + Plugin.worded(lines.joined(separator: "\n")) + "\n")
       }
-      return CheckFailed.commands.contains(command) ? 2 : status
+      if CheckFailed.commands.contains(command) { return 2 }
+      return parsed == nil ? CheckFailed.status(status, ofUnparsed: arguments) : status
     }
     do {
       arguments = try ArgumentNormalizer.normalized(arguments)

@@ -6,6 +6,11 @@ internal import Primitives
 /// The result of `diff` or `validate` that has exit code 1. Their failures have exit code 2.
 struct CheckFailed: Error {
   static let commands = ["diff", "validate"]
+
+  /// A wrong command line must not exit with 1 where CI takes that for findings.
+  static func status(_ usual: Int32, ofUnparsed arguments: [String]) -> Int32 {
+    arguments.contains("check-access") ? ExitStatus.badArguments.rawValue : usual
+  }
 }
 
 struct Diff: AsyncParsableCommand {

@@ -52,7 +52,7 @@ struct KubeHistory: AsyncParsableCommand {
 
   @Option(
     valueName: "time",
-    help: "Only the changes of this period (1h), or since this time (2026-01-31T12:00:00Z).")
+    help: "Only the changes of this period (1h, 7d), or since this time (2026-01-31T12:00:00Z).")
   var since: String?
 
   @Option(
@@ -84,6 +84,11 @@ struct KubeHistory: AsyncParsableCommand {
     if words.count < 2, words.first?.contains("/") != true { return try await list(selection) }
     if scope.allNamespaces {
       throw Failure.badArguments("names cannot be combined with --all-namespaces")
+    }
+    var login = global
+    if author == nil, let name = Plugin.flags?.selection.userName ?? takeAuthor(from: &login) {
+      Output.writeError(
+        "Note: with an object, --user is the login; --author \(name) selects changes\n")
     }
     let source = try await source.open(global)
     let query = try await KubeQuery(words, command: "history", in: source)
@@ -197,13 +202,9 @@ extension ChangeAuthor? {
 private struct VersionPrinter {
   let style: KubeHistory.Style
   let keepsManagedFields: Bool
-  private(set) var count = 0
-  private var before: (text: String, revision: Revision)?
-  private var rows: [[String]] = []
-
-  init(style: KubeHistory.Style, keepsManagedFields: Bool) {
-    (self.style, self.keepsManagedFields) = (style, keepsManagedFields)
-  }
+  var count = 0
+  var before: (text: String, revision: Revision)?
+  var rows: [[String]] = []
 
   mutating func print(_ version: ObjectVersion, isShown: Bool) {
     let object = version.object
@@ -254,12 +255,7 @@ private struct VersionPrinter {
 
   /// Formats the object without its resourceVersion, which differs in every version.
   private func yaml(_ value: Value) -> String {
-    var value = keepsManagedFields ? value : value.withoutManagedFields
-    if case .object(var object) = value, case .object(var metadata)? = object["metadata"] {
-      metadata["resourceVersion"] = nil
-      object["metadata"] = .object(metadata)
-      value = .object(object)
-    }
-    return String(value.yaml)
+    let shown = keepsManagedFields ? value : value.withoutManagedFields
+    return String(shown.withMetadata { $0["resourceVersion"] = nil }.yaml)
   }
 }

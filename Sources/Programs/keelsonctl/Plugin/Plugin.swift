@@ -51,7 +51,8 @@ struct Plugin: ParsableCommand {
       return await $flags.withValue(flags) { await Program.run(line) }
     } catch {
       Output.writeError("Error: \(error.message)\n")
-      return arguments.contains(where: CheckFailed.commands.contains) ? 2 : error.status.rawValue
+      if arguments.contains(where: CheckFailed.commands.contains) { return 2 }
+      return CheckFailed.status(error.status.rawValue, ofUnparsed: arguments)
     }
   }
 

@@ -13,7 +13,7 @@ struct KubeCheckAccess: AsyncParsableCommand {
       It reports wildcards, bindings to missing roles or service accounts, grants to anonymous or \
       all users, and each subject that can become cluster-admin, with the steps. Unchanged default \
       roles are left out. The exit code is 1 with findings, 2 if the check fails or cannot read \
-      all roles and bindings, and otherwise 0.
+      all roles and bindings, 128 for a wrong command line, and otherwise 0.
       """,
     examples: [
       "keelsonctl kube check-access",
@@ -35,10 +35,15 @@ struct KubeCheckAccess: AsyncParsableCommand {
   )
   var accepted: String?
 
+  @Argument(help: .private) var words: [String] = []
+
   @OptionGroup var review: ReviewOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
+    if let word = words.first {
+      throw Failure.badArguments("check-access takes no arguments; for manifests, use -f \(word)")
+    }
     if namespace != nil, review.manifests.filename.isEmpty {
       throw Failure.badArguments("--namespace needs -f: a cluster is checked as a whole")
     }

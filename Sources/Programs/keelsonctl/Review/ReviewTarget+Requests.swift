@@ -11,8 +11,7 @@ extension ReviewTarget {
   /// Parses `RESOURCE[/NAME]`, `RESOURCE/SUBRESOURCE` or `/PATH`. A slash after the name marks it as
   /// no subresource. An empty namespace stands for all.
   func request(_ verb: String, _ target: String, subresource: String, namespace: String)
-    async throws
-    -> (attributes: AuthorizationAttributes, type: ResourceType?, warning: String?)
+    async throws -> (attributes: AuthorizationAttributes, type: ResourceType?, warning: String?)
   {
     if target.hasPrefix("/") {
       guard subresource.isEmpty else {
@@ -58,9 +57,7 @@ extension ReviewTarget {
   func whoCan(
     _ verb: String, _ target: String, subresource: String, namespace: String, isIndirect: Bool,
     namesNamespace: Bool = false
-  ) async throws
-    -> ReviewReport
-  {
+  ) async throws -> ReviewReport {
     let (attributes, type, warning) = try await request(
       verb, target, subresource: subresource, namespace: namespace)
     // A chain can lead through any namespace.

@@ -198,6 +198,10 @@ class Commands(Case):
             self.assertEqual(self.history("secrets", "--since", "1h", "-n", "default", source), changes)
             self.assertIn(f"note: {authors[2]} deleted secret/db\n", cluster.ctl("kube", "recover", "secret/db", "--dry-run", source))
         self.assertEqual(self.history("--author", "bob", admin), [])
+        for period in ["1d", "0d1h"]:
+            self.assertEqual(self.history("secrets", "--since", period, "-n", "default", admin), changes)
+        self.assertEqual(cluster.attempt("kube", "history", "--since", "1d1", admin).returncode, 128)
+        self.assertIn("--author bob", cluster.attempt("kube", "history", "secret/db", "--user", "bob", admin).stderr)
         self.assertEqual(len(self.history("secret/db", "-o", "table", "--author", ADMIN, admin)), 1)
 
         archive_and_compact([cluster])
