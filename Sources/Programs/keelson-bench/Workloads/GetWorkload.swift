@@ -37,13 +37,19 @@ struct GetWorkload: Workload {
       let key = keys.key(order.next(below: keys.count))
       let request = Requests.range(key, isSerializable: isSerializable)
       let response = try await connection.unary(Methods.range, message: request)
-      // The RangeResponse must have a count of 1, and contain this key and value.
-      guard Responses.number(4, response) == 1, response.contains(key),
-        response.contains(keys.value)
-      else { throw BenchError("\(server.name) does not return what was put") }
+      guard holds(response, key, keys.value) else {
+        throw BenchError("\(server.name) does not return what was put")
+      }
       pairs.append((request, response))
     }
     await connection.close()
     return ReadTraffic(pairs, clients: clients)
+  }
+
+  /// Whether a RangeResponse has a count of 1, and contains the key and the value. Swift 6.3 crashes if it inlines
+  /// this into an asynchronous function.
+  @inline(never)
+  private static func holds(_ response: Bytes, _ key: Bytes, _ value: Bytes) -> Bool {
+    Responses.number(4, response) == 1 && response.contains(key) && response.contains(value)
   }
 }
