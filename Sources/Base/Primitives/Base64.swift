@@ -1,7 +1,13 @@
+internal import Glibc
+
 /// Base64 (RFC 4648): the standard encoding with padding (section 4), and the URL-safe one without padding (section 5).
 public enum Base64 {
   private static let alphabet = Bytes(
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
+  /// The two digits of each 12-bit number, with the first in the low byte.
+  private static let digitPairs = alphabet.flatMap { first in
+    alphabet.map { UInt16(first) | UInt16($0) << 8 }
+  }
   private static let standardValues = values(of: alphabet)
   private static let urlValues = values(of: alphabet.dropLast(2) + "-_".utf8)
 
@@ -25,8 +31,21 @@ public enum Base64 {
 
   /// Writes the standard encoding, and returns its length. `output` needs room for `encodedCount` bytes.
   public static func encode(_ bytes: Span<UInt8>, to output: UnsafeMutablePointer<UInt8>) -> Int {
-    let alphabet = alphabet.span
+    let (alphabet, pairs) = (alphabet.span, digitPairs.span)
     var (index, target) = (0, 0)
+    // Six bytes of each word become eight digits.
+    while index <= bytes.count &- 8 {
+      let word = unsafe bytes.bytes.unsafeLoadUnaligned(fromByteOffset: index, as: UInt64.self)
+      var digits: UInt64 = 0
+      for pair in 0..<4 {
+        let bits = Int(UInt64(bigEndian: word) &>> (52 &- 12 &* pair) & 0xfff)
+        digits |= unsafe UInt64(pairs[unchecked: bits]) &<< (16 &* pair)
+      }
+      unsafe UnsafeMutableRawPointer(output + target)
+        .storeBytes(of: digits.littleEndian, as: UInt64.self)
+      index &+= 6
+      target &+= 8
+    }
     while index < bytes.count {
       let count = min(3, bytes.count &- index)
       var group = unsafe Int(bytes[unchecked: index]) << 16
@@ -186,8 +205,11 @@ public enum Base64 {
   }
 
   private static func hasLineBreak(_ text: ByteString) -> Bool {
-    // Without an early exit, the compiler vectorizes the loop.
-    text.withUTF8 { unsafe $0.reduce(UInt8(0)) { $0 | (isLineBreak($1) ? 1 : 0) } } != 0
+    text.withUTF8 { bytes in
+      guard let start = bytes.baseAddress else { return false }
+      return unsafe memchr(start, 0x0a, bytes.count) != nil
+        || memchr(start, 0x0d, bytes.count) != nil
+    }
   }
 
   private static func isLineBreak(_ byte: UInt8) -> Bool { byte == 0x0a || byte == 0x0d }

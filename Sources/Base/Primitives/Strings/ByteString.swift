@@ -81,7 +81,9 @@ public struct ByteString: ByteStringProtocol {
 extension ByteString {
   @inline(never)
   public static func == (left: ByteString, right: ByteString) -> Bool {
-    left.utf8.count == right.utf8.count && left.compare(to: right) == 0
+    // Equal short strings have the same bits, and so have copies of a long one.
+    left.storage._isIdentical(to: right.storage)
+      || left.utf8.count == right.utf8.count && left.compare(to: right) == 0
   }
 
   @_transparent

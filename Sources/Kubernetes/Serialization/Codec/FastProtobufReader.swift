@@ -207,7 +207,12 @@ struct FastProtobufReader {
     switch form.kind {
     case .string: return .string(try text(in: range))
     case .structure: return .object(try readMessage(Int(form.inner), in: range))
-    case .bytes: return .string(ByteString(Base64.encoded(Bytes(bytes[range]))))
+    case .bytes:
+      return .string(
+        unsafe ByteString(unsafeUninitializedCapacity: Base64.encodedCount(range.count)) {
+          guard let start = $0.baseAddress else { return 0 }
+          return unsafe Base64.encode(bytes.span.extracting(range), to: start)
+        })
     case .quantity:
       let amount = try text(in: try readSmall(range, content: 1).content)
       if amount.isEmpty { return "0" }
