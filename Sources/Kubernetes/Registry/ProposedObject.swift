@@ -88,7 +88,7 @@ struct ProposedObject: Sendable {
         ?? false
       let written = isOwnedAsBefore ? patched.withMetadata { $0["managedFields"] = nil } : patched
       do throws(FieldReader.Failure) {
-        object = try reader.read(OrderedValue(written), as: schema)
+        object = try reader.read(parsed: written, as: schema)
         if isOwnedAsBefore { object = object.withMetadata { $0["managedFields"] = owners } }
       } catch {
         throw invalidPatch(error.message)
@@ -148,7 +148,7 @@ struct ProposedObject: Sendable {
         if schema.isCustom, let structural = schema.structural {
           // kube-apiserver does not prune an applied custom resource, so validation sees its nulls.
           let bare = Value.emptyObject.with("metadata", applied["metadata"])
-          let metadata = try reader.read(OrderedValue(bare), as: schema)["metadata"]
+          let metadata = try reader.read(parsed: bare, as: schema)["metadata"]
           applied = structural.defaulted(applied.with("metadata", metadata))
         } else {
           applied = try reader.read(parsed: applied, as: schema)

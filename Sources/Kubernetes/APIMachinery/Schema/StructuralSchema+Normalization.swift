@@ -7,8 +7,12 @@ extension StructuralSchema {
   /// - Parameter unknown: receives the path of each unknown field.
   public func pruned(_ value: Value, unknown: (FieldPath) -> Void = { _ in }) -> Value {
     if unknownFields == .preservedBelow { return value }
-    var path = FieldPath()
-    return pruned(value, .pruned, at: &path, unknown) ?? value
+    // Most values lose nothing, so paths are tracked only in a second pass.
+    var path: FieldPath?
+    guard let result = pruned(value, .pruned, at: &path, { _ in }) else { return value }
+    path = FieldPath()
+    _ = pruned(value, .pruned, at: &path, unknown)
+    return result
   }
 
   /// Applies the defaults to absent members and to nulls that are not nullable, also inside other defaults.
@@ -29,27 +33,28 @@ extension StructuralSchema {
   }
 
   private func pruned(
-    _ value: Value, _ parent: UnknownFields, at path: inout FieldPath,
+    _ value: Value, _ parent: UnknownFields, at path: inout FieldPath?,
     _ unknown: (FieldPath) -> Void
   ) -> Value? {
     let own = unknownFields(below: parent)
     switch value {
     case .array(let elements):
       return Self.changed(elements) { index, element in
-        path.push(.element(index))
-        defer { path.pop() }
+        path?.push(.element(index))
+        defer { path?.pop() }
         return (items ?? Self.unspecified).pruned(element, own, at: &path, unknown)
       }
     case .object(let object):
       var members = ChangedMembers(of: object)
-      for (index, member) in object.members.enumerated() {
+      for index in object.members.indices {
+        var member: Value.Object.Member { object.members[index] }
         let isImplied = isResource && ["apiVersion", "kind", "metadata"].contains(member.name)
         let inner: UnknownFields = isImplied || own == .preservedBelow ? .preservedBelow : .pruned
-        let schema = child(member)?.schema
-        path.push(.field(member.name))
-        defer { path.pop() }
+        let schema = property(member.key, named: member.name) ?? additionalProperties
+        path?.push(.field(member.name))
+        defer { path?.pop() }
         if schema == nil, own == .pruned, !isImplied {
-          unknown(path)
+          path.map(unknown)
           members.drop(index)
         } else if let schema, member.value.isNull, !schema.isNullable, schema.defaultValue == nil {
           members.drop(index)

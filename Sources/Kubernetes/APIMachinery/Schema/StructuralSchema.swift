@@ -123,7 +123,7 @@ public final class StructuralSchema: Sendable {
     property(StringKey(name), named: name)
   }
 
-  private func property(_ key: StringKey, named name: ByteString) -> StructuralSchema? {
+  func property(_ key: StringKey, named name: ByteString) -> StructuralSchema? {
     property(key, hasName: { $0 == name }, precedes: { $0 < name })
   }
 

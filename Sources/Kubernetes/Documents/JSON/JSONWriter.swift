@@ -5,8 +5,8 @@ extension Value {
   public var json: Bytes {
     var writer = JSONWriter()
     writer.write(self)
-    WorkBudget.charge(steps: writer.bytes.count)
-    return writer.bytes
+    WorkBudget.charge(steps: writer.output.count)
+    return writer.output.bytes
   }
 
   public var jsonText: ByteString { ByteString(decoding: json) }
@@ -15,8 +15,8 @@ extension Value {
   public var goJSON: Bytes {
     var writer = JSONWriter(escapesMarkup: true)
     writer.write(self)
-    WorkBudget.charge(steps: writer.bytes.count)
-    return writer.bytes
+    WorkBudget.charge(steps: writer.output.count)
+    return writer.output.bytes
   }
 
   /// The value as JSON with an indentation of four spaces, as kubectl prints it.
@@ -27,44 +27,40 @@ extension Value {
     var writer = JSONWriter()
     writer.writeSpace(depth)
     writer.writeIndented(self, depth: depth)
-    return writer.bytes
+    return writer.output.bytes
   }
 }
 
 /// Serializes values as JSON (RFC 8259).
-struct JSONWriter {
-  private(set) var bytes: Bytes = []
+struct JSONWriter: ~Copyable {
+  private(set) var output = TextBuffer()
   /// Whether strings are escaped as by Go's encoder.
   private let escapesMarkup: Bool
 
-  init(escapesMarkup: Bool = false) {
-    self.escapesMarkup = escapesMarkup
-    // Reserve enough for most documents, to avoid reallocations.
-    bytes.reserveCapacity(224)
-  }
+  init(escapesMarkup: Bool = false) { self.escapesMarkup = escapesMarkup }
 
   mutating func write(_ value: Value) {
     switch value {
     case .array(let elements):
-      bytes.append(UInt8(ascii: "["))
+      output.append(UInt8(ascii: "["))
       for (index, element) in elements.enumerated() {
-        if index > 0 { bytes.append(UInt8(ascii: ",")) }
+        if index > 0 { output.append(UInt8(ascii: ",")) }
         write(element)
       }
-      bytes.append(UInt8(ascii: "]"))
+      output.append(UInt8(ascii: "]"))
     case .object(let object):
-      bytes.append(UInt8(ascii: "{"))
-      for (index, member) in object.members.enumerated() {
-        if index > 0 { bytes.append(UInt8(ascii: ",")) }
-        write(member.name)
-        bytes.append(UInt8(ascii: ":"))
-        write(member.value)
+      output.append(UInt8(ascii: "{"))
+      for index in object.members.indices {
+        if index > 0 { output.append(UInt8(ascii: ",")) }
+        if !write(plain: object.members[index].key) { write(escaping: object.members[index].name) }
+        output.append(UInt8(ascii: ":"))
+        write(object.members[index].value)
       }
-      bytes.append(UInt8(ascii: "}"))
-    case .null: bytes += "null".utf8
-    case .bool(let boolValue): bytes += (boolValue ? "true" : "false").utf8
-    case .integer(let number): bytes += ByteString(number).utf8
-    case .number(let number): bytes += NumberText.text(number).utf8
+      output.append(UInt8(ascii: "}"))
+    case .null: output.append("null")
+    case .bool(let boolValue): output.append(boolValue ? "true" : "false")
+    case .integer(let number): output.append(number: number)
+    case .number(let number): output.append(Bytes(NumberText.text(number).utf8))
     case .string(let text): write(text)
     }
   }
@@ -73,63 +69,82 @@ struct JSONWriter {
     switch value {
     case .scalar(let scalar): write(scalar)
     case .array(let elements):
-      bytes.append(UInt8(ascii: "["))
+      output.append(UInt8(ascii: "["))
       for (index, element) in elements.enumerated() {
-        if index > 0 { bytes.append(UInt8(ascii: ",")) }
+        if index > 0 { output.append(UInt8(ascii: ",")) }
         write(element)
       }
-      bytes.append(UInt8(ascii: "]"))
+      output.append(UInt8(ascii: "]"))
     case .object(let members):
-      bytes.append(UInt8(ascii: "{"))
+      output.append(UInt8(ascii: "{"))
       for (index, member) in members.enumerated() {
-        if index > 0 { bytes.append(UInt8(ascii: ",")) }
+        if index > 0 { output.append(UInt8(ascii: ",")) }
         write(member.name)
-        bytes.append(UInt8(ascii: ":"))
+        output.append(UInt8(ascii: ":"))
         write(member.value)
       }
-      bytes.append(UInt8(ascii: "}"))
+      output.append(UInt8(ascii: "}"))
     }
   }
 
   mutating func writeIndented(_ value: Value, depth: Int) {
     switch value {
     case .array(let elements) where !elements.isEmpty:
-      bytes.append(UInt8(ascii: "["))
+      output.append(UInt8(ascii: "["))
       for (index, element) in elements.enumerated() {
-        if index > 0 { bytes.append(UInt8(ascii: ",")) }
+        if index > 0 { output.append(UInt8(ascii: ",")) }
         breakLine(depth + 1)
         writeIndented(element, depth: depth + 1)
       }
       breakLine(depth)
-      bytes.append(UInt8(ascii: "]"))
+      output.append(UInt8(ascii: "]"))
     case .object(let object) where !object.isEmpty:
-      bytes.append(UInt8(ascii: "{"))
+      output.append(UInt8(ascii: "{"))
       for (index, member) in object.members.enumerated() {
-        if index > 0 { bytes.append(UInt8(ascii: ",")) }
+        if index > 0 { output.append(UInt8(ascii: ",")) }
         breakLine(depth + 1)
         write(member.name)
-        bytes += [UInt8(ascii: ":"), UInt8(ascii: " ")]
+        output.append(": ")
         writeIndented(member.value, depth: depth + 1)
       }
       breakLine(depth)
-      bytes.append(UInt8(ascii: "}"))
+      output.append(UInt8(ascii: "}"))
     default: write(value)
     }
   }
 
   private mutating func breakLine(_ depth: Int) {
-    bytes.append(UInt8(ascii: "\n"))
+    output.append(UInt8(ascii: "\n"))
     writeSpace(depth)
   }
 
   mutating func writeSpace(_ depth: Int) {
-    bytes.append(contentsOf: repeatElement(UInt8(ascii: " "), count: 4 * depth))
+    for _ in 0..<depth { output.append("    ") }
   }
 
   mutating func write(_ text: ByteString) {
-    bytes.append(UInt8(ascii: "\""))
+    if !write(plain: StringKey(text)) { write(escaping: text) }
+  }
+
+  /// Writes a string from its key alone. Returns false if the key is incomplete, or the string needs escaping.
+  @inline(__always)
+  private mutating func write(plain key: StringKey) -> Bool {
+    let (first, second) = (key.high.byteSwapped, key.low.byteSwapped)
+    // The padding and the length that follow the string count as control characters.
+    var count = PlainBytes.count(first, orMarkup: escapesMarkup)
+    if count == 8 { count += PlainBytes.count(second, orMarkup: escapesMarkup) }
+    guard count == UInt8(truncatingIfNeeded: key.low) else { return false }
+    output.append(UInt8(ascii: "\""))
+    output.append(first, keeping: min(count, 8))
+    output.append(second, keeping: max(count - 8, 0))
+    output.append(UInt8(ascii: "\""))
+    return true
+  }
+
+  private mutating func write(escaping text: ByteString) {
+    output.append(UInt8(ascii: "\""))
     text.withUTF8 { unsafe write($0) }
-    bytes.append(UInt8(ascii: "\""))
+    output.append(UInt8(ascii: "\""))
   }
 
   /// Copies runs of bytes that need no escaping in one step.
@@ -148,12 +163,12 @@ struct JSONWriter {
         offset += 1
         continue
       }
-      unsafe bytes.append(contentsOf: text[start..<offset])
-      bytes += escape.text.utf8
+      unsafe output.append(text.span.extracting(start..<offset))
+      escape.text.withUTF8 { unsafe output.append($0.span) }
       offset += escape.length
       start = offset
     }
-    unsafe bytes.append(contentsOf: text[start...])
+    unsafe output.append(text.span.extracting(start..<text.count))
   }
 
   /// Returns whether a byte can start a character that needs escaping.

@@ -53,14 +53,14 @@ extension OrderedValue {
   public var json: Bytes {
     var writer = JSONWriter()
     writer.write(self)
-    return writer.bytes
+    return writer.output.bytes
   }
 
   /// The value as compact JSON with Go's HTML escaping.
   public var goJSON: Bytes {
     var writer = JSONWriter(escapesMarkup: true)
     writer.write(self)
-    return writer.bytes
+    return writer.output.bytes
   }
 }
 

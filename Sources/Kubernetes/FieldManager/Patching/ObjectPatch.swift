@@ -2,6 +2,7 @@ public import APIMachinery
 public import Documents
 public import Primitives
 public import Requests
+internal import Serialization
 
 /// The parsed body of a PATCH request.
 ///
@@ -46,12 +47,13 @@ public struct ObjectPatch: Sendable {
     }
     try WorkBudget.require(steps: bytes.count)
     var duplicates: [ByteString] = []
-    let written = try WorkBudget.run { () throws(APIError) in
+    let body = try WorkBudget.run { () throws(APIError) in
+      if let plain = Value(plainJSON: bytes) { return plain }
       let written = try Self.document(bytes, kind, &duplicates)
       duplicates += FieldReader.repeatedFields(in: written)
-      return written
+      return written.value
     }
-    try self.init(kind, written.value)
+    try self.init(kind, body)
     errorMessages = duplicates
     if kind == .json {
       errorMessages = (errorMessages + steps.unknownMembers).map { "json patch \($0)" }

@@ -71,14 +71,18 @@ public struct FieldReader {
   public mutating func read(
     _ written: OrderedValue, as type: SchemaType
   ) throws(Failure) -> Value {
-    if type.isCustom, let schema = type.structural { return try read(custom: written, schema) }
+    if type.isCustom, let schema = type.structural {
+      findRepeated(in: written)
+      return try read(custom: written.value, schema)
+    }
     let value = try readStructure(written, type)
     if let firstMismatch { throw Failure(message: firstMismatch) }
     return value
   }
 
-  /// Decodes a patched or merged object, which is usually well-formed.
+  /// Decodes an object without duplicate fields, such as a patched one. It is usually well-formed.
   package mutating func read(parsed object: Value, as type: SchemaType) throws(Failure) -> Value {
+    if type.isCustom, let schema = type.structural { return try read(custom: object, schema) }
     if let plain = object.read(fastPath: type) { return plain }
     return try read(OrderedValue(object), as: type)
   }
@@ -87,12 +91,11 @@ public struct FieldReader {
 
   /// Decodes a custom resource. Only metadata has a Go type; the other fields are validated against the CRD later.
   private mutating func read(
-    custom written: OrderedValue, _ schema: StructuralSchema
+    custom object: Value, _ schema: StructuralSchema
   ) throws(Failure) -> Value {
-    findRepeated(in: written)
-    var object = written.value
+    var object = object
     guard object.object != nil else {
-      let found = Self.name(of: written)
+      let found = Self.name(of: OrderedValue(object))
       throw Failure(
         message: "json: cannot unmarshal \(found) into Go value of type map[string]interface {}")
     }

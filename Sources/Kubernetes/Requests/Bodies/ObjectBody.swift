@@ -84,7 +84,8 @@ public struct ObjectBody: Hashable, Sendable {
     _ bytes: Bytes, as kind: GroupVersionKind, _ kinds: ResourceTable
   ) -> Value? {
     guard let type = kinds.schema.type(kind),
-      case .object(var members)? = Value(json: bytes, fastPath: type)
+      case .object(var members)? = type.isCustom
+        ? plain(custom: bytes, type) : Value(json: bytes, fastPath: type)
     else { return nil }
     for (name, wanted) in [("apiVersion", kind.apiVersion), ("kind", kind.kind)] {
       switch members[name] {
@@ -94,6 +95,12 @@ public struct ObjectBody: Hashable, Sendable {
       }
     }
     return .object(members)
+  }
+
+  private static func plain(custom bytes: Bytes, _ type: SchemaType) -> Value? {
+    var reader = FieldReader()
+    let object = Value(plainJSON: bytes).flatMap { try? reader.read(parsed: $0, as: type) }
+    return reader.strictMessages.isEmpty && !WorkBudget.isExceeded ? object : nil
   }
 
   private static func written(

@@ -162,6 +162,7 @@ private struct FastJSONReader {
   private mutating func readMap(_ form: FlatFieldType) throws(NeedsSlowPath) -> Value {
     guard try begin(UInt8(ascii: "{"), UInt8(ascii: "}")) else { return .emptyObject }
     var members: [Value.Object.Member] = []
+    members.reserveCapacity(4)
     repeat {
       let name = try readText()
       try skipColon()
@@ -260,22 +261,24 @@ private struct FastJSONReader {
     let start = offset + 1
     offset = PlainBytes.end(in: bytes.span, from: start)
     if next == UInt8(ascii: "\\") { return try readEscapedText(from: start) }
-    guard next == UInt8(ascii: "\""), let text = text(in: start..<offset) else {
+    guard next == UInt8(ascii: "\""), let text = Self.text(bytes.span.extracting(start..<offset))
+    else {
       throw NeedsSlowPath()
     }
     offset += 1
     return text
   }
 
-  /// Decodes a range of bytes. Returns nil for invalid UTF-8.
-  private func text(in range: Range<Int>) -> ByteString? {
-    guard let text = try? UTF8Span(validating: bytes.span.extracting(range)) else { return nil }
+  /// Returns nil for invalid UTF-8.
+  private static func text(_ bytes: Span<UInt8>) -> ByteString? {
+    guard let text = try? UTF8Span(validating: bytes) else { return nil }
     return ByteString(copying: text)
   }
 
   /// Parses the rest of a string from its first backslash. `start` is the offset of the string's content.
   private mutating func readEscapedText(from start: Int) throws(NeedsSlowPath) -> ByteString {
-    var text = Bytes(bytes[start..<offset])
+    var text = TextBuffer(capacity: 64)
+    text.append(bytes.span.extracting(start..<offset))
     while next == UInt8(ascii: "\\") {
       offset += 1
       let mark = next
@@ -285,18 +288,18 @@ private struct FastJSONReader {
       case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): text.append(mark)
       case UInt8(ascii: "t"): text.append(0x09)
       case UInt8(ascii: "r"): text.append(0x0d)
-      case UInt8(ascii: "u"): text += ByteString(try readCharacter()).utf8
+      case UInt8(ascii: "u"): text.append(Bytes(ByteString(try readCharacter()).utf8))
       default: throw NeedsSlowPath()
       }
       let rest = offset
       offset = PlainBytes.end(in: bytes.span, from: offset)
-      text += bytes[rest..<offset]
+      text.append(bytes.span.extracting(rest..<offset))
     }
-    guard next == UInt8(ascii: "\""), let text = ByteString(validating: text) else {
-      throw NeedsSlowPath()
-    }
+    var string: ByteString?
+    text.withSpan { string = Self.text($0) }
+    guard next == UInt8(ascii: "\""), let string else { throw NeedsSlowPath() }
     offset += 1
-    return text
+    return string
   }
 
   /// Parses the four hexadecimal digits of an escape. Surrogates take the slow path.

@@ -27,7 +27,8 @@ public enum StoredValue: Hashable, Sendable {
       self = .encrypted(Self.provider(bytes.dropFirst(Self.encryptionPrefix.count)))
     } else if bytes.starts(with: [0xd9, 0xd9, 0xf7]) {
       self = .cbor
-    } else if let value = try? Value(json: bytes), value.object != nil {
+    } else if let value = Value(plainJSON: bytes) ?? (try? Value(json: bytes)), value.object != nil
+    {
       self = .json(value)
     } else {
       self = .unknown
