@@ -4,6 +4,7 @@ package import Documents
 internal import Primitives
 
 extension RuleChecker {
+  private static let podSpecType = PodSpec.schemaType.builtInIndex
 
   /// Applies the rules of a type to an object that the traversal skips.
   package mutating func check(_ value: Value?, as type: any ObjectView.Type) {
@@ -16,6 +17,7 @@ extension RuleChecker {
       guard let typeIndex = type.builtInIndex, let rules = self.rules[typeIndex],
         InjectedValue.find(object, typeIndex) == nil
       else { return }
+      if unchangedPodSpec?.isCopy(of: object) == true, typeIndex == Self.podSpecType { return }
       check(value, object, type, rules)
     case (.list(let element), .array(let elements)):
       for (index, value) in elements.enumerated() {

@@ -16,6 +16,8 @@ public struct RuleChecker {
   /// The rules of all schema types, from `TypeRules.table`. Only a checker that traverses needs them.
   package let rules: [TypeRules?]
   package var pod = PodScope()
+  /// A pod spec that the traversal skips, which it recognizes by its storage.
+  package var unchangedPodSpec: Value.Object?
   /// The fields whose contents the traversal does not validate. A type rule may add fields of its own type.
   var skippedFields: [ByteString] = []
 

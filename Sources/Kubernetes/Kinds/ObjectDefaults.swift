@@ -39,6 +39,13 @@ public struct ObjectDefaults {
   public static func defaulted(_ object: Value, _ type: SchemaType, isCharged: Bool = false)
     -> Value
   {
+    defaulted(object, type, replacing: nil, isCharged: isCharged)
+  }
+
+  /// - Parameter old: a defaulted object. The fields that share its storage are skipped.
+  package static func defaulted(
+    _ object: Value, _ type: SchemaType, replacing old: Value?, isCharged: Bool
+  ) -> Value {
     if type.isCustom, let schema = type.structural {
       let defaulted = schema.defaulted(schema.pruned(object))
       return normalized(EmbeddedResources.normalized(defaulted, schema), type)
@@ -51,7 +58,7 @@ public struct ObjectDefaults {
       }
     var defaults = ObjectDefaults(root: root)
     defaults.isCharged = isCharged
-    return defaults.defaulted(object, as: type)
+    return defaults.defaulted(object, as: type, replacing: old)
   }
 
   private static let podType = KubernetesSchema.typeIndex(of: "core.v1.Pod")
@@ -63,8 +70,13 @@ public struct ObjectDefaults {
 
   // MARK: Built-in types
 
-  private func defaulted(_ object: Value.Object, _ type: Int) -> Value.Object {
-    changed(object, type) ?? object
+  /// Like `changed`, for a value that replaces a defaulted one.
+  private func changed(_ value: Value, _ flatType: FlatFieldType, replacing old: Value) -> Value? {
+    if value.isCopy(of: old) { return nil }
+    guard flatType.kind == .structure, case .object(let object) = value else {
+      return changed(value, flatType)
+    }
+    return changed(object, Int(flatType.inner), replacing: old.object).map(Value.object)
   }
 
   /// Returns the defaulted value; nil if it is unchanged, which is usual for stored objects and avoids allocation.
@@ -137,7 +149,9 @@ public struct ObjectDefaults {
   }
 
   /// Returns the defaulted object, or nil if it is unchanged. `type` is the index of its type in the schema.
-  private func changed(_ object: Value.Object, _ type: Int) -> Value.Object? {
+  private func changed(_ object: Value.Object, _ type: Int, replacing old: Value.Object? = nil)
+    -> Value.Object?
+  {
     if !skipsDefaults, InjectedValue.find(object, type) != nil { return nil }
     let contents = types[type]
     let start = Int(flatTypes.starts[type])
@@ -160,7 +174,13 @@ public struct ObjectDefaults {
         members.keep(index)
         continue
       }
-      let new = changed(object.members[index].value, flatTypes.all[start + fieldIndex])
+      let flatType = flatTypes.all[start + fieldIndex]
+      let new =
+        if let former = old?[counterpartOf: object.members[index]] {
+          changed(object.members[index].value, flatType, replacing: former)
+        } else {
+          changed(object.members[index].value, flatType)
+        }
       if contents.isOmitted(new ?? object.members[index].value, at: fieldIndex) {
         members.drop(index)
         continue
@@ -206,7 +226,9 @@ public struct ObjectDefaults {
       next += 1
       if !applies(defaults[entry]) { continue }
       // If the missing field is a struct, insert an empty object with the defaults of its own fields applied.
-      let value = defaults[entry].structure.map { Value.object(defaulted(Value.Object(), $0)) }
+      let value = defaults[entry].structure.map {
+        Value.object(changed(Value.Object(), $0) ?? Value.Object())
+      }
       members.insert(
         .init(
           defaults[entry].field, value ?? defaults[entry].value,
@@ -222,12 +244,13 @@ public struct ObjectDefaults {
   // MARK: Whole objects
 
   /// Of a custom resource, this changes only the metadata. Other strings stay as they are, whatever their format.
-  private func defaulted(_ value: Value, as type: SchemaType) -> Value {
+  private func defaulted(_ value: Value, as type: SchemaType, replacing old: Value? = nil) -> Value
+  {
     guard case .object(let object) = value else { return value }
     if let index = type.builtInIndex {
       var defaults = self
       defaults.roundsResources = !Self.keepsPrecision[index]
-      return .object(defaults.defaulted(object, index))
+      return .object(defaults.changed(object, index, replacing: old?.object) ?? object)
     }
     guard let metadata = GenericObject(value)[\.metadata] else { return value }
     return value.with(

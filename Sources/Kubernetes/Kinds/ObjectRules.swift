@@ -13,10 +13,12 @@ public enum ObjectRules {
     in object: Value, replacing existing: Value?, _ type: ResourceType, _ schema: SchemaType,
     isDefaulted: Bool = false
   ) -> [FieldError] {
+    var unchangedPodSpec: Value.Object?
     func errors(in object: Value, replacing old: Value?) -> [FieldError] {
       var checker = RuleChecker(
         root: object, kind: type.groupedKind, replacing: old,
         rules: type.isCustom ? [] : Strategies.validation)
+      checker.unchangedPodSpec = unchangedPodSpec
       let strategy = type.strategy
       let isMetadataLast =
         old == nil && strategy.validatesMetadataLast(in: GenericObject(object).apiVersion)
@@ -37,10 +39,16 @@ public enum ObjectRules {
     else { return errors(in: object, replacing: existing) }
     // kube-apiserver also defaults the stored object when it reads it.
     let defaulted = isDefaulted ? existing : ObjectDefaults.defaulted(existing, schema)
+    let changes = updateErrors(from: defaulted, to: object, type)
+    // Ratcheting would drop all errors in an unchanged pod spec. Outside it, its rules read only immutable fields.
+    if changes.isEmpty, let spec = podSpec(in: object),
+      podSpec(in: defaulted)?.isCopy(of: spec) == true
+    {
+      unchangedPodSpec = spec
+    }
     let found = errors(in: object, replacing: defaulted).ratcheted {
       errors(in: defaulted, replacing: defaulted)
     }
-    let changes = updateErrors(from: defaulted, to: object, type)
     if changes.isEmpty { return found }
     // A Quantity that is only written differently has not changed.
     let (before, after) = (
@@ -56,6 +64,10 @@ public enum ObjectRules {
   /// Returns whether a `LabelSelector` object matches the labels. A nil selector matches nothing.
   public static func selects(_ selector: Value?, _ labels: Value?) -> Bool {
     RuleChecker.matches(selector.map(MetaV1LabelSelector.init(raw:)), MapView(raw: labels ?? .null))
+  }
+
+  private static func podSpec(in object: Value) -> Value.Object? {
+    PodTemplates.pod(in: object).flatMap { Pod($0.pod).spec.raw.object }
   }
 
   private static func updateErrors(from old: Value, to new: Value, _ type: ResourceType)

@@ -13,6 +13,8 @@ struct ObjectUpdate: Sendable {
   var subresource: ByteString?
   var admission: AdmissionChain
   var allocator: ServiceAllocator?
+  /// `target.time`, which several steps need.
+  let time: Value
   /// Whether to skip the write if the object is unchanged, even if its stored encoding would differ.
   var skipsNoOpWrite = false
   /// Set if the old object lacks the fields that keep their stored bytes.
@@ -46,7 +48,7 @@ struct ObjectUpdate: Sendable {
       new, after: " after mutating admission happens", warnings: &warnings)
     warnings += try target.applyGates(of: admission.settings.release, to: &new, replacing: old)
     if !target.type.isCustom, case .object(var members) = new {
-      strategy.prepareForUpdate(&members, from: old, now: target.time)
+      strategy.prepareForUpdate(&members, from: old, now: time)
       new = .object(members)
     }
     let unavailable =
@@ -117,7 +119,7 @@ struct ObjectUpdate: Sendable {
     _ proposed: ProposedObject, replacing old: Value
   ) throws(APIError) -> (object: Value, changes: FieldComparison?) {
     let object = subresource == "scale" ? proposed.object : try proposed.decoded(for: target)
-    let special = strategy.merge(subresource ?? "", of: object, into: old, now: target.time)
+    let special = strategy.merge(subresource ?? "", of: object, into: old, now: time)
     let new =
       if let special { completed(special, old) } else {
         completed(try merged(object, into: old), old)
@@ -164,7 +166,7 @@ struct ObjectUpdate: Sendable {
 
   /// Returns the stored object with the changes that a write to the subresource, or to the object itself, may make.
   private func merged(_ proposed: Value, into old: Value) throws(APIError) -> Value {
-    if let merged = strategy.merge(subresource ?? "", of: proposed, into: old, now: target.time) {
+    if let merged = strategy.merge(subresource ?? "", of: proposed, into: old, now: time) {
       return merged
     }
     switch subresource {
@@ -220,7 +222,7 @@ struct ObjectUpdate: Sendable {
     if let before, new["metadata"] == before, before["selfLink"] == nil,
       before["namespace"]?.string == target.namespace
     {
-      return target.completed(strategy.withOwnedDefaults(new, now: target.time))
+      return target.completed(strategy.withOwnedDefaults(new, now: time), replacing: old)
     }
     new = new.withMetadata { metadata in
       metadata["generation"] = before?["generation"]
@@ -237,8 +239,8 @@ struct ObjectUpdate: Sendable {
       // A missing owner gets an object deleted, so no subresource may name one. kube-apiserver allows it for some kinds.
       if subresource != nil { metadata["ownerReferences"] = before?["ownerReferences"] }
     }
-    new = strategy.withOwnedDefaults(new, now: target.time)
-    return target.completed(new)
+    new = strategy.withOwnedDefaults(new, now: time)
+    return target.completed(new, replacing: old)
   }
 
   /// Increments `metadata.generation` if the desired state has changed.

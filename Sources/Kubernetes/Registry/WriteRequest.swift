@@ -385,38 +385,40 @@ public struct WriteRequest: Sendable {
         return try allowed(plan, replacing: nil, admission)
       }
       var change = ObjectUpdate(
-        target: target, subresource: subresource, admission: admission, allocator: allocator)
+        target: target, subresource: subresource, admission: admission, allocator: allocator,
+        time: target.time, skipsNoOpWrite: verb == .configure)
       if isMetadataOnly, let patch { return try change.plan(metadata: patch.body, current) }
       if let partial = PartialUpdate(self, current) {
         change.partial = partial
         let stored = StoredValue.protobuf(DecodedObject(value: partial.stored.value, issues: []))
-        do throws(APIError) { return try plan(&change, of: current, stored) } catch {
+        do throws(APIError) { return try plan(change, of: current, stored) } catch {
           if error.reason == "Conflict" { throw error }
         }
         change.partial = nil
         auditAnnotations?.removeAll()
       }
       return try plan(
-        &change, of: current, admission.once("decoded") { StoredValue(current.value) })
+        change, of: current, admission.once("decoded") { StoredValue(current.value) })
     }
   }
 
   private func plan(
-    _ change: inout ObjectUpdate, of current: StoredRecord, _ stored: StoredValue
+    _ change: ObjectUpdate, of current: StoredRecord, _ stored: StoredValue
   ) throws(APIError) -> WritePlan {
-    var (old, shown, new) = try change.admission.once("proposed") { [change] () throws(APIError) in
+    var (old, shown, new) = try change.admission.once("proposed") { () throws(APIError) in
       let old = try target.read(current, readAs: stored)
       let shown = change.part(of: old)
-      return (old, shown, try proposed(old, shown))
+      var new = try proposed(old, shown)
+      if !decodesWholeObject { new.object = new.object.sharingStorage(with: old) }
+      return (old, shown, new)
     }
     let part = verb == .configure ? old : shown
     if change.partial != nil, new.object[path: "metadata", "managedFields"] != nil {
       new.object = new.object.withMetadata { $0["managedFields"] = nil }
     }
     if verb == .update { try change.checkIdentity(new.object, old) }
-    if verb == .configure {
-      if target.isSame(new.object, old) { return WritePlan(.none, unfinished: old, target) }
-      change.skipsNoOpWrite = true
+    if verb == .configure, target.isSame(new.object, old) {
+      return WritePlan(.none, unfinished: old, target)
     }
     try change.admission.checkUpdate(new.object, replacing: part)
     try escalationGuard?.check(new.object, replacing: part)

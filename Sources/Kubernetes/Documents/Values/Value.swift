@@ -204,6 +204,18 @@ public enum Value: Hashable, Sendable {
       members[position].value = value
     }
 
+    public static func == (left: Object, right: Object) -> Bool {
+      if left.count != right.count { return false }
+      if left.isCopy(of: right) { return true }
+      // The comparison of arrays would copy each member.
+      let (own, other) = (left.members.span, right.members.span)
+      for index in own.indices
+      where !own[index].hasSameName(as: other[index]) || own[index].value != other[index].value {
+        return false
+      }
+      return true
+    }
+
     /// Returns whether both objects share the same storage, which is a cheap proof of equality.
     public func isCopy(of other: Object) -> Bool { members.isCopy(of: other.members) }
 
@@ -248,7 +260,7 @@ public enum Value: Hashable, Sendable {
 
 extension Array {
   /// Returns whether both arrays share the same storage.
-  fileprivate func isCopy(of other: [Element]) -> Bool {
+  func isCopy(of other: [Element]) -> Bool {
     unsafe withUnsafeBufferPointer { own in
       unsafe other.withUnsafeBufferPointer { other in
         unsafe own.baseAddress == other.baseAddress && own.count == other.count

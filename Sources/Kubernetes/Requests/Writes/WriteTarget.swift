@@ -130,11 +130,14 @@ public struct WriteTarget: Sendable {
 
   /// Defaults and normalizes an object of a built-in kind. Of a custom resource, which is defaulted only when it is
   /// decoded, it normalizes the metadata.
-  public func completed(_ object: Value, isStored: Bool = false) -> Value {
+  /// - Parameter old: a completed object. The fields that share its storage are skipped.
+  public func completed(_ object: Value, isStored: Bool = false, replacing old: Value? = nil)
+    -> Value
+  {
     guard let schema else { return object }
     return schema.isCustom
       ? ObjectDefaults.normalized(object, schema)
-      : ObjectDefaults.defaulted(object, schema, isCharged: !isStored)
+      : ObjectDefaults.defaulted(object, schema, replacing: old, isCharged: !isStored)
   }
 
   /// Prunes and defaults a custom resource that a client or a webhook has sent. Other objects are unchanged.
