@@ -5,8 +5,23 @@ internal import Synchronization
 
 /// The CEL validation rules (`x-kubernetes-validations`) of a CRD's schema, compiled on first use.
 public final class CELValidator: Hashable, Sendable {
+  /// The last version of an object that has passed all rules.
+  private struct Pass {
+    /// A keyed hash of the object without its metadata.
+    let digest: Int
+    /// What evaluating all rules would leave of the budget, at least.
+    let budget: CostBudget
+  }
+
+  /// The passes are cleared when there are this many, which take about 1 MiB.
+  private static let passesMax = 16_384
+  /// Cheaper rules take less time than hashing the object.
+  private static let rememberedCostMin = 200
+
   private let schema: Value
   private let compiled = Mutex<SchemaRules?>(nil)
+  /// By the hash of the object's UID.
+  private let passes = Mutex<[Int: Pass]>([:])
 
   /// Creates the validator for a schema; nil if the schema has no rules, as is usual.
   public init?(_ schema: Value) {
@@ -36,11 +51,46 @@ public final class CELValidator: Hashable, Sendable {
 
   /// Evaluates the rules. Violations by unchanged values are ignored, as in kube-apiserver's validation ratcheting.
   public func errors(in object: Value, replacing existing: Value?) -> [FieldError] {
+    let key = object.string("metadata", "uid").hashValue
+    let content = object.with("metadata", nil)
+    func violations(_ budget: inout CostBudget, besides passed: Value?) -> [SchemaRules.Violation] {
+      let found = rules.violations(
+        of: ExpressionNode(object), replacing: existing.map(ExpressionNode.init), budget: &budget,
+        timeZones: ZoneFiles.file,
+        hasPassed: passed.map { passed in
+          { path in
+            !path.parts.isEmpty
+              && passed.value(at: path).map { $0 == content.value(at: path) } == true
+          }
+        })
+      if found.isEmpty, !WorkBudget.isExceeded { remember(content, leaving: budget, for: key) }
+      return found
+    }
+
+    // Violations, and an exhausted budget, are reported by an evaluation that skips nothing.
+    if let pass = passes.withLock({ $0[key] }), let old = existing?.with("metadata", nil),
+      Self.digest(old) == pass.digest
+    {
+      // An attempt that runs out is wasted, and must leave enough of the `WorkBudget` for the second.
+      var rest = CostBudget(units: min(pass.budget.units, ExpressionLimits.objectCost / 100))
+      if violations(&rest, besides: old).isEmpty { return [] }
+    }
     var budget = CostBudget()
-    return rules.violations(
-      of: ExpressionNode(object), replacing: existing.map(ExpressionNode.init), budget: &budget,
-      timeZones: ZoneFiles.file
-    ).filter { !$0.isUnchanged }.reduce(into: []) { $0.report(FieldError($1, in: object)) }
+    return violations(&budget, besides: nil).filter { !$0.isUnchanged }
+      .reduce(into: []) { $0.report(FieldError($1, in: object)) }
+  }
+
+  private func remember(_ content: Value, leaving budget: CostBudget, for key: Int) {
+    guard CostBudget().units - budget.units >= Self.rememberedCostMin else { return }
+    let pass = Pass(digest: Self.digest(content), budget: budget)
+    passes.withLock { passes in
+      if passes.count >= Self.passesMax { passes = [:] }
+      passes[key] = pass
+    }
+  }
+
+  private static func digest(_ content: Value) -> Int {
+    ByteString(decoding: content.json).hashValue
   }
 
   public static func == (left: CELValidator, right: CELValidator) -> Bool {
@@ -86,6 +136,10 @@ extension FieldError {
 extension Value {
   /// Returns the value at a path, unless it is a map or a list, which would make a message long.
   fileprivate func scalar(at path: RulePath) -> Value? {
+    value(at: path).flatMap { $0.object == nil && $0.elements == nil ? $0 : nil }
+  }
+
+  fileprivate func value(at path: RulePath) -> Value? {
     var value: Value? = self
     for part in path.parts {
       switch part {
@@ -93,7 +147,7 @@ extension Value {
       case .index(let index): value = value?.elements?.dropFirst(index).first
       }
     }
-    return value?.object == nil && value?.elements == nil ? value : nil
+    return value
   }
 }
 

@@ -34,6 +34,8 @@ public final class SchemaRules: Sendable {
   private let properties: [(name: ByteString, rules: SchemaRules)]
   private let elements: SchemaRules?
   private let values: SchemaRules?
+  /// Whether a rule here or below uses `oldSelf`.
+  private let hasTransitionRules: Bool
 
   /// Compiles the rules of a schema. A rule that does not compile is not evaluated. Cost: O(size of the schema and of
   /// the rules).
@@ -57,6 +59,9 @@ public final class SchemaRules: Sendable {
     }
     elements = schema["items"].flatMap(inner)
     values = schema["additionalProperties"].flatMap(inner)
+    hasTransitionRules =
+      rules.contains(where: \.usesOldSelf)
+      || (properties.map(\.rules) + [elements, values]).contains { $0?.hasTransitionRules == true }
   }
 
   public var isEmpty: Bool {
@@ -66,11 +71,13 @@ public final class SchemaRules: Sendable {
   /// Evaluates the rules for an object, which must already match the schema's types. If the budget runs out, the last
   /// violation reports that. Cost: O(size of the object), plus the cost of the rules.
   /// - Parameter old: the stored object, for an update.
+  /// - Parameter hasPassed: whether the value at a path has passed its rules before. It is skipped, unless it has
+  ///   transition rules.
   public func violations(
     of object: any DataNode, replacing old: (any DataNode)? = nil, budget: inout CostBudget,
-    timeZones: TimeZoneSource? = nil
+    timeZones: TimeZoneSource? = nil, hasPassed: ((RulePath) -> Bool)? = nil
   ) -> [Violation] {
-    var check = RuleCheck(budget: budget, timeZones: timeZones)
+    var check = RuleCheck(budget: budget, timeZones: timeZones, hasPassed: hasPassed)
     check.run(self, object, old, at: RulePath(), UnchangedCheck(nil, object, in: nil))
     budget = check.budget
     return check.violations
@@ -79,6 +86,7 @@ public final class SchemaRules: Sendable {
   private struct RuleCheck {
     var budget: CostBudget
     let timeZones: TimeZoneSource?
+    let hasPassed: ((RulePath) -> Bool)?
     var violations: [Violation] = []
     private(set) var isFinished = false
 
@@ -91,6 +99,7 @@ public final class SchemaRules: Sendable {
       guard !isFinished, WorkBudget.spend(steps: steps) else { return }
       // Rules do not run on null values. The parent's rules can check for presence.
       if case .null = node.form { return }
+      if !schema.hasTransitionRules, hasPassed?(path) == true { return }
       let unchanged = UnchangedCheck(old, node, in: around)
       evaluate(schema, node, old, at: path, unchanged)
       switch node.form {

@@ -9,14 +9,13 @@ struct ValidationRule: Sendable {
   /// The path at which violations are reported, relative to the validated value.
   let fieldPath: RulePath
   let reason: ByteString
+  let usesOldSelf: Bool
   /// Whether a transition rule also runs when there is no old value.
   private let hasOptionalOldSelf: Bool
 
   /// The maximum length of a `messageExpression` result. A longer result falls back to `message`.
   private static let messageBytes = 5 * 1024
   private static let stopped = "no further validation rules will be run"
-
-  var usesOldSelf: Bool { rule.uses("oldSelf") }
 
   static func variables(_ type: ExpressionType, hasOptionalOldSelf: Bool) -> [ExpressionVariable] {
     [
@@ -37,6 +36,7 @@ struct ValidationRule: Sendable {
     }
     guard let rule = compiled("rule", .bool) else { return nil }
     self.rule = rule
+    usesOldSelf = rule.uses("oldSelf")
     self.hasOptionalOldSelf = hasOptionalOldSelf
     message = node["message"]?.string?.trimmed ?? ""
     reason = node["reason"]?.string ?? "FieldValueInvalid"
