@@ -17,7 +17,8 @@ package struct KindTraits: Sendable {
   /// The path of the template from which a controller creates Pods or Jobs.
   package var podTemplatePath: [ByteString]?
   /// Large fields of `spec` or `status` that a write to `status` need not decode, unless it changes
-  /// them. The same holds for a pod template. A rule that needs one must report an error without it.
+  /// them. Neither need a deletion and a patch that leaves `spec` alone. A pod template is skipped too, except by that
+  /// patch. A rule that needs one must report an error without it.
   package var unreadByStatus: [[ByteString]] = []
   /// Whether updates may generally change the template at `podTemplatePath`.
   package var hasMutableTemplate = true

@@ -12,21 +12,30 @@ struct ObjectRemoval: Sendable {
   var isMetadataOnly = false
   /// Whether the object is a pod that is being evicted, which its status must record.
   var isEviction = false
+  /// Set if only a part of the object is decoded.
+  var partial: PartialUpdate?
 
   func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
+    do throws(APIError) { return try attempt(current) } catch {
+      guard error == PartialUpdate.needsWholeObject else { throw error }
+      return try ObjectRemoval(target: target).plan(current)
+    }
+  }
+
+  private func attempt(_ current: StoredRecord?) throws(APIError) -> WritePlan {
     let strategy = target.type.strategy
     guard let current else { throw .notFound(target.type, target.name) }
-    let stored = try target.read(current)
+    let stored = try target.read(current, readAs: partial?.value)
     try checkPreconditions(stored)
     let object = isEviction ? disrupted(stored) : stored
     let context = DeletionContext(
       key: current.key, now: target.stamp.seconds,
       gracePeriodSeconds: target.options.gracePeriodSeconds, finalizers: finalizers(of: object))
     return switch strategy.deletion(of: object, context) {
-    case .immediate(let last): removed(last, .delete)
+    case .immediate(let last): try removed(last, .delete)
     case .pending(let terminating): try terminatingPlan(terminating, from: stored, current)
     case .unchanged where isEviction: try terminatingPlan(object, from: stored, current)
-    case .unchanged: removed(object, .none)
+    case .unchanged: try removed(object, .none)
     }
   }
 
@@ -65,20 +74,37 @@ struct ObjectRemoval: Sendable {
     throws(APIError)
     -> WritePlan
   {
+    var plan = try plan(.none, responding: object)
     // The deletion of a Namespace or a CRD also changes its status.
+    let keepsContent = isMetadataOnly && object["status"] == old["status"]
     let bytes =
-      try isMetadataOnly && object["status"] == old["status"]
-      ? target.marked(current, as: object) : target.stored(object, replacing: current)
-    let isChanged = !target.options.isDryRun && bytes != current.value
-    return WritePlan(isChanged ? .write(bytes) : .none, response: target.inResponseForm(object))
+      if let stored = plan.stored { stored } else {
+        try keepsContent
+          ? target.marked(current, as: object) : target.stored(object, replacing: current)
+      }
+    if !target.options.isDryRun, bytes != current.value { plan.change = .write(bytes) }
+    return plan
+  }
+
+  private func plan(_ change: WritePlan.Change, responding object: Value) throws(APIError)
+    -> WritePlan
+  {
+    var plan = WritePlan(change, unfinished: object, target)
+    guard let partial else { return plan }
+    let bare = object.withMetadata { $0["resourceVersion"] = nil }
+    guard let bytes = partial.stored.encoded(bare, managedFields: nil) else {
+      throw PartialUpdate.needsWholeObject
+    }
+    (plan.stored, plan.isPartial) = (bytes, true)
+    return plan
   }
 
   /// Plans a deletion that removes the object now, or that leaves a terminating object unchanged.
-  private func removed(_ object: Value, _ change: WritePlan.Change) -> WritePlan {
+  private func removed(_ object: Value, _ change: WritePlan.Change) throws(APIError) -> WritePlan {
     let effective = target.options.isDryRun ? .none : change
     var plan: WritePlan
     if target.type.strategy.traits.returnsDeletedObject {
-      plan = WritePlan(effective, response: target.inResponseForm(object))
+      plan = try self.plan(effective, responding: object)
     } else {
       var details = APIError.Details(target.type, name: target.name)
       details.uid = object.string("metadata", "uid")

@@ -54,8 +54,10 @@ struct ObjectUpdate: Sendable {
     let unavailable =
       try allocator?.complete(&new, replacing: old, requested: proposed.object, target) ?? []
     new = withGeneration(new, old, requested: proposed.object)
-    // The rules for metadata read the spec.
-    if partial?.skipsContent == true, !hasSameMetadata(new, old) {
+    // The rules for a workload's metadata read the spec.
+    if partial?.skipsContent == true,
+      subresource == nil ? new["spec"] != old["spec"] : !hasSameMetadata(new, old)
+    {
       throw PartialUpdate.needsWholeObject
     }
     var errors = onlyRemovesFinalizers(new, old) ? [] : errors(from: old, to: new)

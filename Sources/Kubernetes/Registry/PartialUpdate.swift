@@ -1,19 +1,20 @@
-internal import APIMachinery
+package import APIMachinery
+internal import Admission
 internal import Documents
 internal import FieldManager
 internal import Kinds
-internal import Primitives
+package import Primitives
 internal import Requests
-internal import Serialization
+package import Serialization
 
-/// An update that decodes only a part of the stored object, and reuses the bytes of the rest.
+/// An update or a deletion that decodes only a part of the stored object, and reuses the bytes of the rest.
 ///
 /// `ObjectUpdate` plans it like any other. If that fails for any reason but a conflict, it is planned
 /// again with the whole object, so errors do not depend on what was skipped. See ADR 6.
 struct PartialUpdate: Sendable {
   private struct Kind {
     let form: StoredForm
-    /// The fields that a write to `status` may skip, with their protobuf numbers.
+    /// The large fields that a write may skip, with their protobuf numbers.
     let unreadByStatus: [(path: [ByteString], numbers: [UInt32])]
   }
 
@@ -44,7 +45,9 @@ struct PartialUpdate: Sendable {
   static func suits(_ request: WriteRequest) -> Bool {
     let target = request.target
     guard let index = target.type.builtInIndex, kinds[index] != nil else { return false }
-    return (request.patch?.leavesAlone(managedFieldsPath) ?? (request.verb == .update))
+    return
+      (request.patch?.leavesAlone(managedFieldsPath)
+      ?? (request.verb == .update || request.verb == .delete))
       && (request.subresource == nil || request.subresource == "status")
       && target.apiVersion == target.type.storageVersion && !target.options.isDryRun
       && !target.dropsManagedFields && !request.decodesWholeObject
@@ -56,7 +59,7 @@ struct PartialUpdate: Sendable {
       let kind = request.target.type.builtInIndex.flatMap({ Self.kinds[$0] })
     else { return nil }
     var (skipped, skipsContent) = (PartialObject.Fields(), false)
-    for field in request.subresource == nil ? [] : kind.unreadByStatus
+    for field in Self.keepsSpec(request) ? kind.unreadByStatus : []
     where request.patch?.leavesAlone(field.path) ?? (field.path[0] == "spec") {
       skipped.insert(field.numbers)
       skipsContent = true
@@ -64,6 +67,8 @@ struct PartialUpdate: Sendable {
     guard let stored = PartialObject(current.value, kind.form, skipping: skipped) else {
       return nil
     }
+    // An object that no API server has written may lack defaults in the skipped fields.
+    if skipsContent, request.subresource == nil, stored.managedFields.isEmpty { return nil }
     // A workload without labels may get those of its template.
     if skipsContent, stored.value[path: "metadata", "labels"] == nil,
       request.target.type.strategy.traits.podTemplatePath != nil
@@ -76,8 +81,28 @@ struct PartialUpdate: Sendable {
     {
       return nil
     }
+    if request.subresource == nil, let sent = request.encodedBody?.object,
+      !sent.managedFields.isEmpty,
+      !sent.managedFields.elementsEqual(
+        stored.managedFields,
+        by: {
+          sent.bytes[$0] == stored.bytes[$1]
+        })
+    {
+      return nil
+    }
     (self.stored, self.skipsContent) = (stored, skipsContent)
   }
+
+  /// Whether a request can neither change `spec`, nor needs its large fields.
+  private static func keepsSpec(_ request: WriteRequest) -> Bool {
+    if request.subresource != nil || request.verb == .delete { return true }
+    // A workload's metadata is validated with its template, and any update is checked for privileged containers.
+    return request.patch?.leavesAlone(["spec"]) == true && request.settings.allowsPrivileged
+      && request.target.type.strategy.traits.podTemplatePath == nil
+  }
+
+  var value: StoredValue { .protobuf(DecodedObject(value: stored.value, issues: [])) }
 
   /// Returns the value to store. `changes` are those of the request, without the server's own.
   func encoded(
@@ -95,5 +120,20 @@ struct PartialUpdate: Sendable {
         new.withMetadata { $0["resourceVersion"] = nil }, managedFields: managedFields)
     else { throw Self.needsWholeObject }
     return bytes
+  }
+}
+
+/// The protobuf body of an update, whose `managedFields` are decoded only if they are not the stored ones.
+package final class EncodedBody: Sendable {
+  package let object: PartialObject
+
+  /// Returns nil unless `kind` is the type's storage version, and the body is a well-formed object of that kind.
+  package init?(_ bytes: Bytes, _ type: ResourceType, as kind: GroupVersionKind) throws(APIError) {
+    guard kind.kind == type.kind, kind.apiVersion == type.storageVersion,
+      bytes.count <= ObjectBody.bytesMax, let form = StoredForm(type)
+    else { return nil }
+    try WorkBudget.require(steps: bytes.count)
+    guard let object = PartialObject(bytes, form, skipping: .init()) else { return nil }
+    self.object = object
   }
 }

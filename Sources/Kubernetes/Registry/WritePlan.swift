@@ -84,8 +84,9 @@ public struct WritePlan: Sendable {
     if isObject { object = try change(object) }
   }
 
-  /// Returns the bytes to be written if the response is that same whole object.
+  /// Returns the encoded object of a change if the response is that same whole object.
   func writtenObject(_ type: ResourceType) -> Bytes? {
+    if isPartial, change == .delete { return stored }
     guard isObject, case .write(let bytes) = change, object["kind"]?.string == type.kind else {
       return nil
     }

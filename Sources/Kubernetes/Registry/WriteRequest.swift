@@ -34,6 +34,8 @@ public struct WriteRequest: Sendable {
   private(set) var target: WriteTarget
   let subresource: ByteString?
   let body: Value?
+  /// Set if `body` lacks any `managedFields` that were sent.
+  package var encodedBody: EncodedBody?
   let patch: ObjectPatch?
   /// For `review`, the step between mutating and validating admission.
   package var prepare: Preparation?
@@ -344,7 +346,8 @@ public struct WriteRequest: Sendable {
       }
       try admission.checkDeletion()
       var plan = try ObjectRemoval(
-        target: target.keepingVersion(of: current), isMetadataOnly: isMetadataOnly
+        target: target.keepingVersion(of: current), isMetadataOnly: isMetadataOnly,
+        partial: isMetadataOnly ? nil : current.flatMap { PartialUpdate(self, $0) }
       ).plan(current)
       if isService, plan.change == .delete, let current,
         let service = StoredValue(current.value).object
@@ -390,8 +393,7 @@ public struct WriteRequest: Sendable {
       if isMetadataOnly, let patch { return try change.plan(metadata: patch.body, current) }
       if let partial = PartialUpdate(self, current) {
         change.partial = partial
-        let stored = StoredValue.protobuf(DecodedObject(value: partial.stored.value, issues: []))
-        do throws(APIError) { return try plan(change, of: current, stored) } catch {
+        do throws(APIError) { return try plan(change, of: current, partial.value) } catch {
           if error.reason == "Conflict" { throw error }
         }
         change.partial = nil
@@ -408,7 +410,7 @@ public struct WriteRequest: Sendable {
     var (old, shown, new) = try change.admission.once("proposed") { () throws(APIError) in
       let old = try target.read(current, readAs: stored)
       let shown = change.part(of: old)
-      var new = try proposed(old, shown)
+      var new = try proposed(old, shown, isPartial: change.partial != nil)
       if !decodesWholeObject { new.object = new.object.sharingStorage(with: old) }
       return (old, shown, new)
     }
@@ -471,8 +473,14 @@ public struct WriteRequest: Sendable {
   }
 
   /// Returns the proposed object. `part` is `old` as the subresource presents it, and both are nil on create.
-  private func proposed(_ old: Value?, _ part: Value?) throws(APIError) -> ProposedObject {
+  private func proposed(_ old: Value?, _ part: Value?, isPartial: Bool = false) throws(APIError)
+    -> ProposedObject
+  {
     if verb == .configure { return ProposedObject(configured(old)) }
+    if !isPartial, let sent = encodedBody?.object, !sent.managedFields.isEmpty {
+      let kind = GroupVersionKind(apiVersion: target.apiVersion, kind: target.type.kind)
+      return ProposedObject(try ObjectBody(sent.bytes, .protobuf, as: kind, kinds: kinds).object)
+    }
     guard let patch else { return ProposedObject(quotas?.counted ?? body ?? .emptyObject) }
     let proposed: ProposedObject
     if patch.kind == .apply {

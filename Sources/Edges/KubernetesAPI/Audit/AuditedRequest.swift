@@ -93,7 +93,7 @@ final class AuditedRequest: @unchecked Sendable {
 
   /// Records the `DeleteOptions`, if the audit level includes request bodies.
   func noteDeletion() {
-    guard record?.level.includesRequest == true else { return }
+    guard logsRequest else { return }
     let options = try? ObjectBody(
       request.body, ObjectEncoding(contentType: request.headers.first(named: "content-type") ?? ""),
       as: GroupVersionKind(apiVersion: "v1", kind: "DeleteOptions"), kinds: .kubernetes)
@@ -109,6 +109,8 @@ final class AuditedRequest: @unchecked Sendable {
     guard log.addAhead(last, .responseComplete) else { throw Self.unlogged }
     record = nil
   }
+
+  var logsRequest: Bool { record?.level.includesRequest ?? false }
 
   var logsResponse: Bool { record?.logsResponse ?? false }
 

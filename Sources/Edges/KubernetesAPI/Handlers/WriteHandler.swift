@@ -8,6 +8,7 @@ internal import Member
 internal import Primitives
 internal import Registry
 internal import Requests
+internal import Serialization
 
 /// The stages of `create`, `update`, `patch` and `delete` of one object.
 struct WriteHandler {
@@ -30,6 +31,7 @@ struct WriteHandler {
     let version = path.resource.version
     self.version = version
     var body: Value?
+    var encodedBody: EncodedBody?
     var patch: ObjectPatch?
     var warnings: [ByteString] = []
     let action: WriteRequest.Verb
@@ -44,13 +46,18 @@ struct WriteHandler {
       if let patch { call.audit?.note(body: patch.body) }
     default:
       action = verb == .update ? .update : .create
-      let written = try ObjectBody(
-        request.body, ObjectEncoding(contentType: contentType, isCustom: type.isCustom),
-        as: ObjectBody.bodyKind(of: type, version: version, subresource: path.subresource),
-        kinds: call.kinds, validation: options.fieldValidation)
-      body = written.object
-      warnings = written.warnings
-      call.audit?.note(written.object)
+      let encoding = try ObjectEncoding(contentType: contentType, isCustom: type.isCustom)
+      let kind = ObjectBody.bodyKind(of: type, version: version, subresource: path.subresource)
+      if verb == .update, encoding == .protobuf, call.audit?.logsRequest != true {
+        encodedBody = try EncodedBody(request.body, type, as: kind)
+        body = encodedBody?.object.value
+      }
+      if body == nil {
+        let written = try ObjectBody(
+          request.body, encoding, as: kind, kinds: call.kinds, validation: options.fieldValidation)
+        (body, warnings) = (written.object, written.warnings)
+      }
+      if let body { call.audit?.note(body) }
     }
     self.warnings = warnings
     applySet = verb == .delete ? ApplySetDeletion(of: type, path, in: call.context) : nil
@@ -58,6 +65,7 @@ struct WriteHandler {
       action, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
       subresource: path.subresource, body: body, patch: patch, options: options, kinds: call.kinds,
       at: .now)
+    write.encodedBody = encodedBody
     write.keepRawExtensions(of: request.body)
     if !call.requester.isAdministrator { write.authorizer = call.authorizer }
     write.auditAnnotations = call.audit?.annotations

@@ -32,7 +32,7 @@ package struct PartialObject: Sendable {
   package let bytes: Bytes
   /// The range of each entry of `managedFields` in `bytes`.
   package let managedFields: [Range<Int>]
-  /// The other skipped fields with their tags, in stored order.
+  /// The skipped fields with their tags, in stored order.
   private let kept: [(parent: UInt64, tag: UInt64, range: Range<Int>)]
   private let skipped: Fields
   private let form: StoredForm
@@ -58,11 +58,8 @@ package struct PartialObject: Sendable {
         if mask >> (tag >> 3) & 1 == 0 { return true }
         inner += bytes[next..<whole.lowerBound]
         next = whole.upperBound
-        if parent >> 3 == Self.metadataNumber {
-          managedFields.append(content)
-        } else {
-          kept.append((parent, tag, whole))
-        }
+        if parent >> 3 == Self.metadataNumber { managedFields.append(content) }
+        kept.append((parent, tag, whole))
         return tag & 7 == 2
       }
       inner += bytes[next..<content.upperBound]
@@ -81,8 +78,8 @@ package struct PartialObject: Sendable {
 
   /// Returns the stored value of a changed `value`, with the skipped fields as they were; nil if it
   /// cannot be encoded, or has lost their parent.
-  /// - Parameter managedFields: the encoded entries, with their tags.
-  package func encoded(_ object: Value, managedFields: Bytes) -> Bytes? {
+  /// - Parameter managedFields: the encoded entries, with their tags; nil to keep the stored ones.
+  package func encoded(_ object: Value, managedFields: Bytes?) -> Bytes? {
     guard let new = object.message(as: SchemaType(kubernetes: form.typeIndex)) else { return nil }
     var (message, inner) = (Bytes(), Bytes())
     message.reserveCapacity(bytes.count + new.count)
@@ -90,7 +87,10 @@ package struct PartialObject: Sendable {
     var kept = kept[...]
     func keep(in parent: UInt64, before tag: UInt64) {
       while let field = kept.first, field.parent == parent, field.tag < tag {
-        inner += bytes[kept.removeFirst().range]
+        kept.removeFirst()
+        if parent >> 3 != Self.metadataNumber || managedFields == nil {
+          inner += bytes[field.range]
+        }
       }
     }
     let isRead = new.forEachField(in: new.indices) { parent, whole, content in
@@ -108,7 +108,7 @@ package struct PartialObject: Sendable {
       }
       keep(in: parent, before: .max)
       // It has the highest number in `ObjectMeta`.
-      if parent >> 3 == Self.metadataNumber { inner += managedFields }
+      if parent >> 3 == Self.metadataNumber, let managedFields { inner += managedFields }
       ProtobufEnvelope.appendField(UInt8(parent >> 3), inner, to: &message)
       return isRead
     }
