@@ -23,7 +23,7 @@ public struct ServiceAllocator: Sendable {
   private(set) var ranges: [AddressRange] = []
   /// The ranges that addresses are allocated from, which include those of added ServiceCIDRs.
   let usable: [IPRange]
-  private let configuration: ServiceRanges
+  let configuration: ServiceRanges
   public var ports: ClosedRange<Int64> { configuration.ports }
   private(set) var recordedPorts = AllocationBitmap()
   /// The ClusterIPs of all Services, in canonical form.

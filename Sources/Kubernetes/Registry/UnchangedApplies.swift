@@ -54,8 +54,7 @@ extension WriteRequest {
   private func digest(_ current: StoredRecord, _ records: WriteMachine.Records) -> Int? {
     let options = target.options
     guard let patch, patch.kind == .apply, subresource == nil || subresource == "status",
-      !options.reportsDryRun, !dropsManagedFields, !needsSlowAdmission, !needsLookUp,
-      !needsAllocator
+      !options.reportsDryRun, !dropsManagedFields, !needsSlowAdmission, !needsLookUp
     else { return nil }
 
     var hasher = Hasher()
@@ -69,6 +68,8 @@ extension WriteRequest {
     ])
     unsafe inputs.json.withUnsafeBytes { unsafe hasher.combine(bytes: $0) }
     hasher.combine(settings)
+    // A Service that keeps its addresses and ports depends on the ranges, but not on other allocations.
+    hasher.combine(records.allocator?.configuration)
     hasher.combine(target.type.specDigest)
     hasher.combine(current.key)
     hasher.combine(current.modRevision)
