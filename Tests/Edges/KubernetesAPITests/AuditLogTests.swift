@@ -13,6 +13,7 @@ import Testing
 @testable import KubernetesAPI
 @testable import KubernetesRuntime
 @testable import Requests
+@testable import Serialization
 
 @Suite("The audit log", .serialized)
 struct AuditLogTests {
@@ -89,6 +90,34 @@ struct AuditLogTests {
     // Each request has an event for its arrival, except the unauthenticated one.
     #expect(events.count { $0["stage"] as? String == "RequestReceived" } == 7)
     #expect(Self.count("apiserver_audit_event_total", of: log) == "\(events.count)")
+  }
+
+  @Test(
+    "records the resource version of an update in protobuf", arguments: ["Metadata", "Request"])
+  func protobufUpdate(level: String) async throws {
+    let folder = try TemporaryDirectory()
+    let path = folder.path + "/audit.log"
+    let log = try Self.log(path, "{level: \(level), verbs: [update]}")
+    let server = try await TestServer(auditLog: log)
+    try log.start()
+    _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    let version = Value.string(ByteString(try await server.create("one", data: "a")))
+    let map = Value.object([
+      "apiVersion": "v1", "kind": "ConfigMap",
+      "metadata": .object(["name": "one", "resourceVersion": version]),
+    ])
+    // A message this short consists of ASCII bytes.
+    let body = String(decoding: try ObjectCodec.encode(map, as: .protobuf).bytes, as: UTF8.self)
+    _ = try await server.sendRequest(
+      "PUT", Self.maps + "/one", body, type: "application/vnd.kubernetes.protobuf")
+    await server.stop()
+    log.stop()
+
+    let line = try #require(
+      try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").last)
+    let event = try Value(json: Bytes(line.utf8))
+    #expect(event[path: "responseStatus", "code"] == 200)
+    #expect(event[path: "objectRef", "resourceVersion"] == version)
   }
 
   @Test("fails no request if the disk rejects writes, and counts and reports the failure")

@@ -164,11 +164,17 @@ struct ObjectServer: MemoryDriver {
     }
     options.requester = requester
     options.userAgent = request.userAgent
-    let write = try WriteRequest(
+    let isEncoded = verb == .update && request.contentType == ObjectEncoding.protobuf.mediaType
+    let bodyKind = ObjectBody.bodyKind(of: type, version: version, subresource: path.subresource)
+    let encoded =
+      try isEncoded && !decodesWholeObjects ? EncodedBody(request.body, type, as: bodyKind) : nil
+    var write = try WriteRequest(
       verb, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
-      subresource: path.subresource, body: body?.object, patch: patch, options: options,
+      subresource: path.subresource, body: encoded?.object.value ?? body?.object, patch: patch,
+      options: options,
       kinds: kinds,
       at: RequestStamp(seconds: time, random: numbers.next()))
+    write.encodedBody = encoded
     var outcome = try applyCommand(
       write, ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0))
     outcome.warnings = (body?.warnings ?? []) + outcome.warnings

@@ -3,14 +3,21 @@ import TestSupport
 import Testing
 
 @testable import APIMachinery
+@testable import Admission
 @testable import Documents
 @testable import FieldManager
 @testable import Kinds
+@testable import Requests
 @testable import Serialization
 
 @Suite("A partial update stores the same bytes as a full one")
 struct PartialUpdateTests {
   private static let strategic = ObjectPatch.Kind.strategic.rawValue
+  /// Keys of labels and annotations. The rules of some read a pod's spec.
+  private static let keys: [ByteString] = [
+    "a", "not a key", "kubernetes.io/config.mirror",
+    "container.apparmor.security.beta.kubernetes.io/a",
+  ]
 
   /// Handles a request on both paths, and requires equal results.
   private func handle(
@@ -33,7 +40,7 @@ struct PartialUpdateTests {
   func everyKind(seed: UInt64) throws {
     var (random, maker) = (SplitMix64(seed: seed), ObjectMaker(state: seed))
     let empty = ObjectServer()
-    var partialWrites = 0
+    var (partialWrites, partialDeletions) = (0, 0)
     for type in ResourceTable.kubernetes.types where type.isStoredAsProtobuf {
       // A Service gets random addresses, and is always decoded whole.
       guard let schema = type.storageSchema, schema.hasMessage,
@@ -68,7 +75,15 @@ struct PartialUpdateTests {
             path.append(next.name)
           }
         }
-        let value = donor.value(at: path)
+        var value = donor.value(at: path)
+        if chance(5) {
+          path = [
+            "metadata", chance(2) ? "labels" : "annotations", Self.keys[Int(random.next() % 4)],
+          ]
+          value = chance(4) ? nil : chance(2) ? "runtime/default" : "b"
+        } else if chance(20) {
+          (path, value) = (["metadata", "finalizers"], .array(chance(2) ? [] : ["a.example/b"]))
+        }
         var request = ObjectServer.Request(
           method: "PATCH", path: url + ((path[0] == "status") != chance(8) ? "/status" : ""),
           body: Value.emptyObject.with(path: path[...], value ?? .null).json,
@@ -78,14 +93,26 @@ struct PartialUpdateTests {
           var sent = try #require(server.get(object)).with(path: path[...], value)
           if chance(4) { sent = sent.withMetadata { $0["managedFields"] = nil } }
           if chance(6) { sent = maker.changed(sent) }
+          if chance(8) { sent = sent.withMetadata { $0["managedFields"] = .array([.emptyObject]) } }
           (request.method, request.contentType, request.body) = ("PUT", "", sent.json)
+          if chance(2), let encoded = try? ObjectCodec.encode(sent, as: .protobuf) {
+            (request.contentType, request.body) = (ObjectEncoding.protobuf.mediaType, encoded.bytes)
+          }
         }
         // Entries with the same time are ordered by their other fields.
         if chance(3) { server.time -= 1 }
         let outcome = try handle(request, on: &server, seed: seed)
         if outcome.isPartial, outcome.isWritten { partialWrites += 1 }
       }
+      for query in [
+        "?propagationPolicy=Orphan", "", "?gracePeriodSeconds=0&propagationPolicy=Background",
+      ] {
+        let outcome = try handle(
+          .init(method: "DELETE", path: url + query), on: &server, seed: seed)
+        if outcome.isPartial { partialDeletions += 1 }
+      }
     }
+    #expect(partialDeletions > 20)
     #expect(partialWrites > 100)
   }
 
@@ -135,5 +162,32 @@ struct PartialUpdateTests {
         method: "PATCH", path: "/api/v1/nodes/a/status", body: Bytes(patch.utf8),
         contentType: Self.strategic), on: &server)
     #expect(outcome.isWritten && outcome.received.list("status", "images").isEmpty)
+  }
+
+  @Test("for a pod's metadata, and its deletion", arguments: [true, false])
+  func podMetadata(allowsPrivileged: Bool) throws {
+    var server = ObjectServer()
+    let pod = try yaml(
+      "{apiVersion: v1, kind: Pod, metadata: {name: a, annotations: {\(Self.keys[3]): unconfined}}, "
+        + "spec: {nodeName: m, containers: [{name: a, image: i, securityContext: {privileged: true}}]}}"
+    )
+    try #require(server.post(pod).status == 201)
+    server.settings.allowsPrivileged = allowsPrivileged
+    let path: ByteString = "/api/v1/namespaces/default/pods/a"
+    for (change, isValid) in [
+      ("labels: {a: b}", true), ("labels: {a: 'b c'}", false), ("annotations: {a: b}", true),
+      ("annotations: {\(Self.keys[2]): b}", false), ("annotations: null", false),
+      ("finalizers: [a.example/b]", true),
+    ] as [(ByteString, Bool)] {
+      let body = try yaml("{metadata: {\(change)}}").json
+      let outcome = try handle(
+        .init(method: "PATCH", path: path, body: body, contentType: Self.strategic), on: &server)
+      #expect(outcome.isWritten == (isValid && allowsPrivileged), "\(change)")
+    }
+    for query in ["", "?gracePeriodSeconds=0"] as [ByteString] {
+      let outcome = try handle(.init(method: "DELETE", path: path + query), on: &server)
+      #expect(outcome.isPartial && outcome.isWritten)
+      #expect(outcome.received.list("spec", "containers").count == 1)
+    }
   }
 }

@@ -83,6 +83,10 @@ struct WriteShortcutTests {
         "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles/a",
         "apiVersion: rbac.authorization.k8s.io/v1, kind: Role, rules: [{apiGroups: [''], resources: [pods], verbs: [get]}]"
       ),
+      (
+        "/api/v1/namespaces/default/services/a",
+        "apiVersion: v1, kind: Service, spec: {type: NodePort, ipFamilyPolicy: PreferDualStack, ports: [{port: 80}]}"
+      ),
     ]
     return try texts.map { ($0.0, try yaml("{metadata: {name: a}, \($0.1)}")) }
   }
@@ -101,7 +105,7 @@ struct WriteShortcutTests {
     }
     var recognized = 0
     for _ in 0..<250 {
-      let (path, object) = manifests[Int(random.next() % 4)]
+      let (path, object) = manifests[Int(random.next() % 5)]
       let coin = random.next() % 2 == 0
       let label = Value.emptyObject.with(path: ["metadata", "labels", "l"], coin ? "1" : "2")
       switch random.next() % 40 {
@@ -125,6 +129,9 @@ struct WriteShortcutTests {
       case 7:
         let changed = object.with(path: ["metadata", "labels", "l"], "3")
         pair.send("PATCH", path + "?fieldManager=m&force=\(coin)", changed, as: Self.apply)
+      case 8:
+        let cidrs: [ByteString] = coin ? ["10.0.0.0/16"] : ["10.0.0.0/16", "fd00::/112"]
+        pair.configure { $0.allocator.use(ServiceRanges(cidrs, ports: ServiceRanges.defaultPorts)) }
       default:
         if pair.send("PATCH", path + "?fieldManager=m", object, as: Self.apply).isRecognized {
           recognized += 1
@@ -218,5 +225,58 @@ struct WriteShortcutTests {
     let deployment = try Self.manifests()[1].object
     let outcome = server.post(deployment.with(path: ["spec", "selector"], nil))
     #expect(outcome.received[path: "spec", "selector"] == deployment[path: "spec", "selector"])
+  }
+
+  @Test(
+    "CEL rules that a value has passed are skipped without a change of the result",
+    arguments: TestSettings.seeds(3, long: 100))
+  func passedRules(seed: UInt64) throws {
+    func rules(_ texts: ByteString...) -> ByteString {
+      "x-kubernetes-validations: [" + texts.map { "{rule: '\($0)'}" }.joined(separator: ", ") + "]"
+    }
+    // A zero is an evaluation error, which is not ratcheted. A 7 is a violation, which is.
+    let number = "{type: integer, \(rules("100 / self > 0", "self != 7"))}" as ByteString
+    let schema = try yaml(
+      """
+      {type: object, \(rules("self.metadata.name != \"c\" || self.list[0] != 1")), properties: {
+        list: {type: array, items: \(number), \(rules("self.all(a, self.all(b, a + b < 17))"))},
+        map: {type: object, additionalProperties: \(number)},
+        state: {type: object, properties: {count: {type: integer, \(rules("self > oldSelf || self == 1"))}}}}}
+      """)
+    let validator = try #require(CELValidator(schema))
+    var random = SplitMix64(seed: seed)
+    var stored = try yaml(
+      "{metadata: {name: a, uid: u}, list: [1, 2, 3, 4, 5, 6, 1, 2], map: {a: 1}, state: {count: 1}}"
+    )
+    var (accepted, rejected) = (0, 0)
+    for _ in 0..<600 {
+      let number = Value.integer(random.next() % 3 == 0 ? Int64(random.next() % 10) : 1)
+      var list = stored.list("list")
+      list[Int(random.next() % 8)] = number
+      let new =
+        switch random.next() % 5 {
+        case 0: stored.with(path: ["map", random.next() % 2 == 0 ? "a" : "b"], number)
+        case 1: stored.with(path: ["state", "count"], number)
+        case 2: stored.with(path: ["metadata", "name"], random.next() % 4 == 0 ? "c" : "a")
+        default: stored.with("list", .array(list))
+        }
+      // The etcd API stores objects without validating them.
+      if random.next() % 8 == 0 {
+        stored = new
+        continue
+      }
+      let errors = validator.errors(in: new, replacing: stored)
+      #expect(errors == CELValidator(schema)?.errors(in: new, replacing: stored), "seed \(seed)")
+      if errors.isEmpty { (stored, accepted) = (new, accepted + 1) } else { rejected += 1 }
+    }
+    #expect(accepted > 50 && rejected > 20)
+
+    let valid = try yaml("{metadata: {name: a, uid: u}, list: [1, 2, 3, 4, 5, 6, 1, 2]}")
+    let steps = try (0..<2).map { _ in
+      try WorkBudget.run { () throws(APIError) in
+        WorkBudget.measure { _ = validator.errors(in: valid, replacing: valid) }.cost.steps
+      }
+    }
+    #expect(steps[1] < steps[0] / 2)
   }
 }

@@ -116,4 +116,28 @@ struct WriterTests {
       #expect(Base64.decoded(wrong) == nil, "\(wrong)")
     }
   }
+
+  @Test("a short string is escaped like the end of a long one")
+  func shortStrings() {
+    var random = SplitMix64(seed: 1)
+    let prefix = ByteString(repeating: "a", count: 16)
+    for _ in 0..<2_000 {
+      let text =
+        ByteString(prefix.prefix(Int(random.next() % 17)))
+        + ByteString(Self.text(&random).prefix(2))
+      let (short, long) = (Value.string(text), Value.string(prefix + text))
+      #expect(short.json.dropFirst() == long.json.dropFirst(17))
+      #expect(short.goJSON.dropFirst() == long.goJSON.dropFirst(17))
+    }
+  }
+
+  @Test("sharing storage with another value changes nothing")
+  func sharing() {
+    var random = SplitMix64(seed: 1)
+    for _ in 0..<500 {
+      let (own, other) = (Self.value(&random), Self.value(&random))
+      let (new, old) = (Value.array([own, other]), Value.array([other, other, own]))
+      #expect(new.sharingStorage(with: old).json == new.json)
+    }
+  }
 }

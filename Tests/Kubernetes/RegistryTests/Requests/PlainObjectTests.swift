@@ -107,4 +107,28 @@ struct PlainObjectTests {
     let kind = GroupVersionKind(apiVersion: "v1", kind: "Pod")
     #expect(ObjectBody.plain(Bytes(text.utf8), as: kind, .kubernetes) == nil)
   }
+
+  @Test("are the same for custom resources", arguments: 0..<4)
+  func custom(seed: UInt64) throws {
+    var kinds = ResourceTable.kubernetes
+    _ = kinds.define(Samples.definition)
+    let kind = GroupVersionKind(apiVersion: "shop.example/v1", kind: "Gadget")
+    let gadget = try yaml(
+      "{apiVersion: shop.example/v1, kind: Gadget, metadata: {name: a, labels: {b: c}}, spec: {size: 1, color: red}}"
+    )
+    var maker = ObjectMaker(state: seed)
+    let special: [ByteString] = [
+      #"{"spec":{"size":1,"size":2}}"#, #"{"spec":{"size":1.0}}"#, #"{"spec":{"other":1}}"#,
+      #"{"metadata":{"other":1}}"#, #"{"kind":null,"spec":{"color":"\u003c\n"}}"#, "[]",
+    ]
+    var count = 0
+    for text in special.map({ Bytes($0.utf8) }) + (0..<100).map({ _ in maker.changed(gadget).json })
+    {
+      guard let object = ObjectBody.plain(text, as: kind, kinds) else { continue }
+      count += 1
+      let body = try ObjectBody(validating: text, .json, as: kind, kinds: kinds, .strict)
+      #expect(body.object == object, "\(ByteString(decoding: text))")
+    }
+    #expect(count > 10)
+  }
 }
