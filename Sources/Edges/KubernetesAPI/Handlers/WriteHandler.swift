@@ -79,6 +79,12 @@ struct WriteHandler {
   /// Reads the current object, and runs defaulting, admission and validation.
   func admit() -> StageOutcome {
     .suspend { [transaction, applySet] call, resume in
+      // A large body was decoded on a reader thread, which can go on unless it must wait for a majority.
+      if call.request.body.count > SizeThreshold.inlineWrite, applySet == nil,
+        call.context.member.servesReadsLocally
+      {
+        return transaction.admit(isOnReader: true, then: resume)
+      }
       call.afterReadBarrier {
         guard let applySet else { return transaction.admit(then: resume) }
         applySet.prepare(for: call) { transaction.admit(then: resume) }
@@ -91,7 +97,7 @@ struct WriteHandler {
     .suspend { [transaction] call, resume in
       transaction.commit {
         // A committed write must get its response, so it is encoded inline if the reader queue is full.
-        let isLong = (try? transaction.outcome.get())?.plan.isLong == true
+        let isLong = (try? transaction.outcome.get())?.plan.isLong(in: call.form) == true
         if !isLong || !call.submit(in: .short, resume) { resume() }
       }
     }
@@ -112,8 +118,10 @@ struct WriteHandler {
 
 extension WritePlan {
   /// Whether the response is too large to encode on an event loop.
-  fileprivate var isLong: Bool {
-    if case .write(let value) = change { value.count > SizeThreshold.inlineRead } else { false }
+  fileprivate func isLong(in form: ResponseFormat) -> Bool {
+    guard case .write(let value) = change else { return false }
+    return value.count
+      > (form.encoding == .yaml ? SizeThreshold.inlineRead : SizeThreshold.inlineListBytes)
   }
 }
 

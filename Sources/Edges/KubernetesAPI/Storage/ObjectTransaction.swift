@@ -40,6 +40,8 @@ final class ObjectTransaction: @unchecked Sendable {
   private var machine: WriteMachine
   /// Whether planning may block or take long, regardless of the stored object's size.
   private var needsReader: Bool
+  /// Whether admission has begun on a reader thread, and has not left it.
+  private var isOnReader = false
   private lazy var webhooks = WebhookSession(context.webhooks)
   /// When the write first waited for a lock, or had a conflict.
   private lazy var waitingSince = ContinuousClock.now
@@ -90,8 +92,9 @@ final class ObjectTransaction: @unchecked Sendable {
 
   /// Runs admission. Call it on the request's event loop, or on the controller thread for a controller's write. `resume`
   /// must call `commit` at once, because the write holds locks.
-  func admit(then resume: @escaping @Sendable () -> Void) {
-    self.resume = resume
+  /// - Parameter isOnReader: whether it is called on a reader thread instead. The write must be long.
+  func admit(isOnReader: Bool = false, then resume: @escaping @Sendable () -> Void) {
+    (self.resume, self.isOnReader) = (resume, isOnReader)
     if machine.request.isInternal { return perform(machine.start()) }
     machine.request.policyAuthorizer = context.policyAuthorizer
     if let policies = context.policies.current {
@@ -138,6 +141,7 @@ final class ObjectTransaction: @unchecked Sendable {
       if self.threads.client?.isCancelled == true { return self.end(.failure(.requestTimeout)) }
       do throws(APIError) { try body() } catch { self.end(.failure(error)) }
     }
+    if exchange(&isOnReader, with: false) { return work() }
     // All users' Services wait for this lock, so its holder must not wait behind its user's work.
     let isUrgent = holdsAllocatorLock && threads.client != nil
     let isAccepted = isUrgent ? context.readers.submit(work) : threads.read(work)
@@ -171,6 +175,7 @@ final class ObjectTransaction: @unchecked Sendable {
     for name: ByteString, in mutex: KeyedMutex, among locks: WriteMachine.Locks,
     onAcquire: @escaping @Sendable () -> Void
   ) {
+    isOnReader = false
     let (deadline, startTime) = (waitingSince + WriteMachine.timeout, RequestTimes.now)
     let isAccepted = mutex.lock(for: name) {
       self.threads.execute {
