@@ -138,13 +138,7 @@ final class Certificate {
 
   var der: Bytes { unsafe DER.written { unsafe i2d_X509(pointer, $0) } }
 
-  var secondsLeft: Int64? {
-    var (days, seconds): (Int32, Int32) = (0, 0)
-    guard unsafe ASN1_TIME_diff(&days, &seconds, nil, X509_get0_notAfter(pointer)) == 1 else {
-      return nil
-    }
-    return Int64(days) * 86_400 + Int64(seconds)
-  }
+  var secondsLeft: Int64? { end.map { $0 - Int64(time(nil)) } }
 
   /// notBefore, in Unix time.
   var begin: Int64? { unsafe Self.seconds(X509_get0_notBefore(pointer)) }
@@ -181,11 +175,11 @@ final class Certificate {
     unsafe X509_check_issued(pointer, other.pointer) == X509_V_OK
   }
 
-  /// Whether the certificate has SANs of any type.
   var isCA: Bool { unsafe X509_get_extension_flags(pointer) & UInt32(EXFLAG_CA) != 0 }
 
   var publicKey: PublicKey { unsafe PublicKey(X509_get0_pubkey(pointer)) }
 
+  /// Whether the certificate has SANs of any type.
   var hasAlternativeNames: Bool {
     unsafe X509_get_ext_by_NID(pointer, NID_subject_alt_name, -1) >= 0
   }

@@ -1,19 +1,35 @@
-package import Primitives
 internal import COpenSSL
+internal import Descriptors
+internal import Glibc
+package import Primitives
 
 /// Wraps a libcrypto `EVP_PKEY`.
 @safe
-final class PrivateKey {
+package final class PrivateKey {
   let pointer: OpaquePointer
 
   /// Generates a P-256 key.
-  init() throws(CertificateError) {
-    let context = unsafe EVP_PKEY_CTX_new_id(EVP_PKEY_EC, nil)
+  convenience init() throws(CertificateError) {
+    try unsafe self.init(generating: EVP_PKEY_EC) {
+      unsafe EVP_PKEY_CTX_set_ec_paramgen_curve_nid($0, NID_X9_62_prime256v1)
+    }
+  }
+
+  /// Generates an RSA key.
+  package convenience init(rsaBits: Int32) throws(CertificateError) {
+    try unsafe self.init(generating: EVP_PKEY_RSA) {
+      unsafe EVP_PKEY_CTX_set_rsa_keygen_bits($0, rsaBits)
+    }
+  }
+
+  private init(generating type: Int32, configure: (OpaquePointer) -> Int32) throws(CertificateError)
+  {
+    let context = unsafe EVP_PKEY_CTX_new_id(type, nil)
     defer { unsafe EVP_PKEY_CTX_free(context) }
     var key: OpaquePointer?
     guard let context = unsafe context, unsafe EVP_PKEY_keygen_init(context) == 1,
-      unsafe EVP_PKEY_CTX_set_ec_paramgen_curve_nid(context, NID_X9_62_prime256v1) == 1,
-      unsafe EVP_PKEY_keygen(context, &key) == 1, let key = unsafe key
+      unsafe configure(context) == 1, unsafe EVP_PKEY_keygen(context, &key) == 1,
+      let key = unsafe key
     else { throw CertificateError("no key can be made: \(LibraryError.last)") }
     unsafe pointer = key
   }
@@ -40,7 +56,7 @@ final class PrivateKey {
 
   deinit { unsafe EVP_PKEY_free(pointer) }
 
-  var pem: Bytes {
+  package var pem: Bytes {
     unsafe PEMText.write { bio in
       unsafe PEM_write_bio_PKCS8PrivateKey(bio, pointer, nil, nil, 0, nil, nil)
     }
@@ -58,8 +74,8 @@ package func traditionalForm(ofKey pem: Bytes) -> Bytes {
 }
 
 /// Runs libcrypto's PEM functions on memory buffers.
-enum PEMText {
-  static func read<Result>(_ text: Bytes, _ body: (OpaquePointer?) -> Result?) -> Result? {
+package enum PEMText {
+  package static func read<Result>(_ text: Bytes, _ body: (OpaquePointer?) -> Result?) -> Result? {
     unsafe text.withUnsafeBytes { bytes in
       let bio = unsafe BIO_new_mem_buf(bytes.baseAddress, Int32(clamping: bytes.count))
       defer {
@@ -84,18 +100,8 @@ enum PEMText {
 
 package enum BinaryFile {
   package static func contents(of path: String) throws(CertificateError) -> Bytes {
-    guard let file = unsafe BIO_new_file(path, "rb") else {
-      throw CertificateError("\(path) can't be read: \(LibraryError.last)")
-    }
-    defer { unsafe _ = BIO_free(file) }
-    var (contents, piece) = (Bytes(), Bytes(repeating: 0, count: 65_536))
-    while true {
-      let count = unsafe piece.withUnsafeMutableBytes { bytes in
-        unsafe BIO_read(file, bytes.baseAddress, Int32(bytes.count))
-      }
-      if count <= 0 { return contents }
-      contents += piece.prefix(Int(count))
-    }
+    if let contents = Descriptor.contents(of: path, bytesMax: .max) { return contents }
+    throw CertificateError("\(path) can't be read: \(unsafe String(cString: strerror(errno)))")
   }
 }
 

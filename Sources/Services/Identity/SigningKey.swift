@@ -32,7 +32,7 @@ final class SigningKey: @unchecked Sendable {
   convenience init(
     privateKey pem: Bytes, method: SigningMethod, name file: String
   ) throws(IdentityError) {
-    let key = unsafe Self.parse(pem) { bio in
+    let key = unsafe PEMText.read(pem) { bio in
       unsafe PEM_read_bio_PrivateKey(bio, nil, { _, _, _, _ in 0 }, nil)
     }
     guard let key = unsafe key else {
@@ -43,12 +43,12 @@ final class SigningKey: @unchecked Sendable {
 
   convenience init(publicFile file: String, method: SigningMethod) throws(IdentityError) {
     let bytes = try Self.read(file)
-    let key = unsafe Self.parse(bytes) { bio in unsafe PEM_read_bio_PUBKEY(bio, nil, nil, nil) }
+    let key = unsafe PEMText.read(bytes) { bio in unsafe PEM_read_bio_PUBKEY(bio, nil, nil, nil) }
     if let key = unsafe key {
       try unsafe self.init(key: key, isPrivate: false, method: method, file: file)
       return
     }
-    let certificate = unsafe Self.parse(bytes) { bio in
+    let certificate = unsafe PEMText.read(bytes) { bio in
       unsafe PEM_read_bio_X509(bio, nil, nil, nil)
     }
     guard let certificate = unsafe certificate, let key = unsafe X509_get_pubkey(certificate) else {
@@ -211,20 +211,6 @@ final class SigningKey: @unchecked Sendable {
 
   // MARK: Files
 
-  private static func parse<Parsed>(
-    _ bytes: Bytes, _ body: (OpaquePointer) -> Parsed?
-  ) -> Parsed? {
-    unsafe bytes.withUnsafeBytes { buffer in
-      guard let bio = unsafe BIO_new_mem_buf(buffer.baseAddress, Int32(buffer.count)) else {
-        return nil
-      }
-      defer { unsafe BIO_free(bio) }
-      let parsed = unsafe body(bio)
-      ERR_clear_error()
-      return parsed
-    }
-  }
-
   private static func read(_ file: String) throws(IdentityError) -> Bytes {
     if let bytes = Descriptor.contents(of: file, bytesMax: fileBytesMax) { return bytes }
     guard errno == EFBIG else {
@@ -244,18 +230,15 @@ enum ECDSASignature {
   }
 
   static func plain(_ der: Bytes, numberBytes: Int) -> Bytes? {
-    guard der.count > 8, der[0] == 0x30 else { return nil }
-    var position = der[1] == 0x81 ? 3 : 2
+    var outer = DERReader(der)
+    guard var numbers = outer.enter(0x30), outer.isAtEnd else { return nil }
     var plain: Bytes = []
     for _ in 0..<2 {
-      guard position + 2 <= der.count, der[position] == 0x02 else { return nil }
-      let end = position + 2 + Int(der[position + 1])
-      guard end <= der.count else { return nil }
-      let digits = der[position + 2..<end].drop { $0 == 0 }
+      guard let range = numbers.read(0x02) else { return nil }
+      let digits = der[range].drop { $0 == 0 }
       guard digits.count <= numberBytes else { return nil }
       plain += Bytes(repeating: 0, count: numberBytes - digits.count) + digits
-      position = end
     }
-    return position == der.count ? plain : nil
+    return numbers.isAtEnd ? plain : nil
   }
 }

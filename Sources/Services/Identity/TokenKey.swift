@@ -1,5 +1,4 @@
 internal import Certificates
-internal import COpenSSL
 public import Primitives
 
 /// A token issuer's key (JWK, RFC 7517). It verifies tokens, and signs them if it is private.
@@ -18,27 +17,9 @@ public struct TokenKey: Sendable {
 
   /// Generates an RSA private key as PEM. Cost: a few hundred milliseconds.
   public static func makePrivateKey() throws(IdentityError) -> Bytes {
-    let context = unsafe EVP_PKEY_CTX_new_id(EVP_PKEY_RSA, nil)
-    defer { unsafe EVP_PKEY_CTX_free(context) }
-    var key: OpaquePointer?
-    guard let context = unsafe context, unsafe EVP_PKEY_keygen_init(context) == 1,
-      unsafe EVP_PKEY_CTX_set_rsa_keygen_bits(context, rsaBits) == 1,
-      unsafe EVP_PKEY_keygen(context, &key) == 1, let key = unsafe key
-    else {
-      ERR_clear_error()
-      throw .options("no key can be made")
+    do throws(CertificateError) { return try PrivateKey(rsaBits: rsaBits).pem } catch {
+      throw .options(error.description)
     }
-    defer { unsafe EVP_PKEY_free(key) }
-    guard let bio = unsafe BIO_new(BIO_s_mem()) else { throw .options("no key can be made") }
-    defer { unsafe BIO_free(bio) }
-    guard unsafe PEM_write_bio_PKCS8PrivateKey(bio, key, nil, nil, 0, nil, nil) == 1 else {
-      throw .options("no key can be written")
-    }
-    var pem = Bytes(repeating: 0, count: unsafe BIO_ctrl_pending(bio))
-    let count = unsafe pem.withUnsafeMutableBytes { bytes in
-      unsafe BIO_read(bio, bytes.baseAddress, Int32(clamping: bytes.count))
-    }
-    return Bytes(pem.prefix(max(0, Int(count))))
   }
 
   /// Loads an unencrypted RSA or ECDSA private key.
