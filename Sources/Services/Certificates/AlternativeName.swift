@@ -1,6 +1,6 @@
 internal import COpenSSL
 internal import Glibc
-internal import Primitives
+package import Primitives
 
 /// A subject alternative name (SAN) of a certificate or a CSR (RFC 5280, section 4.2.1.6).
 public struct AlternativeName: Hashable, Sendable {
@@ -41,6 +41,11 @@ public struct AlternativeName: Hashable, Sendable {
     }
     let address = Self.address(bytes)
     (kind, text) = (address == nil ? .other : .address, address ?? "")
+  }
+
+  /// Returns the SANs of a DER certificate, or none if it is malformed.
+  package static func all(inCertificate der: Bytes) -> [AlternativeName] {
+    Certificate(der: der)?.alternativeNames ?? []
   }
 
   /// Converts a libcrypto `GENERAL_NAMES`, and frees it. A nil list is empty.

@@ -184,10 +184,12 @@ final class Certificate {
     unsafe X509_get_ext_by_NID(pointer, NID_subject_alt_name, -1) >= 0
   }
 
-  /// The host names and addresses among the alternative names.
-  var hosts: [String] {
-    unsafe AlternativeName.all(in: X509_get_ext_d2i(pointer, NID_subject_alt_name, nil, nil)).hosts
+  var alternativeNames: [AlternativeName] {
+    unsafe AlternativeName.all(in: X509_get_ext_d2i(pointer, NID_subject_alt_name, nil, nil))
   }
+
+  /// The host names and addresses among the alternative names.
+  var hosts: [String] { alternativeNames.hosts }
 
   /// Returns whether a host name or IP address matches a SAN. The common name is ignored.
   func names(_ host: String) -> Bool {

@@ -25,8 +25,7 @@ struct CertificateNamesTests {
   func reading() {
     let names = CertificateNames(Self.certificate)
     #expect(names.hosts == ["m1.example.org", "*.pods.example.org"])
-    #expect(names.addresses.map(\.count) == [4, 16])
-    #expect(names.addresses.first == [10, 0, 0, 1])
+    #expect(names.addresses == ["10.0.0.1", "2001:db8::1"])
     #expect(CertificateNames(TestKeys.certificateOfAnn).hosts == [])
   }
 
@@ -39,7 +38,7 @@ struct CertificateNamesTests {
     { #expect(!names.matches(host: host), "\(host)") }
   }
 
-  @Test("a truncated or corrupt certificate yields its readable names, and causes no crash")
+  @Test("a truncated or corrupt certificate causes no crash")
   func damage() {
     for count in Self.certificate.indices {
       _ = CertificateNames(Bytes(Self.certificate[..<count]))

@@ -3,6 +3,7 @@ internal import HTTPTransport
 internal import Identity
 internal import Member
 internal import Primitives
+internal import ServiceRecords
 
 /// Checks that a peer's certificate belongs to the member that the peer claims to be. The same CA may also sign client
 /// certificates.
@@ -31,7 +32,7 @@ enum PeerCertificateCheck {
 
   /// Returns whether a certificate's SANs match the host of a URL.
   private static func isFor(_ host: String, _ names: CertificateNames) -> Bool {
-    names.matches(host: host) || names.addresses.contains { NumericHost.text($0) == host }
+    names.matches(host: host) || names.addresses.contains(host)
   }
 
   private static func host(ofURL url: String) -> String? {
@@ -48,66 +49,30 @@ enum PeerCertificateCheck {
 
   private static func isOne(_ address: String, of names: CertificateNames) -> Bool {
     if names.hosts.isEmpty && names.addresses.isEmpty { return true }
-    if names.addresses.contains(where: { NumericHost.text($0) == address }) { return true }
+    if names.addresses.contains(address) { return true }
     let plain = names.hosts.filter { !$0.hasPrefix("*.") }
-    if plain.contains(where: { NumericHost.addresses(of: $0).contains(address) }) { return true }
+    if plain.contains(where: { ServiceLookup.addresses(of: $0).contains(address) }) { return true }
     // A wildcard name cannot be resolved, so use a reverse lookup of the address.
-    guard plain.count < names.hosts.count, let name = NumericHost.name(of: address) else {
+    guard plain.count < names.hosts.count, let name = name(of: address) else {
       return false
     }
     return names.matches(host: name)
   }
-}
-
-/// Formats IP addresses, and performs forward and reverse DNS lookups.
-enum NumericHost {
-  /// Formats an address of 4 or 16 bytes; nil for any other length.
-  static func text(_ address: Bytes) -> String? {
-    let family = address.count == 4 ? AF_INET : address.count == 16 ? AF_INET6 : nil
-    guard let family else { return nil }
-    var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-    let count = socklen_t(text.count)
-    guard unsafe inet_ntop(family, address, &text, count) != nil else { return nil }
-    return String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-  }
-
-  /// Resolves a host name. Returns an empty array on failure.
-  static func addresses(of host: String) -> [String] {
-    var hints = unsafe addrinfo()
-    unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-    var list: UnsafeMutablePointer<addrinfo>?
-    guard unsafe getaddrinfo(host, nil, &hints, &list) == 0 else { return [] }
-    defer { unsafe freeaddrinfo(list) }
-    var found: [String] = []
-    var item = unsafe list
-    while let entry = unsafe item {
-      if let text = unsafe describe(entry.pointee.ai_addr, entry.pointee.ai_addrlen, NI_NUMERICHOST)
-      {
-        found.append(text)
-      }
-      unsafe item = entry.pointee.ai_next
-    }
-    return found
-  }
 
   /// Returns the reverse DNS name of an address, if it has one.
-  static func name(of address: String) -> String? {
+  private static func name(of address: String) -> String? {
     var hints = unsafe addrinfo()
     unsafe hints.ai_flags = AI_NUMERICHOST
     var list: UnsafeMutablePointer<addrinfo>?
-    guard unsafe getaddrinfo(address, nil, &hints, &list) == 0, let first = unsafe list else {
-      return nil
-    }
+    guard unsafe getaddrinfo(address, nil, &hints, &list) == 0, let first = unsafe list?.pointee
+    else { return nil }
     defer { unsafe freeaddrinfo(list) }
-    return unsafe describe(first.pointee.ai_addr, first.pointee.ai_addrlen, NI_NAMEREQD)
-  }
 
-  private static func describe(
-    _ address: UnsafeMutablePointer<sockaddr>?, _ length: socklen_t, _ flags: Int32
-  ) -> String? {
     var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
     let count = socklen_t(text.count)
-    guard unsafe getnameinfo(address, length, &text, count, nil, 0, flags) == 0 else { return nil }
+    guard
+      unsafe getnameinfo(first.ai_addr, first.ai_addrlen, &text, count, nil, 0, NI_NAMEREQD) == 0
+    else { return nil }
     return String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }
 }
