@@ -571,7 +571,7 @@ let package = Package(
       "Runtime/Jobs",
       [
         "Jobs", "Archive", "Environment", "Access", "Member", "MVCC", "ReplicaCore", "SnapshotFile",
-        "Primitives", "Engine", "Telemetry", "ProcessHarness",
+        "Primitives", "Descriptors", "Engine", "Telemetry", "ProcessHarness",
       ]),
     tests(
       "Wire/HTTPTransport",

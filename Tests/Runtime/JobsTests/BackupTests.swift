@@ -1,4 +1,5 @@
 import Archive
+import Descriptors
 import Glibc
 import MVCC
 import Member

@@ -1,4 +1,6 @@
+internal import Descriptors
 internal import EtcdProtocol
+internal import Glibc
 public import Primitives
 
 /// A chunk of a snapshot file.
@@ -48,7 +50,9 @@ extension StoreClient {
     to path: String, timeout: Timeout = .unlimited,
     progress: (SnapshotProgress) -> Void = { _ in }
   ) async throws(KeelsonError) -> String {
-    let file = try PartialFile(path: path)
+    let file = try PartialFile<KeelsonError>(stem: path) { action, path in
+      KeelsonError(.file, "cannot \(action) \(path): \(unsafe String(cString: strerror(errno)))")
+    }
     var version = ""
     var written: UInt64 = 0
     var chunks = snapshot(timeout: timeout).makeAsyncIterator()
@@ -62,7 +66,8 @@ extension StoreClient {
     guard written % 512 == 32 else {
       throw KeelsonError(.dataLoss, "sha256 checksum not found [bytes: \(written)]")
     }
-    try file.commit()
+    try file.finish()
+    try file.publish(as: path.lastIndex(of: "/").map { String(path[$0...].dropFirst()) } ?? path)
     return version
   }
 }

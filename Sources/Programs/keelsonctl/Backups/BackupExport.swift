@@ -1,5 +1,6 @@
 internal import Archive
 internal import ArgumentParser
+internal import Descriptors
 internal import Environment
 internal import Primitives
 internal import SnapshotFile

@@ -1,4 +1,5 @@
 internal import Archive
+internal import Descriptors
 internal import Glibc
 internal import MVCC
 internal import Member

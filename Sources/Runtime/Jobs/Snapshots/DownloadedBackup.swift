@@ -1,4 +1,5 @@
 public import Archive
+internal import Descriptors
 public import Primitives
 internal import SnapshotFile
 
