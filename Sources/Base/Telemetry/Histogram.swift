@@ -36,23 +36,11 @@ public final class Histogram: Sendable {
     cells.counts[bucket].count.wrappingAdd(1, ordering: .relaxed)
   }
 
-  /// The cumulative count for each bound, as Prometheus expects. The last one, without a bound, is the total.
-  var cumulative: [(bound: Double?, count: Int64)] {
-    var sum: Int64 = 0
-    return cells.counts.enumerated().map { bucket, cell in
-      sum += cell.count.load(ordering: .relaxed)
-      let bound = Double(firstBoundMicroseconds << Int64(bucket)) / 1_000_000
-      return (bucket == Histogram.bucketCount ? nil : bound, sum)
-    }
-  }
-
   /// Returns a labeled snapshot of the histogram.
   ///
   /// - Parameter unitsPerSecond: 1 for metrics in seconds, 1,000 for metrics in milliseconds.
-  public func sample(
-    labels: MetricRegistry.Labels, unitsPerSecond: Double = 1
-  ) -> MetricRegistry.HistogramSample {
-    MetricRegistry.HistogramSample(
+  public func sample(labels: MetricRegistry.Labels, unitsPerSecond: Double = 1) -> HistogramSample {
+    HistogramSample(
       labels: labels,
       bounds: (0..<Histogram.bucketCount).map {
         Double(firstBoundMicroseconds << Int64($0)) * unitsPerSecond / 1_000_000
@@ -62,5 +50,5 @@ public final class Histogram: Sendable {
   }
 
   /// The sum of all observations, in seconds.
-  var sum: Double { Double(cells.nanoseconds.load(ordering: .relaxed)) / 1_000_000_000 }
+  private var sum: Double { Double(cells.nanoseconds.load(ordering: .relaxed)) / 1_000_000_000 }
 }

@@ -8,29 +8,9 @@ public final class MetricRegistry: Sendable {
 
   private enum Source: Sendable {
     case counter(Counter)
-    case histogram(Histogram)
     case computed(@Sendable () -> Double)
     case collected(@Sendable () -> [(labels: Labels, value: Double)])
     case collectedHistograms(@Sendable () -> [HistogramSample])
-  }
-
-  /// A labeled snapshot of a histogram.
-  public struct HistogramSample {
-    var labels: Labels
-    var bounds: [Double]
-    var counts: [Int]
-    var sum: Double
-
-    /// - Parameters:
-    ///  - bounds: the upper bounds of the buckets, ascending.
-    ///   - counts: the observations in each bucket, followed by those above all bounds.
-    ///   - sum: the sum of all observations.
-    public init(labels: Labels, bounds: [Double], counts: [Int], sum: Double) {
-      self.labels = labels
-      self.bounds = bounds
-      self.counts = counts
-      self.sum = sum
-    }
   }
 
   private struct Series: Sendable {
@@ -57,10 +37,8 @@ public final class MetricRegistry: Sendable {
   }
 
   /// Adds a histogram of durations that the caller observes.
-  public func histogram(
-    _ name: String, help: String, labels: Labels = [], _ histogram: Histogram
-  ) {
-    add(name, help, "histogram", labels, .histogram(histogram))
+  public func histogram(_ name: String, help: String, _ histogram: Histogram) {
+    collectedHistograms(name, help: help) { [histogram.sample(labels: [])] }
   }
 
   /// Adds a gauge, or a counter if `isCounter`, whose value is computed at each scrape.
@@ -130,30 +108,21 @@ public final class MetricRegistry: Sendable {
         text += "\(name){\(self.text(labels))} \(plain(value))\n"
       }
     case .collectedHistograms(let values):
-      for sample in values() {
-        var total: Int64 = 0
-        let buckets = sample.counts.enumerated().map { index, count in
-          total += Int64(count)
-          return (sample.bounds.indices.contains(index) ? sample.bounds[index] : nil, total)
-        }
-        append(buckets, sum: sample.sum, labels: self.text(sample.labels), of: name, to: &text)
-      }
-    case .histogram(let histogram):
-      append(histogram.cumulative, sum: histogram.sum, labels: series.labels, of: name, to: &text)
+      for sample in values() { append(sample, of: name, to: &text) }
     }
   }
 
-  private func append(
-    _ buckets: [(bound: Double?, count: Int64)], sum: Double, labels: String, of name: String,
-    to text: inout String
-  ) {
+  private func append(_ sample: HistogramSample, of name: String, to text: inout String) {
+    let labels = self.text(sample.labels)
     let comma = labels.isEmpty ? "" : ","
     let braces = labels.isEmpty ? "" : "{\(labels)}"
-    for (bound, count) in buckets {
-      let limit = bound.map { plain($0) } ?? "+Inf"
-      text += "\(name)_bucket{\(labels)\(comma)le=\"\(limit)\"} \(count)\n"
+    // Prometheus expects cumulative counts.
+    var total = 0
+    for (limit, count) in zip(sample.bounds.map(plain) + ["+Inf"], sample.counts) {
+      total += count
+      text += "\(name)_bucket{\(labels)\(comma)le=\"\(limit)\"} \(total)\n"
     }
-    text += "\(name)_sum\(braces) \(sum)\n\(name)_count\(braces) \(buckets.last?.count ?? 0)\n"
+    text += "\(name)_sum\(braces) \(sample.sum)\n\(name)_count\(braces) \(total)\n"
   }
 
   private func plain(_ value: Double) -> String {

@@ -13,11 +13,11 @@ package final class ConversionMetrics: Sendable {
   ]
 
   /// The webhook latencies by failure type, which is empty for success.
-  private let durations = Mutex<[ByteString: BucketedDurations]>([:])
+  private let durations = Mutex<[ByteString: HistogramSample]>([:])
 
   package func note(_ reply: ConversionReply, seconds: Double) {
     durations.withLock {
-      $0[reply.failure?.rawValue ?? "", default: BucketedDurations(Self.bounds)]
+      $0[reply.failure?.rawValue ?? "", default: HistogramSample(bounds: Self.bounds)]
         .add(seconds: seconds)
     }
   }
@@ -27,7 +27,7 @@ package final class ConversionMetrics: Sendable {
       "apiserver_conversion_webhook_duration_seconds",
       help: "Time that calls of conversion webhooks took, in seconds."
     ) { [self] in
-      durations.withLock { $0 }.map { $1.sample(Self.labels($0)) }
+      durations.withLock { $0 }.map { $1.labeled(Self.labels($0)) }
     }
     registry.collected(
       "apiserver_conversion_webhook_request_total", help: "Calls of conversion webhooks.",

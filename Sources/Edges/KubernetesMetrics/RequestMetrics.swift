@@ -37,9 +37,9 @@ public final class RequestMetrics: Sendable {
     /// Responses by status code. An array suffices for the few codes.
     var codes: [(code: Int, count: Int)] = []
     /// The latency histogram. Nil for watches, whose duration the client chooses.
-    var durations: BucketedDurations?
+    var durations: HistogramSample?
     /// The durations without webhook time. Nil until a request has called a webhook.
-    var ownDurations: BucketedDurations?
+    var ownDurations: HistogramSample?
 
     mutating func add(_ code: Int, seconds: Double?, ofWebhooks webhookSeconds: Double) {
       if let index = codes.firstIndex(where: { $0.code == code }) {
@@ -48,7 +48,7 @@ public final class RequestMetrics: Sendable {
         codes.append((code, 1))
       }
       guard let seconds else { return }
-      if durations == nil { durations = BucketedDurations(RequestMetrics.bounds) }
+      if durations == nil { durations = HistogramSample(bounds: RequestMetrics.bounds) }
       if ownDurations == nil, webhookSeconds > 0 { ownDurations = durations }
       durations?.add(seconds: seconds)
       ownDurations?.add(seconds: max(0, seconds - webhookSeconds))
@@ -164,7 +164,7 @@ public final class RequestMetrics: Sendable {
       "apiserver_request_duration_seconds",
       help: "Time from a request to the Kubernetes API until its response started, in seconds."
     ) { [self] in
-      present.compactMap { $0.value.durations?.sample(Self.labels($0.key)) }
+      present.compactMap { $0.value.durations?.labeled(Self.labels($0.key)) }
     }
     registry.collectedHistograms(
       "apiserver_request_sli_duration_seconds",
@@ -172,7 +172,7 @@ public final class RequestMetrics: Sendable {
         + " webhooks took."
     ) { [self] in
       present.compactMap { series, counts in
-        (counts.ownDurations ?? counts.durations)?.sample(Self.labels(series))
+        (counts.ownDurations ?? counts.durations)?.labeled(Self.labels(series))
       }
     }
     registry.computed(

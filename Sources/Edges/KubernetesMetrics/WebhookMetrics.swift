@@ -19,8 +19,8 @@ package final class WebhookMetrics: Sendable {
 
   private struct Counts {
     var outcomes: [WebhookReply.Outcome: Int] = [:]
-    var admitted = BucketedDurations(WebhookMetrics.bounds)
-    var rejected = BucketedDurations(WebhookMetrics.bounds)
+    var admitted = HistogramSample(bounds: WebhookMetrics.bounds)
+    var rejected = HistogramSample(bounds: WebhookMetrics.bounds)
   }
 
   /// kube-apiserver's bucket bounds.
@@ -55,7 +55,7 @@ package final class WebhookMetrics: Sendable {
     ) { [self] in
       counts.withLock { $0 }.flatMap { series, counts in
         [("false", counts.admitted), ("true", counts.rejected)].map { isRejection, durations in
-          durations.sample(
+          durations.labeled(
             series.labels + [("operation", series.operation), ("rejected", isRejection)])
         }
       }

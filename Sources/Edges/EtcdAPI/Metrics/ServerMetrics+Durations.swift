@@ -33,7 +33,7 @@ extension ServerMetrics {
       "etcd_server_request_duration_seconds",
       help: "Time from a request's arrival to its response, in seconds."
     ) {
-      var samples: [MetricRegistry.HistogramSample] = []
+      var samples: [HistogramSample] = []
       for (path, method) in transport.methods.sorted(by: { $0.key < $1.key })
       where Self.isRequest(path) {
         samples += Self.outcomes(of: method, [("type", ByteString(Self.name(of: path)))])
@@ -59,7 +59,7 @@ extension ServerMetrics {
   /// Returns the histograms of successful and failed calls, omitting empty ones.
   private static func outcomes(
     of method: MethodMetrics, _ labels: MetricRegistry.Labels
-  ) -> [MetricRegistry.HistogramSample] {
+  ) -> [HistogramSample] {
     let (all, failed) = (method.durations, method.failedDurations)
     let failures = failed.counts
     // The two histograms are not read atomically, so clamp the difference at zero.
@@ -67,13 +67,12 @@ extension ServerMetrics {
     let outcomes = [
       ("false", failures, failed.sum), ("true", successes, max(0, all.sum - failed.sum)),
     ]
-    var samples: [MetricRegistry.HistogramSample] = []
+    var samples: [HistogramSample] = []
     for (success, counts, sum) in outcomes where counts.contains(where: { $0 > 0 }) {
       samples.append(
-        MetricRegistry.HistogramSample(
+        HistogramSample(
           labels: [("success", ByteString(success))] + labels, bounds: CallDurations.bounds,
-          counts: counts,
-          sum: sum))
+          counts: counts, sum: sum))
     }
     return samples
   }

@@ -241,7 +241,7 @@ struct ServerMetrics {
     ) {
       Self.perMethod(transport) { labels, method in
         [
-          MetricRegistry.HistogramSample(
+          HistogramSample(
             labels: labels, bounds: CallDurations.bounds, counts: method.durations.counts,
             sum: method.durations.sum)
         ]
