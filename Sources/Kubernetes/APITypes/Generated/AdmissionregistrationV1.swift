@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct ApplyConfiguration: ObjectView {
+public struct ApplyConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ApplyConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -15,7 +15,7 @@ public struct ApplyConfiguration: ObjectView {
   }
 }
 
-public struct AuditAnnotation: HasKey {
+public struct AuditAnnotation: BuiltInView, HasKey {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.AuditAnnotation" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -26,7 +26,7 @@ public struct AuditAnnotation: HasKey {
   }
 }
 
-public struct ExpressionWarning: ObjectView {
+public struct ExpressionWarning: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ExpressionWarning" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -41,7 +41,7 @@ public struct ExpressionWarning: ObjectView {
   }
 }
 
-public struct AdmissionregistrationV1JSONPatch: ObjectView {
+public struct AdmissionregistrationV1JSONPatch: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.JSONPatch" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -52,13 +52,13 @@ public struct AdmissionregistrationV1JSONPatch: ObjectView {
   }
 }
 
-public struct MatchCondition: HasName, HasExpression {
+public struct MatchCondition: BuiltInView, HasName, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MatchCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct MatchResources: ObjectView {
+public struct MatchResources: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MatchResources" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -85,7 +85,7 @@ public struct MatchResources: ObjectView {
   }
 }
 
-public struct MutatingAdmissionPolicy: KindFields, MetadataFields {
+public struct MutatingAdmissionPolicy: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -96,7 +96,7 @@ public struct MutatingAdmissionPolicy: KindFields, MetadataFields {
   }
 }
 
-public struct MutatingAdmissionPolicyBinding: KindFields, MetadataFields {
+public struct MutatingAdmissionPolicyBinding: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBinding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -107,7 +107,7 @@ public struct MutatingAdmissionPolicyBinding: KindFields, MetadataFields {
   }
 }
 
-public struct MutatingAdmissionPolicyBindingSpec: ObjectView {
+public struct MutatingAdmissionPolicyBindingSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -126,7 +126,7 @@ public struct MutatingAdmissionPolicyBindingSpec: ObjectView {
   }
 }
 
-public struct MutatingAdmissionPolicySpec: ObjectView {
+public struct MutatingAdmissionPolicySpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicySpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -161,7 +161,7 @@ public struct MutatingAdmissionPolicySpec: ObjectView {
   }
 }
 
-public struct MutatingWebhook: WebhookFields {
+public struct MutatingWebhook: BuiltInView, WebhookFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingWebhook" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -172,7 +172,7 @@ public struct MutatingWebhook: WebhookFields {
   }
 }
 
-public struct MutatingWebhookConfiguration: KindFields, MetadataFields {
+public struct MutatingWebhookConfiguration: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingWebhookConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -183,7 +183,7 @@ public struct MutatingWebhookConfiguration: KindFields, MetadataFields {
   }
 }
 
-public struct Mutation: ObjectView {
+public struct Mutation: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.Mutation" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -202,7 +202,7 @@ public struct Mutation: ObjectView {
   }
 }
 
-public struct NamedRuleWithOperations: HasApiGroups, HasResources {
+public struct NamedRuleWithOperations: BuiltInView, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.NamedRuleWithOperations" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -225,13 +225,13 @@ public struct NamedRuleWithOperations: HasApiGroups, HasResources {
   }
 }
 
-public struct ParamKind: KindFields {
+public struct ParamKind: BuiltInView, KindFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ParamKind" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ParamRef: HasNamespace, HasSelector {
+public struct ParamRef: BuiltInView, HasNamespace, HasSelector {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ParamRef" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -246,7 +246,7 @@ public struct ParamRef: HasNamespace, HasSelector {
   }
 }
 
-public struct RuleWithOperations: HasApiGroups, HasResources {
+public struct RuleWithOperations: BuiltInView, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.RuleWithOperations" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -265,7 +265,7 @@ public struct RuleWithOperations: HasApiGroups, HasResources {
   }
 }
 
-public struct ServiceReference: HasName {
+public struct ServiceReference: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ServiceReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -284,7 +284,7 @@ public struct ServiceReference: HasName {
   }
 }
 
-public struct TypeChecking: ObjectView {
+public struct TypeChecking: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.TypeChecking" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -295,7 +295,7 @@ public struct TypeChecking: ObjectView {
   }
 }
 
-public struct ValidatingAdmissionPolicy: KindFields, MetadataFields {
+public struct ValidatingAdmissionPolicy: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -310,7 +310,7 @@ public struct ValidatingAdmissionPolicy: KindFields, MetadataFields {
   }
 }
 
-public struct ValidatingAdmissionPolicyBinding: KindFields, MetadataFields {
+public struct ValidatingAdmissionPolicyBinding: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBinding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -321,7 +321,7 @@ public struct ValidatingAdmissionPolicyBinding: KindFields, MetadataFields {
   }
 }
 
-public struct ValidatingAdmissionPolicyBindingSpec: ObjectView {
+public struct ValidatingAdmissionPolicyBindingSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -344,7 +344,7 @@ public struct ValidatingAdmissionPolicyBindingSpec: ObjectView {
   }
 }
 
-public struct ValidatingAdmissionPolicySpec: ObjectView {
+public struct ValidatingAdmissionPolicySpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicySpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -379,7 +379,7 @@ public struct ValidatingAdmissionPolicySpec: ObjectView {
   }
 }
 
-public struct ValidatingAdmissionPolicyStatus: HasObservedGeneration, HasConditions {
+public struct ValidatingAdmissionPolicyStatus: BuiltInView, HasObservedGeneration, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -390,13 +390,13 @@ public struct ValidatingAdmissionPolicyStatus: HasObservedGeneration, HasConditi
   }
 }
 
-public struct ValidatingWebhook: WebhookFields {
+public struct ValidatingWebhook: BuiltInView, WebhookFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingWebhook" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ValidatingWebhookConfiguration: KindFields, MetadataFields {
+public struct ValidatingWebhookConfiguration: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingWebhookConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -407,7 +407,7 @@ public struct ValidatingWebhookConfiguration: KindFields, MetadataFields {
   }
 }
 
-public struct Validation: HasMessage, HasExpression {
+public struct Validation: BuiltInView, HasMessage, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.Validation" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -422,13 +422,13 @@ public struct Validation: HasMessage, HasExpression {
   }
 }
 
-public struct Variable: HasName, HasExpression {
+public struct Variable: BuiltInView, HasName, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.Variable" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct WebhookClientConfig: ObjectView {
+public struct WebhookClientConfig: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.WebhookClientConfig" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct CustomResourceColumnDefinition: HasName, HasType {
+public struct CustomResourceColumnDefinition: BuiltInView, HasName, HasType {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -27,7 +27,7 @@ public struct CustomResourceColumnDefinition: HasName, HasType {
   }
 }
 
-public struct CustomResourceConversion: ObjectView {
+public struct CustomResourceConversion: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceConversion" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -42,7 +42,7 @@ public struct CustomResourceConversion: ObjectView {
   }
 }
 
-public struct CustomResourceDefinition: KindFields, MetadataFields {
+public struct CustomResourceDefinition: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -57,7 +57,7 @@ public struct CustomResourceDefinition: KindFields, MetadataFields {
   }
 }
 
-public struct CustomResourceDefinitionCondition: ConditionFields {
+public struct CustomResourceDefinitionCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -68,7 +68,7 @@ public struct CustomResourceDefinitionCondition: ConditionFields {
   }
 }
 
-public struct CustomResourceDefinitionNames: HasKind {
+public struct CustomResourceDefinitionNames: BuiltInView, HasKind {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -95,7 +95,7 @@ public struct CustomResourceDefinitionNames: HasKind {
   }
 }
 
-public struct CustomResourceDefinitionSpec: ObjectView {
+public struct CustomResourceDefinitionSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -126,7 +126,7 @@ public struct CustomResourceDefinitionSpec: ObjectView {
   }
 }
 
-public struct CustomResourceDefinitionStatus: ObjectView {
+public struct CustomResourceDefinitionStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -149,7 +149,7 @@ public struct CustomResourceDefinitionStatus: ObjectView {
   }
 }
 
-public struct CustomResourceDefinitionVersion: HasName {
+public struct CustomResourceDefinitionVersion: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -188,7 +188,7 @@ public struct CustomResourceDefinitionVersion: HasName {
   }
 }
 
-public struct CustomResourceSubresourceScale: ObjectView {
+public struct CustomResourceSubresourceScale: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceScale" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -207,13 +207,13 @@ public struct CustomResourceSubresourceScale: ObjectView {
   }
 }
 
-public struct CustomResourceSubresourceStatus: ObjectView {
+public struct CustomResourceSubresourceStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct CustomResourceSubresources: ObjectView {
+public struct CustomResourceSubresources: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -228,7 +228,7 @@ public struct CustomResourceSubresources: ObjectView {
   }
 }
 
-public struct CustomResourceValidation: ObjectView {
+public struct CustomResourceValidation: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceValidation" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -239,7 +239,7 @@ public struct CustomResourceValidation: ObjectView {
   }
 }
 
-public struct ExternalDocumentation: ObjectView {
+public struct ExternalDocumentation: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ExternalDocumentation" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -254,7 +254,7 @@ public struct ExternalDocumentation: ObjectView {
   }
 }
 
-public struct JSONSchemaProps: ObjectView {
+public struct JSONSchemaProps: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -437,7 +437,7 @@ public struct JSONSchemaProps: ObjectView {
   }
 }
 
-public struct ApiextensionsV1SelectableField: ObjectView {
+public struct ApiextensionsV1SelectableField: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.SelectableField" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -448,7 +448,7 @@ public struct ApiextensionsV1SelectableField: ObjectView {
   }
 }
 
-public struct ApiextensionsV1ServiceReference: HasName {
+public struct ApiextensionsV1ServiceReference: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ServiceReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -467,7 +467,7 @@ public struct ApiextensionsV1ServiceReference: HasName {
   }
 }
 
-public struct ApiextensionsV1ValidationRule: HasMessage {
+public struct ApiextensionsV1ValidationRule: BuiltInView, HasMessage {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -494,7 +494,7 @@ public struct ApiextensionsV1ValidationRule: HasMessage {
   }
 }
 
-public struct ApiextensionsV1WebhookClientConfig: ObjectView {
+public struct ApiextensionsV1WebhookClientConfig: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookClientConfig" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -513,7 +513,7 @@ public struct ApiextensionsV1WebhookClientConfig: ObjectView {
   }
 }
 
-public struct WebhookConversion: ObjectView {
+public struct WebhookConversion: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookConversion" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

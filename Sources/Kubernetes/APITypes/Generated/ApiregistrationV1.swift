@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct APIService: KindFields, MetadataFields {
+public struct APIService: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIService" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -19,13 +19,13 @@ public struct APIService: KindFields, MetadataFields {
   }
 }
 
-public struct APIServiceCondition: ConditionFields {
+public struct APIServiceCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct APIServiceSpec: HasGroup {
+public struct APIServiceSpec: BuiltInView, HasGroup {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -56,7 +56,7 @@ public struct APIServiceSpec: HasGroup {
   }
 }
 
-public struct APIServiceStatus: ObjectView {
+public struct APIServiceStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -67,7 +67,7 @@ public struct APIServiceStatus: ObjectView {
   }
 }
 
-public struct ApiregistrationV1ServiceReference: HasNamespace {
+public struct ApiregistrationV1ServiceReference: BuiltInView, HasNamespace {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

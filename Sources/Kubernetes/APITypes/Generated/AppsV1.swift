@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct ControllerRevision: KindFields, MetadataFields {
+public struct ControllerRevision: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.ControllerRevision" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -19,7 +19,7 @@ public struct ControllerRevision: KindFields, MetadataFields {
   }
 }
 
-public struct DaemonSet: KindFields, MetadataFields {
+public struct DaemonSet: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DaemonSet" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -34,13 +34,13 @@ public struct DaemonSet: KindFields, MetadataFields {
   }
 }
 
-public struct DaemonSetCondition: ConditionFields {
+public struct DaemonSetCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DaemonSetCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct DaemonSetSpec: HasSelector, HasTemplate {
+public struct DaemonSetSpec: BuiltInView, HasSelector, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DaemonSetSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -59,7 +59,7 @@ public struct DaemonSetSpec: HasSelector, HasTemplate {
   }
 }
 
-public struct DaemonSetStatus: HasObservedGeneration {
+public struct DaemonSetStatus: BuiltInView, HasObservedGeneration {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DaemonSetStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -102,7 +102,7 @@ public struct DaemonSetStatus: HasObservedGeneration {
   }
 }
 
-public struct DaemonSetUpdateStrategy: ObjectView {
+public struct DaemonSetUpdateStrategy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DaemonSetUpdateStrategy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -117,7 +117,7 @@ public struct DaemonSetUpdateStrategy: ObjectView {
   }
 }
 
-public struct Deployment: KindFields, MetadataFields {
+public struct Deployment: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.Deployment" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -132,7 +132,7 @@ public struct Deployment: KindFields, MetadataFields {
   }
 }
 
-public struct DeploymentCondition: ConditionFields {
+public struct DeploymentCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DeploymentCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -143,7 +143,7 @@ public struct DeploymentCondition: ConditionFields {
   }
 }
 
-public struct DeploymentSpec: HasSelector, HasTemplate {
+public struct DeploymentSpec: BuiltInView, HasSelector, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DeploymentSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -174,7 +174,7 @@ public struct DeploymentSpec: HasSelector, HasTemplate {
   }
 }
 
-public struct DeploymentStatus: HasObservedGeneration {
+public struct DeploymentStatus: BuiltInView, HasObservedGeneration {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DeploymentStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -213,7 +213,7 @@ public struct DeploymentStatus: HasObservedGeneration {
   }
 }
 
-public struct AppsV1DeploymentStrategy: ObjectView {
+public struct AppsV1DeploymentStrategy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.DeploymentStrategy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -228,7 +228,7 @@ public struct AppsV1DeploymentStrategy: ObjectView {
   }
 }
 
-public struct ReplicaSet: KindFields, MetadataFields {
+public struct ReplicaSet: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.ReplicaSet" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -243,13 +243,13 @@ public struct ReplicaSet: KindFields, MetadataFields {
   }
 }
 
-public struct ReplicaSetCondition: ConditionFields {
+public struct ReplicaSetCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.ReplicaSetCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ReplicaSetSpec: HasSelector, HasTemplate {
+public struct ReplicaSetSpec: BuiltInView, HasSelector, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.ReplicaSetSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -264,7 +264,7 @@ public struct ReplicaSetSpec: HasSelector, HasTemplate {
   }
 }
 
-public struct ReplicaSetStatus: ReplicaStatusFields {
+public struct ReplicaSetStatus: BuiltInView, ReplicaStatusFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.ReplicaSetStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -279,7 +279,7 @@ public struct ReplicaSetStatus: ReplicaStatusFields {
   }
 }
 
-public struct RollingUpdateDaemonSet: ObjectView {
+public struct RollingUpdateDaemonSet: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.RollingUpdateDaemonSet" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -294,7 +294,7 @@ public struct RollingUpdateDaemonSet: ObjectView {
   }
 }
 
-public struct RollingUpdateDeployment: ObjectView {
+public struct RollingUpdateDeployment: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.RollingUpdateDeployment" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -309,7 +309,7 @@ public struct RollingUpdateDeployment: ObjectView {
   }
 }
 
-public struct RollingUpdateStatefulSetStrategy: ObjectView {
+public struct RollingUpdateStatefulSetStrategy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.RollingUpdateStatefulSetStrategy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -324,7 +324,7 @@ public struct RollingUpdateStatefulSetStrategy: ObjectView {
   }
 }
 
-public struct StatefulSet: KindFields, MetadataFields {
+public struct StatefulSet: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.StatefulSet" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -339,13 +339,13 @@ public struct StatefulSet: KindFields, MetadataFields {
   }
 }
 
-public struct StatefulSetCondition: ConditionFields {
+public struct StatefulSetCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.StatefulSetCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct StatefulSetOrdinals: ObjectView {
+public struct StatefulSetOrdinals: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.StatefulSetOrdinals" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -356,7 +356,7 @@ public struct StatefulSetOrdinals: ObjectView {
   }
 }
 
-public struct StatefulSetPersistentVolumeClaimRetentionPolicy: ObjectView {
+public struct StatefulSetPersistentVolumeClaimRetentionPolicy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -371,7 +371,7 @@ public struct StatefulSetPersistentVolumeClaimRetentionPolicy: ObjectView {
   }
 }
 
-public struct StatefulSetSpec: HasSelector, HasTemplate {
+public struct StatefulSetSpec: BuiltInView, HasSelector, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.StatefulSetSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -414,7 +414,7 @@ public struct StatefulSetSpec: HasSelector, HasTemplate {
   }
 }
 
-public struct StatefulSetStatus: HasObservedGeneration {
+public struct StatefulSetStatus: BuiltInView, HasObservedGeneration {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.StatefulSetStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -457,7 +457,7 @@ public struct StatefulSetStatus: HasObservedGeneration {
   }
 }
 
-public struct StatefulSetUpdateStrategy: ObjectView {
+public struct StatefulSetUpdateStrategy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.apps.v1.StatefulSetUpdateStrategy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

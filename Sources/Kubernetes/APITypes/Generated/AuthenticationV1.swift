@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct BoundObjectReference: KindFields, HasUid {
+public struct BoundObjectReference: BuiltInView, KindFields, HasUid {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.BoundObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -15,7 +15,7 @@ public struct BoundObjectReference: KindFields, HasUid {
   }
 }
 
-public struct AuthenticationV1TokenRequest: KindFields, MetadataFields {
+public struct AuthenticationV1TokenRequest: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -30,7 +30,7 @@ public struct AuthenticationV1TokenRequest: KindFields, MetadataFields {
   }
 }
 
-public struct TokenRequestSpec: ObjectView {
+public struct TokenRequestSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenRequestSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -53,7 +53,7 @@ public struct TokenRequestSpec: ObjectView {
   }
 }
 
-public struct TokenRequestStatus: ObjectView {
+public struct TokenRequestStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenRequestStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -68,7 +68,7 @@ public struct TokenRequestStatus: ObjectView {
   }
 }
 
-public struct SelfSubjectReview: KindFields, MetadataFields {
+public struct SelfSubjectReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.SelfSubjectReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -79,7 +79,7 @@ public struct SelfSubjectReview: KindFields, MetadataFields {
   }
 }
 
-public struct SelfSubjectReviewStatus: ObjectView {
+public struct SelfSubjectReviewStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.SelfSubjectReviewStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -90,7 +90,7 @@ public struct SelfSubjectReviewStatus: ObjectView {
   }
 }
 
-public struct TokenReview: KindFields, MetadataFields {
+public struct TokenReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -105,7 +105,7 @@ public struct TokenReview: KindFields, MetadataFields {
   }
 }
 
-public struct TokenReviewSpec: ObjectView {
+public struct TokenReviewSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenReviewSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -120,7 +120,7 @@ public struct TokenReviewSpec: ObjectView {
   }
 }
 
-public struct TokenReviewStatus: ObjectView {
+public struct TokenReviewStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenReviewStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -143,7 +143,7 @@ public struct TokenReviewStatus: ObjectView {
   }
 }
 
-public struct AuthenticationV1UserInfo: HasUid {
+public struct AuthenticationV1UserInfo: BuiltInView, HasUid {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.UserInfo" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

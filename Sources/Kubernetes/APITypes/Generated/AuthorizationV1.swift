@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct FieldSelectorAttributes: ObjectView {
+public struct FieldSelectorAttributes: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.FieldSelectorAttributes" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -19,7 +19,7 @@ public struct FieldSelectorAttributes: ObjectView {
   }
 }
 
-public struct LabelSelectorAttributes: ObjectView {
+public struct LabelSelectorAttributes: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.LabelSelectorAttributes" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -34,7 +34,7 @@ public struct LabelSelectorAttributes: ObjectView {
   }
 }
 
-public struct LocalSubjectAccessReview: KindFields, MetadataFields {
+public struct LocalSubjectAccessReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.LocalSubjectAccessReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -49,7 +49,7 @@ public struct LocalSubjectAccessReview: KindFields, MetadataFields {
   }
 }
 
-public struct NonResourceAttributes: ObjectView {
+public struct NonResourceAttributes: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.NonResourceAttributes" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -64,7 +64,7 @@ public struct NonResourceAttributes: ObjectView {
   }
 }
 
-public struct NonResourceRule: HasVerbs {
+public struct NonResourceRule: BuiltInView, HasVerbs {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.NonResourceRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -75,7 +75,7 @@ public struct NonResourceRule: HasVerbs {
   }
 }
 
-public struct ResourceAttributes: HasNamespace, HasGroup {
+public struct ResourceAttributes: BuiltInView, HasNamespace, HasGroup {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.ResourceAttributes" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -110,7 +110,7 @@ public struct ResourceAttributes: HasNamespace, HasGroup {
   }
 }
 
-public struct ResourceRule: HasVerbs, HasApiGroups, HasResources {
+public struct ResourceRule: BuiltInView, HasVerbs, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.ResourceRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -121,7 +121,7 @@ public struct ResourceRule: HasVerbs, HasApiGroups, HasResources {
   }
 }
 
-public struct SelfSubjectAccessReview: KindFields, MetadataFields {
+public struct SelfSubjectAccessReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectAccessReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -136,7 +136,7 @@ public struct SelfSubjectAccessReview: KindFields, MetadataFields {
   }
 }
 
-public struct SelfSubjectAccessReviewSpec: ObjectView {
+public struct SelfSubjectAccessReviewSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectAccessReviewSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -151,7 +151,7 @@ public struct SelfSubjectAccessReviewSpec: ObjectView {
   }
 }
 
-public struct SelfSubjectRulesReview: KindFields, MetadataFields {
+public struct SelfSubjectRulesReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectRulesReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -166,13 +166,13 @@ public struct SelfSubjectRulesReview: KindFields, MetadataFields {
   }
 }
 
-public struct SelfSubjectRulesReviewSpec: HasNamespace {
+public struct SelfSubjectRulesReviewSpec: BuiltInView, HasNamespace {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectRulesReviewSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct SubjectAccessReview: KindFields, MetadataFields {
+public struct SubjectAccessReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectAccessReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -187,7 +187,7 @@ public struct SubjectAccessReview: KindFields, MetadataFields {
   }
 }
 
-public struct SubjectAccessReviewSpec: HasUid, HasUser {
+public struct SubjectAccessReviewSpec: BuiltInView, HasUid, HasUser {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectAccessReviewSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -210,7 +210,7 @@ public struct SubjectAccessReviewSpec: HasUid, HasUser {
   }
 }
 
-public struct SubjectAccessReviewStatus: HasReason {
+public struct SubjectAccessReviewStatus: BuiltInView, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectAccessReviewStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -229,7 +229,7 @@ public struct SubjectAccessReviewStatus: HasReason {
   }
 }
 
-public struct SubjectRulesReviewStatus: ObjectView {
+public struct SubjectRulesReviewStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectRulesReviewStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct AutoscalingV1Scale: KindFields, MetadataFields {
+public struct AutoscalingV1Scale: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.Scale" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -19,7 +19,7 @@ public struct AutoscalingV1Scale: KindFields, MetadataFields {
   }
 }
 
-public struct ScaleSpec: ObjectView {
+public struct ScaleSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.ScaleSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -30,7 +30,7 @@ public struct ScaleSpec: ObjectView {
   }
 }
 
-public struct ScaleStatus: ObjectView {
+public struct ScaleStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.ScaleStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -45,7 +45,7 @@ public struct ScaleStatus: ObjectView {
   }
 }
 
-public struct AutoscalingV1CrossVersionObjectReference: HasName, HasKind {
+public struct AutoscalingV1CrossVersionObjectReference: BuiltInView, HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.CrossVersionObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -56,7 +56,7 @@ public struct AutoscalingV1CrossVersionObjectReference: HasName, HasKind {
   }
 }
 
-public struct AutoscalingV1HorizontalPodAutoscaler: KindFields, MetadataFields {
+public struct AutoscalingV1HorizontalPodAutoscaler: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -71,7 +71,7 @@ public struct AutoscalingV1HorizontalPodAutoscaler: KindFields, MetadataFields {
   }
 }
 
-public struct AutoscalingV1HorizontalPodAutoscalerSpec: ObjectView {
+public struct AutoscalingV1HorizontalPodAutoscalerSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -94,7 +94,7 @@ public struct AutoscalingV1HorizontalPodAutoscalerSpec: ObjectView {
   }
 }
 
-public struct AutoscalingV1HorizontalPodAutoscalerStatus: ObjectView {
+public struct AutoscalingV1HorizontalPodAutoscalerStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

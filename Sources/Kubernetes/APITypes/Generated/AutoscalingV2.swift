@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct ContainerResourceMetricSource: HasName, HasTarget {
+public struct ContainerResourceMetricSource: BuiltInView, HasName, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ContainerResourceMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -15,7 +15,7 @@ public struct ContainerResourceMetricSource: HasName, HasTarget {
   }
 }
 
-public struct ContainerResourceMetricStatus: HasName, HasCurrent {
+public struct ContainerResourceMetricStatus: BuiltInView, HasName, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -26,7 +26,7 @@ public struct ContainerResourceMetricStatus: HasName, HasCurrent {
   }
 }
 
-public struct CrossVersionObjectReference: HasName, HasKind {
+public struct CrossVersionObjectReference: BuiltInView, HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.CrossVersionObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -37,19 +37,19 @@ public struct CrossVersionObjectReference: HasName, HasKind {
   }
 }
 
-public struct ExternalMetricSource: HasMetric, HasTarget {
+public struct ExternalMetricSource: BuiltInView, HasMetric, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ExternalMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ExternalMetricStatus: HasMetric, HasCurrent {
+public struct ExternalMetricStatus: BuiltInView, HasMetric, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ExternalMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct HPAScalingPolicy: HasType {
+public struct HPAScalingPolicy: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HPAScalingPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -64,7 +64,7 @@ public struct HPAScalingPolicy: HasType {
   }
 }
 
-public struct HPAScalingRules: ObjectView {
+public struct HPAScalingRules: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HPAScalingRules" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -87,7 +87,7 @@ public struct HPAScalingRules: ObjectView {
   }
 }
 
-public struct HorizontalPodAutoscaler: KindFields, MetadataFields {
+public struct HorizontalPodAutoscaler: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -102,7 +102,7 @@ public struct HorizontalPodAutoscaler: KindFields, MetadataFields {
   }
 }
 
-public struct HorizontalPodAutoscalerBehavior: ObjectView {
+public struct HorizontalPodAutoscalerBehavior: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -117,7 +117,7 @@ public struct HorizontalPodAutoscalerBehavior: ObjectView {
   }
 }
 
-public struct HorizontalPodAutoscalerCondition: ConditionFields {
+public struct HorizontalPodAutoscalerCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -128,7 +128,7 @@ public struct HorizontalPodAutoscalerCondition: ConditionFields {
   }
 }
 
-public struct HorizontalPodAutoscalerSpec: ObjectView {
+public struct HorizontalPodAutoscalerSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -155,7 +155,7 @@ public struct HorizontalPodAutoscalerSpec: ObjectView {
   }
 }
 
-public struct HorizontalPodAutoscalerStatus: ObjectView {
+public struct HorizontalPodAutoscalerStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -186,13 +186,13 @@ public struct HorizontalPodAutoscalerStatus: ObjectView {
   }
 }
 
-public struct MetricIdentifier: HasName, HasSelector {
+public struct MetricIdentifier: BuiltInView, HasName, HasSelector {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricIdentifier" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct MetricSpec: HasType {
+public struct MetricSpec: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -219,7 +219,7 @@ public struct MetricSpec: HasType {
   }
 }
 
-public struct MetricStatus: HasType {
+public struct MetricStatus: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -246,7 +246,7 @@ public struct MetricStatus: HasType {
   }
 }
 
-public struct MetricTarget: HasType {
+public struct MetricTarget: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricTarget" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -265,7 +265,7 @@ public struct MetricTarget: HasType {
   }
 }
 
-public struct MetricValueStatus: ObjectView {
+public struct MetricValueStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricValueStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -284,7 +284,7 @@ public struct MetricValueStatus: ObjectView {
   }
 }
 
-public struct ObjectMetricSource: HasMetric, HasTarget {
+public struct ObjectMetricSource: BuiltInView, HasMetric, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ObjectMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -295,7 +295,7 @@ public struct ObjectMetricSource: HasMetric, HasTarget {
   }
 }
 
-public struct ObjectMetricStatus: HasMetric, HasCurrent {
+public struct ObjectMetricStatus: BuiltInView, HasMetric, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ObjectMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -306,25 +306,25 @@ public struct ObjectMetricStatus: HasMetric, HasCurrent {
   }
 }
 
-public struct PodsMetricSource: HasMetric, HasTarget {
+public struct PodsMetricSource: BuiltInView, HasMetric, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.PodsMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct PodsMetricStatus: HasMetric, HasCurrent {
+public struct PodsMetricStatus: BuiltInView, HasMetric, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.PodsMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ResourceMetricSource: HasName, HasTarget {
+public struct ResourceMetricSource: BuiltInView, HasName, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ResourceMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ResourceMetricStatus: HasName, HasCurrent {
+public struct ResourceMetricStatus: BuiltInView, HasName, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ResourceMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

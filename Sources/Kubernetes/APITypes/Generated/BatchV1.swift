@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct CronJob: KindFields, MetadataFields {
+public struct CronJob: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.CronJob" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -19,7 +19,7 @@ public struct CronJob: KindFields, MetadataFields {
   }
 }
 
-public struct CronJobSpec: ObjectView {
+public struct CronJobSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.CronJobSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -58,7 +58,7 @@ public struct CronJobSpec: ObjectView {
   }
 }
 
-public struct CronJobStatus: ObjectView {
+public struct CronJobStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.CronJobStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -77,7 +77,7 @@ public struct CronJobStatus: ObjectView {
   }
 }
 
-public struct Job: KindFields, MetadataFields {
+public struct Job: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.Job" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -92,7 +92,7 @@ public struct Job: KindFields, MetadataFields {
   }
 }
 
-public struct JobCondition: ConditionFields {
+public struct JobCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.JobCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -103,7 +103,7 @@ public struct JobCondition: ConditionFields {
   }
 }
 
-public struct JobSpec: HasSelector, HasTemplate {
+public struct JobSpec: BuiltInView, HasSelector, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.JobSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -170,7 +170,7 @@ public struct JobSpec: HasSelector, HasTemplate {
   }
 }
 
-public struct JobStatus: ObjectView {
+public struct JobStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.JobStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -221,7 +221,7 @@ public struct JobStatus: ObjectView {
   }
 }
 
-public struct JobTemplateSpec: MetadataFields {
+public struct JobTemplateSpec: BuiltInView, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.JobTemplateSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -232,7 +232,7 @@ public struct JobTemplateSpec: MetadataFields {
   }
 }
 
-public struct PodFailurePolicy: ObjectView {
+public struct PodFailurePolicy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.PodFailurePolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -243,7 +243,7 @@ public struct PodFailurePolicy: ObjectView {
   }
 }
 
-public struct PodFailurePolicyOnExitCodesRequirement: ObjectView {
+public struct PodFailurePolicyOnExitCodesRequirement: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.PodFailurePolicyOnExitCodesRequirement" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -262,7 +262,7 @@ public struct PodFailurePolicyOnExitCodesRequirement: ObjectView {
   }
 }
 
-public struct PodFailurePolicyOnPodConditionsPattern: HasType {
+public struct PodFailurePolicyOnPodConditionsPattern: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.PodFailurePolicyOnPodConditionsPattern" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -273,7 +273,7 @@ public struct PodFailurePolicyOnPodConditionsPattern: HasType {
   }
 }
 
-public struct PodFailurePolicyRule: ObjectView {
+public struct PodFailurePolicyRule: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.PodFailurePolicyRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -292,7 +292,7 @@ public struct PodFailurePolicyRule: ObjectView {
   }
 }
 
-public struct SuccessPolicy: ObjectView {
+public struct SuccessPolicy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.SuccessPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -303,7 +303,7 @@ public struct SuccessPolicy: ObjectView {
   }
 }
 
-public struct SuccessPolicyRule: ObjectView {
+public struct SuccessPolicyRule: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.SuccessPolicyRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -318,7 +318,7 @@ public struct SuccessPolicyRule: ObjectView {
   }
 }
 
-public struct UncountedTerminatedPods: ObjectView {
+public struct UncountedTerminatedPods: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.UncountedTerminatedPods" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -333,7 +333,7 @@ public struct UncountedTerminatedPods: ObjectView {
   }
 }
 
-public struct JobSchedulingConfiguration: ObjectView {
+public struct JobSchedulingConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.batch.v1.JobSchedulingConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct CertificateSigningRequest: KindFields, MetadataFields {
+public struct CertificateSigningRequest: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.CertificateSigningRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -19,7 +19,7 @@ public struct CertificateSigningRequest: KindFields, MetadataFields {
   }
 }
 
-public struct CertificateSigningRequestCondition: ConditionFields {
+public struct CertificateSigningRequestCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.CertificateSigningRequestCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -30,7 +30,7 @@ public struct CertificateSigningRequestCondition: ConditionFields {
   }
 }
 
-public struct CertificateSigningRequestSpec: HasUid {
+public struct CertificateSigningRequestSpec: BuiltInView, HasUid {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.CertificateSigningRequestSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -65,7 +65,7 @@ public struct CertificateSigningRequestSpec: HasUid {
   }
 }
 
-public struct CertificateSigningRequestStatus: ObjectView {
+public struct CertificateSigningRequestStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.CertificateSigningRequestStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -80,7 +80,7 @@ public struct CertificateSigningRequestStatus: ObjectView {
   }
 }
 
-public struct ClusterTrustBundle: KindFields, MetadataFields {
+public struct ClusterTrustBundle: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.ClusterTrustBundle" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -91,7 +91,7 @@ public struct ClusterTrustBundle: KindFields, MetadataFields {
   }
 }
 
-public struct ClusterTrustBundleSpec: ObjectView {
+public struct ClusterTrustBundleSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.ClusterTrustBundleSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -106,7 +106,7 @@ public struct ClusterTrustBundleSpec: ObjectView {
   }
 }
 
-public struct PodCertificateRequest: KindFields, MetadataFields {
+public struct PodCertificateRequest: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.PodCertificateRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -121,7 +121,7 @@ public struct PodCertificateRequest: KindFields, MetadataFields {
   }
 }
 
-public struct PodCertificateRequestSpec: ObjectView {
+public struct PodCertificateRequestSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.PodCertificateRequestSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -168,7 +168,7 @@ public struct PodCertificateRequestSpec: ObjectView {
   }
 }
 
-public struct PodCertificateRequestStatus: HasConditions {
+public struct PodCertificateRequestStatus: BuiltInView, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.PodCertificateRequestStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct Lease: KindFields, MetadataFields {
+public struct Lease: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.coordination.v1.Lease" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -15,7 +15,7 @@ public struct Lease: KindFields, MetadataFields {
   }
 }
 
-public struct LeaseSpec: ObjectView {
+public struct LeaseSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.coordination.v1.LeaseSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct AWSElasticBlockStoreVolumeSource: MountFields {
+public struct AWSElasticBlockStoreVolumeSource: BuiltInView, MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.AWSElasticBlockStoreVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -19,7 +19,7 @@ public struct AWSElasticBlockStoreVolumeSource: MountFields {
   }
 }
 
-public struct Affinity: ObjectView {
+public struct Affinity: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Affinity" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -38,7 +38,7 @@ public struct Affinity: ObjectView {
   }
 }
 
-public struct AppArmorProfile: ObjectView {
+public struct AppArmorProfile: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.AppArmorProfile" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -53,7 +53,7 @@ public struct AppArmorProfile: ObjectView {
   }
 }
 
-public struct AttachedVolume: HasName {
+public struct AttachedVolume: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.AttachedVolume" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -64,7 +64,7 @@ public struct AttachedVolume: HasName {
   }
 }
 
-public struct AzureDiskVolumeSource: ObjectView {
+public struct AzureDiskVolumeSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.AzureDiskVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -95,7 +95,7 @@ public struct AzureDiskVolumeSource: ObjectView {
   }
 }
 
-public struct AzureFilePersistentVolumeSource: HasReadOnly {
+public struct AzureFilePersistentVolumeSource: BuiltInView, HasReadOnly {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.AzureFilePersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -114,7 +114,7 @@ public struct AzureFilePersistentVolumeSource: HasReadOnly {
   }
 }
 
-public struct AzureFileVolumeSource: HasReadOnly {
+public struct AzureFileVolumeSource: BuiltInView, HasReadOnly {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.AzureFileVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -129,7 +129,7 @@ public struct AzureFileVolumeSource: HasReadOnly {
   }
 }
 
-public struct Binding: KindFields, MetadataFields {
+public struct Binding: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Binding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -140,7 +140,7 @@ public struct Binding: KindFields, MetadataFields {
   }
 }
 
-public struct CSIPersistentVolumeSource: MountFields, HasDriver {
+public struct CSIPersistentVolumeSource: BuiltInView, MountFields, HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CSIPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -175,7 +175,7 @@ public struct CSIPersistentVolumeSource: MountFields, HasDriver {
   }
 }
 
-public struct CSIVolumeSource: HasDriver {
+public struct CSIVolumeSource: BuiltInView, HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CSIVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -198,7 +198,7 @@ public struct CSIVolumeSource: HasDriver {
   }
 }
 
-public struct Capabilities: ObjectView {
+public struct Capabilities: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Capabilities" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -213,7 +213,7 @@ public struct Capabilities: ObjectView {
   }
 }
 
-public struct CephFSPersistentVolumeSource: HasReadOnly, HasUser {
+public struct CephFSPersistentVolumeSource: BuiltInView, HasReadOnly, HasUser {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CephFSPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -236,7 +236,7 @@ public struct CephFSPersistentVolumeSource: HasReadOnly, HasUser {
   }
 }
 
-public struct CephFSVolumeSource: HasReadOnly, HasSecretRef, HasUser {
+public struct CephFSVolumeSource: BuiltInView, HasReadOnly, HasSecretRef, HasUser {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CephFSVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -255,7 +255,7 @@ public struct CephFSVolumeSource: HasReadOnly, HasSecretRef, HasUser {
   }
 }
 
-public struct CinderPersistentVolumeSource: MountFields {
+public struct CinderPersistentVolumeSource: BuiltInView, MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CinderPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -270,7 +270,7 @@ public struct CinderPersistentVolumeSource: MountFields {
   }
 }
 
-public struct CinderVolumeSource: MountFields, HasSecretRef {
+public struct CinderVolumeSource: BuiltInView, MountFields, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.CinderVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -281,7 +281,7 @@ public struct CinderVolumeSource: MountFields, HasSecretRef {
   }
 }
 
-public struct ClientIPConfig: ObjectView {
+public struct ClientIPConfig: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ClientIPConfig" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -292,7 +292,7 @@ public struct ClientIPConfig: ObjectView {
   }
 }
 
-public struct ClusterTrustBundleProjection: HasOptional, HasPath {
+public struct ClusterTrustBundleProjection: BuiltInView, HasOptional, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ClusterTrustBundleProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -315,7 +315,7 @@ public struct ClusterTrustBundleProjection: HasOptional, HasPath {
   }
 }
 
-public struct ComponentCondition: HasMessage, HasType {
+public struct ComponentCondition: BuiltInView, HasMessage, HasType {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ComponentCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -330,7 +330,7 @@ public struct ComponentCondition: HasMessage, HasType {
   }
 }
 
-public struct ComponentStatus: KindFields, MetadataFields {
+public struct ComponentStatus: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ComponentStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -341,7 +341,7 @@ public struct ComponentStatus: KindFields, MetadataFields {
   }
 }
 
-public struct ConfigMap: KindFields, MetadataFields {
+public struct ConfigMap: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMap" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -360,19 +360,19 @@ public struct ConfigMap: KindFields, MetadataFields {
   }
 }
 
-public struct ConfigMapEnvSource: HasName, HasOptional {
+public struct ConfigMapEnvSource: BuiltInView, HasName, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapEnvSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ConfigMapKeySelector: HasName, HasKey, HasOptional {
+public struct ConfigMapKeySelector: BuiltInView, HasName, HasKey, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapKeySelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ConfigMapNodeConfigSource: HasName, HasUid, HasResourceVersion {
+public struct ConfigMapNodeConfigSource: BuiltInView, HasName, HasUid, HasResourceVersion {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapNodeConfigSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -387,7 +387,7 @@ public struct ConfigMapNodeConfigSource: HasName, HasUid, HasResourceVersion {
   }
 }
 
-public struct ConfigMapProjection: HasName, HasOptional {
+public struct ConfigMapProjection: BuiltInView, HasName, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -398,7 +398,7 @@ public struct ConfigMapProjection: HasName, HasOptional {
   }
 }
 
-public struct ConfigMapVolumeSource: HasName, HasOptional {
+public struct ConfigMapVolumeSource: BuiltInView, HasName, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ConfigMapVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -417,13 +417,13 @@ public struct ConfigMapVolumeSource: HasName, HasOptional {
   }
 }
 
-public struct Container: ContainerFields {
+public struct Container: BuiltInView, ContainerFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Container" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ContainerExtendedResourceRequest: ObjectView {
+public struct ContainerExtendedResourceRequest: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerExtendedResourceRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -442,7 +442,7 @@ public struct ContainerExtendedResourceRequest: ObjectView {
   }
 }
 
-public struct ContainerImage: ObjectView {
+public struct ContainerImage: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerImage" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -457,7 +457,7 @@ public struct ContainerImage: ObjectView {
   }
 }
 
-public struct ContainerPort: ObjectView {
+public struct ContainerPort: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerPort" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -484,7 +484,7 @@ public struct ContainerPort: ObjectView {
   }
 }
 
-public struct ContainerResizePolicy: ObjectView {
+public struct ContainerResizePolicy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerResizePolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -499,7 +499,7 @@ public struct ContainerResizePolicy: ObjectView {
   }
 }
 
-public struct ContainerRestartRule: ObjectView {
+public struct ContainerRestartRule: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerRestartRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -514,7 +514,7 @@ public struct ContainerRestartRule: ObjectView {
   }
 }
 
-public struct ContainerRestartRuleOnExitCodes: ObjectView {
+public struct ContainerRestartRuleOnExitCodes: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerRestartRuleOnExitCodes" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -529,7 +529,7 @@ public struct ContainerRestartRuleOnExitCodes: ObjectView {
   }
 }
 
-public struct ContainerState: ObjectView {
+public struct ContainerState: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerState" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -548,7 +548,7 @@ public struct ContainerState: ObjectView {
   }
 }
 
-public struct ContainerStateRunning: ObjectView {
+public struct ContainerStateRunning: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerStateRunning" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -559,7 +559,7 @@ public struct ContainerStateRunning: ObjectView {
   }
 }
 
-public struct ContainerStateTerminated: HasMessage, HasReason {
+public struct ContainerStateTerminated: BuiltInView, HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerStateTerminated" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -586,13 +586,13 @@ public struct ContainerStateTerminated: HasMessage, HasReason {
   }
 }
 
-public struct ContainerStateWaiting: HasMessage, HasReason {
+public struct ContainerStateWaiting: BuiltInView, HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerStateWaiting" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ContainerStatus: HasName {
+public struct ContainerStatus: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -655,7 +655,7 @@ public struct ContainerStatus: HasName {
   }
 }
 
-public struct ContainerUser: ObjectView {
+public struct ContainerUser: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ContainerUser" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -666,7 +666,7 @@ public struct ContainerUser: ObjectView {
   }
 }
 
-public struct DaemonEndpoint: ObjectView {
+public struct DaemonEndpoint: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.DaemonEndpoint" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -677,7 +677,7 @@ public struct DaemonEndpoint: ObjectView {
   }
 }
 
-public struct DownwardAPIProjection: ObjectView {
+public struct DownwardAPIProjection: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.DownwardAPIProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -688,7 +688,7 @@ public struct DownwardAPIProjection: ObjectView {
   }
 }
 
-public struct DownwardAPIVolumeFile: HasPath {
+public struct DownwardAPIVolumeFile: BuiltInView, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.DownwardAPIVolumeFile" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -711,7 +711,7 @@ public struct DownwardAPIVolumeFile: HasPath {
   }
 }
 
-public struct DownwardAPIVolumeSource: ObjectView {
+public struct DownwardAPIVolumeSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.DownwardAPIVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -730,7 +730,7 @@ public struct DownwardAPIVolumeSource: ObjectView {
   }
 }
 
-public struct EmptyDirVolumeSource: ObjectView {
+public struct EmptyDirVolumeSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EmptyDirVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -749,7 +749,7 @@ public struct EmptyDirVolumeSource: ObjectView {
   }
 }
 
-public struct EndpointAddress: ObjectView {
+public struct EndpointAddress: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EndpointAddress" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -772,7 +772,7 @@ public struct EndpointAddress: ObjectView {
   }
 }
 
-public struct EndpointPort: HasPort {
+public struct EndpointPort: BuiltInView, HasPort {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EndpointPort" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -791,7 +791,7 @@ public struct EndpointPort: HasPort {
   }
 }
 
-public struct EndpointSubset: ObjectView {
+public struct EndpointSubset: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EndpointSubset" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -810,7 +810,7 @@ public struct EndpointSubset: ObjectView {
   }
 }
 
-public struct Endpoints: KindFields, MetadataFields {
+public struct Endpoints: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Endpoints" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -821,7 +821,7 @@ public struct Endpoints: KindFields, MetadataFields {
   }
 }
 
-public struct EnvFromSource: ObjectView {
+public struct EnvFromSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EnvFromSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -840,7 +840,7 @@ public struct EnvFromSource: ObjectView {
   }
 }
 
-public struct EnvVar: HasName, HasValue {
+public struct EnvVar: BuiltInView, HasName, HasValue {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EnvVar" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -851,7 +851,7 @@ public struct EnvVar: HasName, HasValue {
   }
 }
 
-public struct EnvVarSource: ObjectView {
+public struct EnvVarSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EnvVarSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -878,7 +878,7 @@ public struct EnvVarSource: ObjectView {
   }
 }
 
-public struct EphemeralContainer: ContainerFields {
+public struct EphemeralContainer: BuiltInView, ContainerFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EphemeralContainer" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -889,7 +889,7 @@ public struct EphemeralContainer: ContainerFields {
   }
 }
 
-public struct EphemeralVolumeSource: ObjectView {
+public struct EphemeralVolumeSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EphemeralVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -900,7 +900,7 @@ public struct EphemeralVolumeSource: ObjectView {
   }
 }
 
-public struct Event: KindFields, MetadataFields, HasMessage, HasReason {
+public struct Event: BuiltInView, KindFields, MetadataFields, HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Event" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -955,7 +955,7 @@ public struct Event: KindFields, MetadataFields, HasMessage, HasReason {
   }
 }
 
-public struct EventSeries: ObjectView {
+public struct EventSeries: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EventSeries" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -970,7 +970,7 @@ public struct EventSeries: ObjectView {
   }
 }
 
-public struct EventSource: ObjectView {
+public struct EventSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EventSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -985,7 +985,7 @@ public struct EventSource: ObjectView {
   }
 }
 
-public struct ExecAction: ObjectView {
+public struct ExecAction: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ExecAction" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -996,7 +996,7 @@ public struct ExecAction: ObjectView {
   }
 }
 
-public struct FCVolumeSource: MountFields {
+public struct FCVolumeSource: BuiltInView, MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.FCVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1015,7 +1015,7 @@ public struct FCVolumeSource: MountFields {
   }
 }
 
-public struct FileKeySelector: HasKey, HasOptional, HasPath {
+public struct FileKeySelector: BuiltInView, HasKey, HasOptional, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.FileKeySelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1026,7 +1026,7 @@ public struct FileKeySelector: HasKey, HasOptional, HasPath {
   }
 }
 
-public struct FlexPersistentVolumeSource: MountFields, HasDriver {
+public struct FlexPersistentVolumeSource: BuiltInView, MountFields, HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.FlexPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1041,7 +1041,7 @@ public struct FlexPersistentVolumeSource: MountFields, HasDriver {
   }
 }
 
-public struct FlexVolumeSource: MountFields, HasDriver, HasSecretRef {
+public struct FlexVolumeSource: BuiltInView, MountFields, HasDriver, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.FlexVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1052,7 +1052,7 @@ public struct FlexVolumeSource: MountFields, HasDriver, HasSecretRef {
   }
 }
 
-public struct FlockerVolumeSource: ObjectView {
+public struct FlockerVolumeSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.FlockerVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1067,7 +1067,7 @@ public struct FlockerVolumeSource: ObjectView {
   }
 }
 
-public struct GCEPersistentDiskVolumeSource: MountFields {
+public struct GCEPersistentDiskVolumeSource: BuiltInView, MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.GCEPersistentDiskVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1082,7 +1082,7 @@ public struct GCEPersistentDiskVolumeSource: MountFields {
   }
 }
 
-public struct GRPCAction: HasPort {
+public struct GRPCAction: BuiltInView, HasPort {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.GRPCAction" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1097,7 +1097,7 @@ public struct GRPCAction: HasPort {
   }
 }
 
-public struct GitRepoVolumeSource: ObjectView {
+public struct GitRepoVolumeSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.GitRepoVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1116,7 +1116,7 @@ public struct GitRepoVolumeSource: ObjectView {
   }
 }
 
-public struct GlusterfsPersistentVolumeSource: HasReadOnly, HasPath {
+public struct GlusterfsPersistentVolumeSource: BuiltInView, HasReadOnly, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.GlusterfsPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1131,7 +1131,7 @@ public struct GlusterfsPersistentVolumeSource: HasReadOnly, HasPath {
   }
 }
 
-public struct GlusterfsVolumeSource: HasReadOnly, HasPath {
+public struct GlusterfsVolumeSource: BuiltInView, HasReadOnly, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.GlusterfsVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1142,7 +1142,7 @@ public struct GlusterfsVolumeSource: HasReadOnly, HasPath {
   }
 }
 
-public struct HTTPGetAction: ObjectView {
+public struct HTTPGetAction: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.HTTPGetAction" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1173,7 +1173,7 @@ public struct HTTPGetAction: ObjectView {
   }
 }
 
-public struct HTTPHeader: HasName {
+public struct HTTPHeader: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.HTTPHeader" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1184,7 +1184,7 @@ public struct HTTPHeader: HasName {
   }
 }
 
-public struct HostAlias: ObjectView {
+public struct HostAlias: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.HostAlias" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1199,7 +1199,7 @@ public struct HostAlias: ObjectView {
   }
 }
 
-public struct HostIP: ObjectView {
+public struct HostIP: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.HostIP" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1210,7 +1210,7 @@ public struct HostIP: ObjectView {
   }
 }
 
-public struct HostPathVolumeSource: HasPath {
+public struct HostPathVolumeSource: BuiltInView, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.HostPathVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1221,7 +1221,7 @@ public struct HostPathVolumeSource: HasPath {
   }
 }
 
-public struct ISCSIPersistentVolumeSource: ISCSIFields {
+public struct ISCSIPersistentVolumeSource: BuiltInView, ISCSIFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ISCSIPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1232,13 +1232,13 @@ public struct ISCSIPersistentVolumeSource: ISCSIFields {
   }
 }
 
-public struct ISCSIVolumeSource: ISCSIFields, HasSecretRef {
+public struct ISCSIVolumeSource: BuiltInView, ISCSIFields, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ISCSIVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ImageVolumeSource: ObjectView {
+public struct ImageVolumeSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ImageVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1253,7 +1253,7 @@ public struct ImageVolumeSource: ObjectView {
   }
 }
 
-public struct ImageVolumeStatus: ObjectView {
+public struct ImageVolumeStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ImageVolumeStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1264,7 +1264,7 @@ public struct ImageVolumeStatus: ObjectView {
   }
 }
 
-public struct KeyToPath: HasKey, HasPath {
+public struct KeyToPath: BuiltInView, HasKey, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.KeyToPath" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1279,7 +1279,7 @@ public struct KeyToPath: HasKey, HasPath {
   }
 }
 
-public struct Lifecycle: ObjectView {
+public struct Lifecycle: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Lifecycle" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1298,7 +1298,7 @@ public struct Lifecycle: ObjectView {
   }
 }
 
-public struct LifecycleHandler: ObjectView {
+public struct LifecycleHandler: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LifecycleHandler" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1321,7 +1321,7 @@ public struct LifecycleHandler: ObjectView {
   }
 }
 
-public struct LimitRange: KindFields, MetadataFields {
+public struct LimitRange: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LimitRange" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1332,7 +1332,7 @@ public struct LimitRange: KindFields, MetadataFields {
   }
 }
 
-public struct LimitRangeItem: HasType {
+public struct LimitRangeItem: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LimitRangeItem" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1359,7 +1359,7 @@ public struct LimitRangeItem: HasType {
   }
 }
 
-public struct LimitRangeSpec: ObjectView {
+public struct LimitRangeSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LimitRangeSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1370,7 +1370,7 @@ public struct LimitRangeSpec: ObjectView {
   }
 }
 
-public struct LinuxContainerUser: ObjectView {
+public struct LinuxContainerUser: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LinuxContainerUser" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1389,7 +1389,7 @@ public struct LinuxContainerUser: ObjectView {
   }
 }
 
-public struct LoadBalancerIngress: ObjectView {
+public struct LoadBalancerIngress: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LoadBalancerIngress" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1412,7 +1412,7 @@ public struct LoadBalancerIngress: ObjectView {
   }
 }
 
-public struct LoadBalancerStatus: ObjectView {
+public struct LoadBalancerStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LoadBalancerStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1423,13 +1423,13 @@ public struct LoadBalancerStatus: ObjectView {
   }
 }
 
-public struct LocalObjectReference: HasName {
+public struct LocalObjectReference: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LocalObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct LocalVolumeSource: HasPath {
+public struct LocalVolumeSource: BuiltInView, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.LocalVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1440,7 +1440,7 @@ public struct LocalVolumeSource: HasPath {
   }
 }
 
-public struct ModifyVolumeStatus: ObjectView {
+public struct ModifyVolumeStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ModifyVolumeStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1455,7 +1455,7 @@ public struct ModifyVolumeStatus: ObjectView {
   }
 }
 
-public struct NFSVolumeSource: HasReadOnly, HasPath {
+public struct NFSVolumeSource: BuiltInView, HasReadOnly, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NFSVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1466,7 +1466,7 @@ public struct NFSVolumeSource: HasReadOnly, HasPath {
   }
 }
 
-public struct Namespace: KindFields, MetadataFields {
+public struct Namespace: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Namespace" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1481,13 +1481,13 @@ public struct Namespace: KindFields, MetadataFields {
   }
 }
 
-public struct NamespaceCondition: ConditionFields {
+public struct NamespaceCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NamespaceCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct NamespaceSpec: ObjectView {
+public struct NamespaceSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NamespaceSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1498,7 +1498,7 @@ public struct NamespaceSpec: ObjectView {
   }
 }
 
-public struct NamespaceStatus: ObjectView {
+public struct NamespaceStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NamespaceStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1513,7 +1513,7 @@ public struct NamespaceStatus: ObjectView {
   }
 }
 
-public struct Node: KindFields, MetadataFields {
+public struct Node: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Node" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1528,7 +1528,7 @@ public struct Node: KindFields, MetadataFields {
   }
 }
 
-public struct NodeAddress: HasType {
+public struct NodeAddress: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAddress" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1539,7 +1539,7 @@ public struct NodeAddress: HasType {
   }
 }
 
-public struct NodeAffinity: ObjectView {
+public struct NodeAffinity: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAffinity" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1554,7 +1554,7 @@ public struct NodeAffinity: ObjectView {
   }
 }
 
-public struct NodeAllocatableResourceClaimStatus: ObjectView {
+public struct NodeAllocatableResourceClaimStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1581,7 +1581,7 @@ public struct NodeAllocatableResourceClaimStatus: ObjectView {
   }
 }
 
-public struct NodeCondition: ConditionFields {
+public struct NodeCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1592,7 +1592,7 @@ public struct NodeCondition: ConditionFields {
   }
 }
 
-public struct NodeConfigSource: ObjectView {
+public struct NodeConfigSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeConfigSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1603,7 +1603,7 @@ public struct NodeConfigSource: ObjectView {
   }
 }
 
-public struct NodeConfigStatus: ObjectView {
+public struct NodeConfigStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeConfigStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1626,7 +1626,7 @@ public struct NodeConfigStatus: ObjectView {
   }
 }
 
-public struct NodeDaemonEndpoints: ObjectView {
+public struct NodeDaemonEndpoints: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeDaemonEndpoints" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1637,7 +1637,7 @@ public struct NodeDaemonEndpoints: ObjectView {
   }
 }
 
-public struct NodeFeatures: ObjectView {
+public struct NodeFeatures: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeFeatures" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1648,7 +1648,7 @@ public struct NodeFeatures: ObjectView {
   }
 }
 
-public struct NodeRuntimeHandler: HasName {
+public struct NodeRuntimeHandler: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeRuntimeHandler" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1659,7 +1659,7 @@ public struct NodeRuntimeHandler: HasName {
   }
 }
 
-public struct NodeRuntimeHandlerFeatures: ObjectView {
+public struct NodeRuntimeHandlerFeatures: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeRuntimeHandlerFeatures" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1674,7 +1674,7 @@ public struct NodeRuntimeHandlerFeatures: ObjectView {
   }
 }
 
-public struct NodeSelector: ObjectView {
+public struct NodeSelector: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeSelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1685,7 +1685,7 @@ public struct NodeSelector: ObjectView {
   }
 }
 
-public struct NodeSelectorRequirement: HasKey, HasValues {
+public struct NodeSelectorRequirement: BuiltInView, HasKey, HasValues {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeSelectorRequirement" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1696,7 +1696,7 @@ public struct NodeSelectorRequirement: HasKey, HasValues {
   }
 }
 
-public struct NodeSelectorTerm: ObjectView {
+public struct NodeSelectorTerm: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeSelectorTerm" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1711,7 +1711,7 @@ public struct NodeSelectorTerm: ObjectView {
   }
 }
 
-public struct NodeSpec: ObjectView {
+public struct NodeSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1750,7 +1750,7 @@ public struct NodeSpec: ObjectView {
   }
 }
 
-public struct NodeStatus: ObjectView {
+public struct NodeStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1813,7 +1813,7 @@ public struct NodeStatus: ObjectView {
   }
 }
 
-public struct NodeSwapStatus: ObjectView {
+public struct NodeSwapStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeSwapStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1824,7 +1824,7 @@ public struct NodeSwapStatus: ObjectView {
   }
 }
 
-public struct NodeSystemInfo: ObjectView {
+public struct NodeSystemInfo: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeSystemInfo" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1879,7 +1879,7 @@ public struct NodeSystemInfo: ObjectView {
   }
 }
 
-public struct ObjectFieldSelector: ObjectView {
+public struct ObjectFieldSelector: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ObjectFieldSelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1894,7 +1894,7 @@ public struct ObjectFieldSelector: ObjectView {
   }
 }
 
-public struct ObjectReference: KindFields, HasNamespace, HasUid, HasResourceVersion {
+public struct ObjectReference: BuiltInView, KindFields, HasNamespace, HasUid, HasResourceVersion {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1909,7 +1909,7 @@ public struct ObjectReference: KindFields, HasNamespace, HasUid, HasResourceVers
   }
 }
 
-public struct PersistentVolume: KindFields, MetadataFields {
+public struct PersistentVolume: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolume" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1924,7 +1924,7 @@ public struct PersistentVolume: KindFields, MetadataFields {
   }
 }
 
-public struct PersistentVolumeClaim: KindFields, MetadataFields {
+public struct PersistentVolumeClaim: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1939,7 +1939,7 @@ public struct PersistentVolumeClaim: KindFields, MetadataFields {
   }
 }
 
-public struct PersistentVolumeClaimCondition: ConditionFields {
+public struct PersistentVolumeClaimCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeClaimCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1950,7 +1950,7 @@ public struct PersistentVolumeClaimCondition: ConditionFields {
   }
 }
 
-public struct PersistentVolumeClaimSpec: HasSelector {
+public struct PersistentVolumeClaimSpec: BuiltInView, HasSelector {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeClaimSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -1989,7 +1989,7 @@ public struct PersistentVolumeClaimSpec: HasSelector {
   }
 }
 
-public struct PersistentVolumeClaimStatus: ObjectView {
+public struct PersistentVolumeClaimStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeClaimStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2032,7 +2032,7 @@ public struct PersistentVolumeClaimStatus: ObjectView {
   }
 }
 
-public struct PersistentVolumeClaimTemplate: MetadataFields {
+public struct PersistentVolumeClaimTemplate: BuiltInView, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeClaimTemplate" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2043,7 +2043,7 @@ public struct PersistentVolumeClaimTemplate: MetadataFields {
   }
 }
 
-public struct PersistentVolumeClaimVolumeSource: HasReadOnly {
+public struct PersistentVolumeClaimVolumeSource: BuiltInView, HasReadOnly {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeClaimVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2054,7 +2054,7 @@ public struct PersistentVolumeClaimVolumeSource: HasReadOnly {
   }
 }
 
-public struct PersistentVolumeSpec: VolumeSourceFields {
+public struct PersistentVolumeSpec: BuiltInView, VolumeSourceFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2141,7 +2141,7 @@ public struct PersistentVolumeSpec: VolumeSourceFields {
   }
 }
 
-public struct PersistentVolumeStatus: HasMessage, HasReason {
+public struct PersistentVolumeStatus: BuiltInView, HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PersistentVolumeStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2156,7 +2156,7 @@ public struct PersistentVolumeStatus: HasMessage, HasReason {
   }
 }
 
-public struct PhotonPersistentDiskVolumeSource: ObjectView {
+public struct PhotonPersistentDiskVolumeSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PhotonPersistentDiskVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2171,7 +2171,7 @@ public struct PhotonPersistentDiskVolumeSource: ObjectView {
   }
 }
 
-public struct Pod: KindFields, MetadataFields {
+public struct Pod: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Pod" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2186,7 +2186,7 @@ public struct Pod: KindFields, MetadataFields {
   }
 }
 
-public struct PodAffinity: ObjectView {
+public struct PodAffinity: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodAffinity" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2201,7 +2201,7 @@ public struct PodAffinity: ObjectView {
   }
 }
 
-public struct PodAffinityTerm: ObjectView {
+public struct PodAffinityTerm: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodAffinityTerm" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2232,7 +2232,7 @@ public struct PodAffinityTerm: ObjectView {
   }
 }
 
-public struct PodAntiAffinity: ObjectView {
+public struct PodAntiAffinity: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodAntiAffinity" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2247,7 +2247,7 @@ public struct PodAntiAffinity: ObjectView {
   }
 }
 
-public struct PodCertificateProjection: ObjectView {
+public struct PodCertificateProjection: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodCertificateProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2286,7 +2286,7 @@ public struct PodCertificateProjection: ObjectView {
   }
 }
 
-public struct PodCondition: ConditionFields, HasObservedGeneration {
+public struct PodCondition: BuiltInView, ConditionFields, HasObservedGeneration {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2297,7 +2297,7 @@ public struct PodCondition: ConditionFields, HasObservedGeneration {
   }
 }
 
-public struct PodDNSConfig: ObjectView {
+public struct PodDNSConfig: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodDNSConfig" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2316,7 +2316,7 @@ public struct PodDNSConfig: ObjectView {
   }
 }
 
-public struct PodDNSConfigOption: ObjectView {
+public struct PodDNSConfigOption: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodDNSConfigOption" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2331,7 +2331,7 @@ public struct PodDNSConfigOption: ObjectView {
   }
 }
 
-public struct PodExtendedResourceClaimStatus: ObjectView {
+public struct PodExtendedResourceClaimStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodExtendedResourceClaimStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2346,7 +2346,7 @@ public struct PodExtendedResourceClaimStatus: ObjectView {
   }
 }
 
-public struct PodIP: ObjectView {
+public struct PodIP: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodIP" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2357,13 +2357,13 @@ public struct PodIP: ObjectView {
   }
 }
 
-public struct PodOS: HasName {
+public struct PodOS: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodOS" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct PodReadinessGate: ObjectView {
+public struct PodReadinessGate: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodReadinessGate" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2374,7 +2374,7 @@ public struct PodReadinessGate: ObjectView {
   }
 }
 
-public struct PodResourceClaim: HasName {
+public struct PodResourceClaim: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodResourceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2389,7 +2389,7 @@ public struct PodResourceClaim: HasName {
   }
 }
 
-public struct PodResourceClaimStatus: HasName {
+public struct PodResourceClaimStatus: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodResourceClaimStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2400,13 +2400,13 @@ public struct PodResourceClaimStatus: HasName {
   }
 }
 
-public struct PodSchedulingGate: HasName {
+public struct PodSchedulingGate: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodSchedulingGate" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct PodSchedulingGroup: ObjectView {
+public struct PodSchedulingGroup: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodSchedulingGroup" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2417,7 +2417,7 @@ public struct PodSchedulingGroup: ObjectView {
   }
 }
 
-public struct PodSecurityContext: SecurityFields {
+public struct PodSecurityContext: BuiltInView, SecurityFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodSecurityContext" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2448,7 +2448,7 @@ public struct PodSecurityContext: SecurityFields {
   }
 }
 
-public struct PodSpec: ObjectView {
+public struct PodSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2627,7 +2627,7 @@ public struct PodSpec: ObjectView {
   }
 }
 
-public struct PodStatus: HasMessage, HasReason, HasObservedGeneration {
+public struct PodStatus: BuiltInView, HasMessage, HasReason, HasObservedGeneration {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2710,13 +2710,13 @@ public struct PodStatus: HasMessage, HasReason, HasObservedGeneration {
   }
 }
 
-public struct PodTemplate: KindFields, MetadataFields, HasTemplate {
+public struct PodTemplate: BuiltInView, KindFields, MetadataFields, HasTemplate {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodTemplate" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct PodTemplateSpec: MetadataFields {
+public struct PodTemplateSpec: BuiltInView, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodTemplateSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2727,7 +2727,7 @@ public struct PodTemplateSpec: MetadataFields {
   }
 }
 
-public struct PortStatus: HasPort {
+public struct PortStatus: BuiltInView, HasPort {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PortStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2742,7 +2742,7 @@ public struct PortStatus: HasPort {
   }
 }
 
-public struct PortworxVolumeSource: MountFields {
+public struct PortworxVolumeSource: BuiltInView, MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PortworxVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2753,7 +2753,7 @@ public struct PortworxVolumeSource: MountFields {
   }
 }
 
-public struct PreferredSchedulingTerm: ObjectView {
+public struct PreferredSchedulingTerm: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PreferredSchedulingTerm" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2768,7 +2768,7 @@ public struct PreferredSchedulingTerm: ObjectView {
   }
 }
 
-public struct Probe: ObjectView {
+public struct Probe: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Probe" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2815,7 +2815,7 @@ public struct Probe: ObjectView {
   }
 }
 
-public struct ProjectedVolumeSource: ObjectView {
+public struct ProjectedVolumeSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ProjectedVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2834,7 +2834,7 @@ public struct ProjectedVolumeSource: ObjectView {
   }
 }
 
-public struct QuobyteVolumeSource: HasReadOnly, HasGroup, HasUser {
+public struct QuobyteVolumeSource: BuiltInView, HasReadOnly, HasGroup, HasUser {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.QuobyteVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2853,7 +2853,7 @@ public struct QuobyteVolumeSource: HasReadOnly, HasGroup, HasUser {
   }
 }
 
-public struct RBDPersistentVolumeSource: RBDFields {
+public struct RBDPersistentVolumeSource: BuiltInView, RBDFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.RBDPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2864,13 +2864,13 @@ public struct RBDPersistentVolumeSource: RBDFields {
   }
 }
 
-public struct RBDVolumeSource: RBDFields, HasSecretRef {
+public struct RBDVolumeSource: BuiltInView, RBDFields, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.RBDVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ReplicationController: KindFields, MetadataFields {
+public struct ReplicationController: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ReplicationController" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2885,13 +2885,13 @@ public struct ReplicationController: KindFields, MetadataFields {
   }
 }
 
-public struct ReplicationControllerCondition: ConditionFields {
+public struct ReplicationControllerCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ReplicationControllerCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ReplicationControllerSpec: ObjectView {
+public struct ReplicationControllerSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ReplicationControllerSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2914,7 +2914,7 @@ public struct ReplicationControllerSpec: ObjectView {
   }
 }
 
-public struct ReplicationControllerStatus: ReplicaStatusFields {
+public struct ReplicationControllerStatus: BuiltInView, ReplicaStatusFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ReplicationControllerStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2925,7 +2925,7 @@ public struct ReplicationControllerStatus: ReplicaStatusFields {
   }
 }
 
-public struct CoreV1ResourceClaim: HasName {
+public struct CoreV1ResourceClaim: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2936,7 +2936,7 @@ public struct CoreV1ResourceClaim: HasName {
   }
 }
 
-public struct ResourceFieldSelector: ObjectView {
+public struct ResourceFieldSelector: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceFieldSelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2955,7 +2955,7 @@ public struct ResourceFieldSelector: ObjectView {
   }
 }
 
-public struct ResourceHealth: ObjectView {
+public struct ResourceHealth: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceHealth" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2974,7 +2974,7 @@ public struct ResourceHealth: ObjectView {
   }
 }
 
-public struct ResourceQuota: KindFields, MetadataFields {
+public struct ResourceQuota: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceQuota" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -2989,7 +2989,7 @@ public struct ResourceQuota: KindFields, MetadataFields {
   }
 }
 
-public struct ResourceQuotaSpec: ObjectView {
+public struct ResourceQuotaSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceQuotaSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3008,7 +3008,7 @@ public struct ResourceQuotaSpec: ObjectView {
   }
 }
 
-public struct ResourceQuotaStatus: ObjectView {
+public struct ResourceQuotaStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceQuotaStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3023,7 +3023,7 @@ public struct ResourceQuotaStatus: ObjectView {
   }
 }
 
-public struct ResourceRequirements: ObjectView {
+public struct ResourceRequirements: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceRequirements" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3042,7 +3042,7 @@ public struct ResourceRequirements: ObjectView {
   }
 }
 
-public struct ResourceStatus: HasName {
+public struct ResourceStatus: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ResourceStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3053,7 +3053,7 @@ public struct ResourceStatus: HasName {
   }
 }
 
-public struct SELinuxOptions: HasUser {
+public struct SELinuxOptions: BuiltInView, HasUser {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SELinuxOptions" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3072,7 +3072,7 @@ public struct SELinuxOptions: HasUser {
   }
 }
 
-public struct ScaleIOPersistentVolumeSource: ScaleIOFields {
+public struct ScaleIOPersistentVolumeSource: BuiltInView, ScaleIOFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ScaleIOPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3083,13 +3083,13 @@ public struct ScaleIOPersistentVolumeSource: ScaleIOFields {
   }
 }
 
-public struct ScaleIOVolumeSource: ScaleIOFields, HasSecretRef {
+public struct ScaleIOVolumeSource: BuiltInView, ScaleIOFields, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ScaleIOVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ScopeSelector: ObjectView {
+public struct ScopeSelector: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ScopeSelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3100,7 +3100,7 @@ public struct ScopeSelector: ObjectView {
   }
 }
 
-public struct ScopedResourceSelectorRequirement: HasValues {
+public struct ScopedResourceSelectorRequirement: BuiltInView, HasValues {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ScopedResourceSelectorRequirement" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3115,7 +3115,7 @@ public struct ScopedResourceSelectorRequirement: HasValues {
   }
 }
 
-public struct SeccompProfile: ObjectView {
+public struct SeccompProfile: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SeccompProfile" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3130,7 +3130,7 @@ public struct SeccompProfile: ObjectView {
   }
 }
 
-public struct Secret: KindFields, MetadataFields {
+public struct Secret: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Secret" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3153,19 +3153,19 @@ public struct Secret: KindFields, MetadataFields {
   }
 }
 
-public struct SecretEnvSource: HasName, HasOptional {
+public struct SecretEnvSource: BuiltInView, HasName, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretEnvSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct SecretKeySelector: HasName, HasKey, HasOptional {
+public struct SecretKeySelector: BuiltInView, HasName, HasKey, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretKeySelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct SecretProjection: HasName, HasOptional {
+public struct SecretProjection: BuiltInView, HasName, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3176,7 +3176,7 @@ public struct SecretProjection: HasName, HasOptional {
   }
 }
 
-public struct SecretReference: HasNamespace {
+public struct SecretReference: BuiltInView, HasNamespace {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3187,7 +3187,7 @@ public struct SecretReference: HasNamespace {
   }
 }
 
-public struct SecretVolumeSource: HasOptional {
+public struct SecretVolumeSource: BuiltInView, HasOptional {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecretVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3210,7 +3210,7 @@ public struct SecretVolumeSource: HasOptional {
   }
 }
 
-public struct SecurityContext: SecurityFields {
+public struct SecurityContext: BuiltInView, SecurityFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SecurityContext" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3237,7 +3237,7 @@ public struct SecurityContext: SecurityFields {
   }
 }
 
-public struct Service: KindFields, MetadataFields {
+public struct Service: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Service" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3252,7 +3252,7 @@ public struct Service: KindFields, MetadataFields {
   }
 }
 
-public struct ServiceAccount: KindFields, MetadataFields {
+public struct ServiceAccount: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ServiceAccount" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3271,7 +3271,7 @@ public struct ServiceAccount: KindFields, MetadataFields {
   }
 }
 
-public struct ServiceAccountTokenProjection: HasPath {
+public struct ServiceAccountTokenProjection: BuiltInView, HasPath {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ServiceAccountTokenProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3290,7 +3290,7 @@ public struct ServiceAccountTokenProjection: HasPath {
   }
 }
 
-public struct ServicePort: HasPort {
+public struct ServicePort: BuiltInView, HasPort {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ServicePort" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3317,7 +3317,7 @@ public struct ServicePort: HasPort {
   }
 }
 
-public struct ServiceSpec: ObjectView {
+public struct ServiceSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ServiceSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3404,7 +3404,7 @@ public struct ServiceSpec: ObjectView {
   }
 }
 
-public struct ServiceStatus: HasConditions {
+public struct ServiceStatus: BuiltInView, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.ServiceStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3415,7 +3415,7 @@ public struct ServiceStatus: HasConditions {
   }
 }
 
-public struct SessionAffinityConfig: ObjectView {
+public struct SessionAffinityConfig: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SessionAffinityConfig" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3426,7 +3426,7 @@ public struct SessionAffinityConfig: ObjectView {
   }
 }
 
-public struct SleepAction: ObjectView {
+public struct SleepAction: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.SleepAction" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3437,7 +3437,7 @@ public struct SleepAction: ObjectView {
   }
 }
 
-public struct StorageOSPersistentVolumeSource: MountFields {
+public struct StorageOSPersistentVolumeSource: BuiltInView, MountFields {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.StorageOSPersistentVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3456,7 +3456,7 @@ public struct StorageOSPersistentVolumeSource: MountFields {
   }
 }
 
-public struct StorageOSVolumeSource: MountFields, HasSecretRef {
+public struct StorageOSVolumeSource: BuiltInView, MountFields, HasSecretRef {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.StorageOSVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3471,7 +3471,7 @@ public struct StorageOSVolumeSource: MountFields, HasSecretRef {
   }
 }
 
-public struct Sysctl: HasName {
+public struct Sysctl: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Sysctl" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3482,7 +3482,7 @@ public struct Sysctl: HasName {
   }
 }
 
-public struct TCPSocketAction: ObjectView {
+public struct TCPSocketAction: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.TCPSocketAction" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3497,7 +3497,7 @@ public struct TCPSocketAction: ObjectView {
   }
 }
 
-public struct Taint: HasKey, HasValue {
+public struct Taint: BuiltInView, HasKey, HasValue {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Taint" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3512,7 +3512,7 @@ public struct Taint: HasKey, HasValue {
   }
 }
 
-public struct Toleration: HasValue {
+public struct Toleration: BuiltInView, HasValue {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Toleration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3535,7 +3535,7 @@ public struct Toleration: HasValue {
   }
 }
 
-public struct TopologySpreadConstraint: ObjectView {
+public struct TopologySpreadConstraint: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.TopologySpreadConstraint" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3574,7 +3574,7 @@ public struct TopologySpreadConstraint: ObjectView {
   }
 }
 
-public struct TypedLocalObjectReference: HasName, HasKind {
+public struct TypedLocalObjectReference: BuiltInView, HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.TypedLocalObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3585,7 +3585,7 @@ public struct TypedLocalObjectReference: HasName, HasKind {
   }
 }
 
-public struct TypedObjectReference: HasName, HasKind {
+public struct TypedObjectReference: BuiltInView, HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.TypedObjectReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3600,7 +3600,7 @@ public struct TypedObjectReference: HasName, HasKind {
   }
 }
 
-public struct Volume: VolumeSourceFields, HasName {
+public struct Volume: BuiltInView, VolumeSourceFields, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.Volume" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3683,7 +3683,7 @@ public struct Volume: VolumeSourceFields, HasName {
   }
 }
 
-public struct VolumeDevice: HasName {
+public struct VolumeDevice: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeDevice" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3694,7 +3694,7 @@ public struct VolumeDevice: HasName {
   }
 }
 
-public struct VolumeMount: HasName, HasReadOnly {
+public struct VolumeMount: BuiltInView, HasName, HasReadOnly {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeMount" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3725,7 +3725,7 @@ public struct VolumeMount: HasName, HasReadOnly {
   }
 }
 
-public struct VolumeMountStatus: HasName, HasReadOnly {
+public struct VolumeMountStatus: BuiltInView, HasName, HasReadOnly {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeMountStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3744,7 +3744,7 @@ public struct VolumeMountStatus: HasName, HasReadOnly {
   }
 }
 
-public struct VolumeNodeAffinity: ObjectView {
+public struct VolumeNodeAffinity: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeNodeAffinity" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3755,7 +3755,7 @@ public struct VolumeNodeAffinity: ObjectView {
   }
 }
 
-public struct VolumeProjection: ObjectView {
+public struct VolumeProjection: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeProjection" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3786,7 +3786,7 @@ public struct VolumeProjection: ObjectView {
   }
 }
 
-public struct VolumeResourceRequirements: ObjectView {
+public struct VolumeResourceRequirements: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeResourceRequirements" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3801,7 +3801,7 @@ public struct VolumeResourceRequirements: ObjectView {
   }
 }
 
-public struct VolumeStatus: ObjectView {
+public struct VolumeStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3812,7 +3812,7 @@ public struct VolumeStatus: ObjectView {
   }
 }
 
-public struct VsphereVirtualDiskVolumeSource: ObjectView {
+public struct VsphereVirtualDiskVolumeSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VsphereVirtualDiskVolumeSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3835,7 +3835,7 @@ public struct VsphereVirtualDiskVolumeSource: ObjectView {
   }
 }
 
-public struct WeightedPodAffinityTerm: ObjectView {
+public struct WeightedPodAffinityTerm: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.WeightedPodAffinityTerm" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3850,7 +3850,7 @@ public struct WeightedPodAffinityTerm: ObjectView {
   }
 }
 
-public struct WindowsSecurityContextOptions: ObjectView {
+public struct WindowsSecurityContextOptions: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.WindowsSecurityContextOptions" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3873,13 +3873,13 @@ public struct WindowsSecurityContextOptions: ObjectView {
   }
 }
 
-public struct TopologySelectorLabelRequirement: HasKey, HasValues {
+public struct TopologySelectorLabelRequirement: BuiltInView, HasKey, HasValues {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.TopologySelectorLabelRequirement" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct TopologySelectorTerm: ObjectView {
+public struct TopologySelectorTerm: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.TopologySelectorTerm" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3890,7 +3890,7 @@ public struct TopologySelectorTerm: ObjectView {
   }
 }
 
-public struct EvictionResponder: HasName {
+public struct EvictionResponder: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.EvictionResponder" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3901,7 +3901,7 @@ public struct EvictionResponder: HasName {
   }
 }
 
-public struct NodeAllocatableMappedResources: HasName {
+public struct NodeAllocatableMappedResources: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAllocatableMappedResources" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3912,7 +3912,7 @@ public struct NodeAllocatableMappedResources: HasName {
   }
 }
 
-public struct NodeAllocatableOverheadResources: HasName {
+public struct NodeAllocatableOverheadResources: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodeAllocatableOverheadResources" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3927,7 +3927,7 @@ public struct NodeAllocatableOverheadResources: HasName {
   }
 }
 
-public struct NodePodPreemptionPolicy: ObjectView {
+public struct NodePodPreemptionPolicy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.NodePodPreemptionPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3938,7 +3938,7 @@ public struct NodePodPreemptionPolicy: ObjectView {
   }
 }
 
-public struct PodVolumeHealth: HasName, HasLastTransitionTime {
+public struct PodVolumeHealth: BuiltInView, HasName, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.PodVolumeHealth" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3949,7 +3949,7 @@ public struct PodVolumeHealth: HasName, HasLastTransitionTime {
   }
 }
 
-public struct VolumeHealthCondition: HasMessage {
+public struct VolumeHealthCondition: BuiltInView, HasMessage {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeHealthCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -3964,7 +3964,7 @@ public struct VolumeHealthCondition: HasMessage {
   }
 }
 
-public struct VolumeHealthStatus: HasLastTransitionTime {
+public struct VolumeHealthStatus: BuiltInView, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.core.v1.VolumeHealthStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

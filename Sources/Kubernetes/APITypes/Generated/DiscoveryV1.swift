@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct Endpoint: ObjectView {
+public struct Endpoint: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.Endpoint" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -43,7 +43,7 @@ public struct Endpoint: ObjectView {
   }
 }
 
-public struct EndpointConditions: ObjectView {
+public struct EndpointConditions: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.EndpointConditions" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -62,7 +62,7 @@ public struct EndpointConditions: ObjectView {
   }
 }
 
-public struct EndpointHints: ObjectView {
+public struct EndpointHints: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.EndpointHints" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -77,7 +77,7 @@ public struct EndpointHints: ObjectView {
   }
 }
 
-public struct DiscoveryV1EndpointPort: ObjectView {
+public struct DiscoveryV1EndpointPort: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.EndpointPort" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -100,7 +100,7 @@ public struct DiscoveryV1EndpointPort: ObjectView {
   }
 }
 
-public struct EndpointSlice: KindFields, MetadataFields {
+public struct EndpointSlice: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.EndpointSlice" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -119,13 +119,13 @@ public struct EndpointSlice: KindFields, MetadataFields {
   }
 }
 
-public struct ForNode: HasName {
+public struct ForNode: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.ForNode" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct ForZone: HasName {
+public struct ForZone: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.ForZone" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct EventsV1Event: KindFields, MetadataFields, HasReason {
+public struct EventsV1Event: BuiltInView, KindFields, MetadataFields, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.events.v1.Event" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -63,7 +63,7 @@ public struct EventsV1Event: KindFields, MetadataFields, HasReason {
   }
 }
 
-public struct EventsV1EventSeries: ObjectView {
+public struct EventsV1EventSeries: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.events.v1.EventSeries" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct ExemptPriorityLevelConfiguration: ObjectView {
+public struct ExemptPriorityLevelConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.ExemptPriorityLevelConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -19,13 +19,13 @@ public struct ExemptPriorityLevelConfiguration: ObjectView {
   }
 }
 
-public struct FlowDistinguisherMethod: HasType {
+public struct FlowDistinguisherMethod: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowDistinguisherMethod" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct FlowSchema: KindFields, MetadataFields {
+public struct FlowSchema: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowSchema" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -40,7 +40,7 @@ public struct FlowSchema: KindFields, MetadataFields {
   }
 }
 
-public struct FlowSchemaCondition: HasMessage, HasReason, HasLastTransitionTime {
+public struct FlowSchemaCondition: BuiltInView, HasMessage, HasReason, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowSchemaCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -55,7 +55,7 @@ public struct FlowSchemaCondition: HasMessage, HasReason, HasLastTransitionTime 
   }
 }
 
-public struct FlowSchemaSpec: ObjectView {
+public struct FlowSchemaSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowSchemaSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -78,7 +78,7 @@ public struct FlowSchemaSpec: ObjectView {
   }
 }
 
-public struct FlowSchemaStatus: ObjectView {
+public struct FlowSchemaStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowSchemaStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -89,13 +89,13 @@ public struct FlowSchemaStatus: ObjectView {
   }
 }
 
-public struct GroupSubject: HasName {
+public struct GroupSubject: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.GroupSubject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct LimitResponse: HasType {
+public struct LimitResponse: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.LimitResponse" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -106,7 +106,7 @@ public struct LimitResponse: HasType {
   }
 }
 
-public struct LimitedPriorityLevelConfiguration: ObjectView {
+public struct LimitedPriorityLevelConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.LimitedPriorityLevelConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -129,7 +129,7 @@ public struct LimitedPriorityLevelConfiguration: ObjectView {
   }
 }
 
-public struct NonResourcePolicyRule: HasVerbs {
+public struct NonResourcePolicyRule: BuiltInView, HasVerbs {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.NonResourcePolicyRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -140,7 +140,7 @@ public struct NonResourcePolicyRule: HasVerbs {
   }
 }
 
-public struct PolicyRulesWithSubjects: ObjectView {
+public struct PolicyRulesWithSubjects: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PolicyRulesWithSubjects" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -159,7 +159,7 @@ public struct PolicyRulesWithSubjects: ObjectView {
   }
 }
 
-public struct PriorityLevelConfiguration: KindFields, MetadataFields {
+public struct PriorityLevelConfiguration: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -174,7 +174,7 @@ public struct PriorityLevelConfiguration: KindFields, MetadataFields {
   }
 }
 
-public struct PriorityLevelConfigurationCondition: HasMessage, HasReason, HasLastTransitionTime {
+public struct PriorityLevelConfigurationCondition: BuiltInView, HasMessage, HasReason, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -189,13 +189,13 @@ public struct PriorityLevelConfigurationCondition: HasMessage, HasReason, HasLas
   }
 }
 
-public struct PriorityLevelConfigurationReference: HasName {
+public struct PriorityLevelConfigurationReference: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct PriorityLevelConfigurationSpec: HasType {
+public struct PriorityLevelConfigurationSpec: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -210,7 +210,7 @@ public struct PriorityLevelConfigurationSpec: HasType {
   }
 }
 
-public struct PriorityLevelConfigurationStatus: ObjectView {
+public struct PriorityLevelConfigurationStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -221,7 +221,7 @@ public struct PriorityLevelConfigurationStatus: ObjectView {
   }
 }
 
-public struct QueuingConfiguration: ObjectView {
+public struct QueuingConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.QueuingConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -240,7 +240,7 @@ public struct QueuingConfiguration: ObjectView {
   }
 }
 
-public struct ResourcePolicyRule: HasVerbs, HasApiGroups, HasResources {
+public struct ResourcePolicyRule: BuiltInView, HasVerbs, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.ResourcePolicyRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -255,7 +255,7 @@ public struct ResourcePolicyRule: HasVerbs, HasApiGroups, HasResources {
   }
 }
 
-public struct ServiceAccountSubject: HasName {
+public struct ServiceAccountSubject: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.ServiceAccountSubject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -266,7 +266,7 @@ public struct ServiceAccountSubject: HasName {
   }
 }
 
-public struct FlowcontrolV1Subject: HasKind {
+public struct FlowcontrolV1Subject: BuiltInView, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.Subject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -285,7 +285,7 @@ public struct FlowcontrolV1Subject: HasKind {
   }
 }
 
-public struct UserSubject: HasName {
+public struct UserSubject: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.UserSubject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct APIVersions: KindFields {
+public struct APIVersions: BuiltInView, KindFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIVersions" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -19,7 +19,7 @@ public struct APIVersions: KindFields {
   }
 }
 
-public struct ServerAddressByClientCIDR: ObjectView {
+public struct ServerAddressByClientCIDR: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ServerAddressByClientCIDR" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -34,7 +34,7 @@ public struct ServerAddressByClientCIDR: ObjectView {
   }
 }
 
-public struct APIResource: HasName, HasKind, HasGroup, HasVerbs {
+public struct APIResource: BuiltInView, HasName, HasKind, HasGroup, HasVerbs {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIResource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -65,7 +65,7 @@ public struct APIResource: HasName, HasKind, HasGroup, HasVerbs {
   }
 }
 
-public struct APIResourceList: KindFields {
+public struct APIResourceList: BuiltInView, KindFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIResourceList" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -80,7 +80,7 @@ public struct APIResourceList: KindFields {
   }
 }
 
-public struct Condition: HasType, HasObservedGeneration, HasLastTransitionTime {
+public struct Condition: BuiltInView, HasType, HasObservedGeneration, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.Condition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -99,7 +99,7 @@ public struct Condition: HasType, HasObservedGeneration, HasLastTransitionTime {
   }
 }
 
-public struct DeleteOptions: KindFields {
+public struct DeleteOptions: BuiltInView, KindFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -130,7 +130,7 @@ public struct DeleteOptions: KindFields {
   }
 }
 
-public struct MetaV1LabelSelector: ObjectView {
+public struct MetaV1LabelSelector: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -145,7 +145,7 @@ public struct MetaV1LabelSelector: ObjectView {
   }
 }
 
-public struct LabelSelectorRequirement: HasKey, HasValues {
+public struct LabelSelectorRequirement: BuiltInView, HasKey, HasValues {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelectorRequirement" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -156,7 +156,7 @@ public struct LabelSelectorRequirement: HasKey, HasValues {
   }
 }
 
-public struct ListMeta: HasResourceVersion {
+public struct ListMeta: BuiltInView, HasResourceVersion {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -179,7 +179,7 @@ public struct ListMeta: HasResourceVersion {
   }
 }
 
-public struct ManagedFieldsEntry: ObjectView {
+public struct ManagedFieldsEntry: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsEntry" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -214,7 +214,7 @@ public struct ManagedFieldsEntry: ObjectView {
   }
 }
 
-public struct ObjectMeta: HasNamespace, HasUid, HasResourceVersion {
+public struct ObjectMeta: BuiltInView, HasNamespace, HasUid, HasResourceVersion {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -269,7 +269,7 @@ public struct ObjectMeta: HasNamespace, HasUid, HasResourceVersion {
   }
 }
 
-public struct OwnerReference: HasName, HasKind {
+public struct OwnerReference: BuiltInView, HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -292,7 +292,7 @@ public struct OwnerReference: HasName, HasKind {
   }
 }
 
-public struct Preconditions: ObjectView {
+public struct Preconditions: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.Preconditions" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -307,7 +307,7 @@ public struct Preconditions: ObjectView {
   }
 }
 
-public struct ShardInfo: ObjectView {
+public struct ShardInfo: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.ShardInfo" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -318,7 +318,7 @@ public struct ShardInfo: ObjectView {
   }
 }
 
-public struct Status: KindFields, HasMessage, HasReason {
+public struct Status: BuiltInView, KindFields, HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.Status" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -341,7 +341,7 @@ public struct Status: KindFields, HasMessage, HasReason {
   }
 }
 
-public struct StatusCause: HasMessage, HasReason {
+public struct StatusCause: BuiltInView, HasMessage, HasReason {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.StatusCause" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -352,7 +352,7 @@ public struct StatusCause: HasMessage, HasReason {
   }
 }
 
-public struct StatusDetails: HasUid, HasGroup {
+public struct StatusDetails: BuiltInView, HasUid, HasGroup {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.StatusDetails" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -375,7 +375,7 @@ public struct StatusDetails: HasUid, HasGroup {
   }
 }
 
-public struct WatchEvent: HasType {
+public struct WatchEvent: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.WatchEvent" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -386,7 +386,7 @@ public struct WatchEvent: HasType {
   }
 }
 
-public struct APIGroup: KindFields, HasName {
+public struct APIGroup: BuiltInView, KindFields, HasName {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroup" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -405,7 +405,7 @@ public struct APIGroup: KindFields, HasName {
   }
 }
 
-public struct APIGroupList: KindFields {
+public struct APIGroupList: BuiltInView, KindFields {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.APIGroupList" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -416,7 +416,7 @@ public struct APIGroupList: KindFields {
   }
 }
 
-public struct GroupVersionForDiscovery: ObjectView {
+public struct GroupVersionForDiscovery: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.GroupVersionForDiscovery" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -431,7 +431,7 @@ public struct GroupVersionForDiscovery: ObjectView {
   }
 }
 
-public struct FieldSelectorRequirement: HasKey, HasValues {
+public struct FieldSelectorRequirement: BuiltInView, HasKey, HasValues {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.FieldSelectorRequirement" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -442,7 +442,7 @@ public struct FieldSelectorRequirement: HasKey, HasValues {
   }
 }
 
-public struct MetaV1GroupResource: ObjectView {
+public struct MetaV1GroupResource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apimachinery.pkg.apis.meta.v1.GroupResource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

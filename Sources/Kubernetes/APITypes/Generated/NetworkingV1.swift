@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct HTTPIngressPath: ObjectView {
+public struct HTTPIngressPath: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.HTTPIngressPath" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -23,7 +23,7 @@ public struct HTTPIngressPath: ObjectView {
   }
 }
 
-public struct HTTPIngressRuleValue: ObjectView {
+public struct HTTPIngressRuleValue: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.HTTPIngressRuleValue" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -34,7 +34,7 @@ public struct HTTPIngressRuleValue: ObjectView {
   }
 }
 
-public struct NetworkingV1IPAddress: KindFields, MetadataFields {
+public struct NetworkingV1IPAddress: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IPAddress" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -45,7 +45,7 @@ public struct NetworkingV1IPAddress: KindFields, MetadataFields {
   }
 }
 
-public struct IPAddressSpec: ObjectView {
+public struct IPAddressSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IPAddressSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -56,7 +56,7 @@ public struct IPAddressSpec: ObjectView {
   }
 }
 
-public struct IPBlock: ObjectView {
+public struct IPBlock: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IPBlock" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -71,7 +71,7 @@ public struct IPBlock: ObjectView {
   }
 }
 
-public struct Ingress: KindFields, MetadataFields {
+public struct Ingress: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.Ingress" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -86,7 +86,7 @@ public struct Ingress: KindFields, MetadataFields {
   }
 }
 
-public struct IngressBackend: ObjectView {
+public struct IngressBackend: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressBackend" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -101,7 +101,7 @@ public struct IngressBackend: ObjectView {
   }
 }
 
-public struct IngressClass: KindFields, MetadataFields {
+public struct IngressClass: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressClass" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -112,7 +112,7 @@ public struct IngressClass: KindFields, MetadataFields {
   }
 }
 
-public struct IngressClassParametersReference: HasName, HasKind {
+public struct IngressClassParametersReference: BuiltInView, HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressClassParametersReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -131,7 +131,7 @@ public struct IngressClassParametersReference: HasName, HasKind {
   }
 }
 
-public struct IngressClassSpec: ObjectView {
+public struct IngressClassSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressClassSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -146,7 +146,7 @@ public struct IngressClassSpec: ObjectView {
   }
 }
 
-public struct IngressLoadBalancerIngress: ObjectView {
+public struct IngressLoadBalancerIngress: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressLoadBalancerIngress" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -165,7 +165,7 @@ public struct IngressLoadBalancerIngress: ObjectView {
   }
 }
 
-public struct IngressLoadBalancerStatus: ObjectView {
+public struct IngressLoadBalancerStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressLoadBalancerStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -176,7 +176,7 @@ public struct IngressLoadBalancerStatus: ObjectView {
   }
 }
 
-public struct IngressPortStatus: HasPort {
+public struct IngressPortStatus: BuiltInView, HasPort {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressPortStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -191,7 +191,7 @@ public struct IngressPortStatus: HasPort {
   }
 }
 
-public struct IngressRule: ObjectView {
+public struct IngressRule: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -206,7 +206,7 @@ public struct IngressRule: ObjectView {
   }
 }
 
-public struct IngressServiceBackend: HasName {
+public struct IngressServiceBackend: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressServiceBackend" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -217,7 +217,7 @@ public struct IngressServiceBackend: HasName {
   }
 }
 
-public struct IngressSpec: ObjectView {
+public struct IngressSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -240,7 +240,7 @@ public struct IngressSpec: ObjectView {
   }
 }
 
-public struct IngressStatus: ObjectView {
+public struct IngressStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -251,7 +251,7 @@ public struct IngressStatus: ObjectView {
   }
 }
 
-public struct IngressTLS: ObjectView {
+public struct IngressTLS: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.IngressTLS" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -266,7 +266,7 @@ public struct IngressTLS: ObjectView {
   }
 }
 
-public struct NetworkPolicy: KindFields, MetadataFields {
+public struct NetworkPolicy: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.NetworkPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -277,7 +277,7 @@ public struct NetworkPolicy: KindFields, MetadataFields {
   }
 }
 
-public struct NetworkPolicyEgressRule: ObjectView {
+public struct NetworkPolicyEgressRule: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.NetworkPolicyEgressRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -292,7 +292,7 @@ public struct NetworkPolicyEgressRule: ObjectView {
   }
 }
 
-public struct NetworkPolicyIngressRule: ObjectView {
+public struct NetworkPolicyIngressRule: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.NetworkPolicyIngressRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -307,7 +307,7 @@ public struct NetworkPolicyIngressRule: ObjectView {
   }
 }
 
-public struct NetworkPolicyPeer: ObjectView {
+public struct NetworkPolicyPeer: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.NetworkPolicyPeer" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -326,7 +326,7 @@ public struct NetworkPolicyPeer: ObjectView {
   }
 }
 
-public struct NetworkPolicyPort: ObjectView {
+public struct NetworkPolicyPort: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.NetworkPolicyPort" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -345,7 +345,7 @@ public struct NetworkPolicyPort: ObjectView {
   }
 }
 
-public struct NetworkPolicySpec: ObjectView {
+public struct NetworkPolicySpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.NetworkPolicySpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -368,7 +368,7 @@ public struct NetworkPolicySpec: ObjectView {
   }
 }
 
-public struct ParentReference: HasNamespace, HasGroup {
+public struct ParentReference: BuiltInView, HasNamespace, HasGroup {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.ParentReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -383,7 +383,7 @@ public struct ParentReference: HasNamespace, HasGroup {
   }
 }
 
-public struct ServiceBackendPort: ObjectView {
+public struct ServiceBackendPort: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.ServiceBackendPort" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -398,7 +398,7 @@ public struct ServiceBackendPort: ObjectView {
   }
 }
 
-public struct ServiceCIDR: KindFields, MetadataFields {
+public struct ServiceCIDR: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.ServiceCIDR" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -413,7 +413,7 @@ public struct ServiceCIDR: KindFields, MetadataFields {
   }
 }
 
-public struct ServiceCIDRSpec: ObjectView {
+public struct ServiceCIDRSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.ServiceCIDRSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -424,7 +424,7 @@ public struct ServiceCIDRSpec: ObjectView {
   }
 }
 
-public struct ServiceCIDRStatus: HasConditions {
+public struct ServiceCIDRStatus: BuiltInView, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.networking.v1.ServiceCIDRStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

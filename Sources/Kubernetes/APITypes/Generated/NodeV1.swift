@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct Overhead: ObjectView {
+public struct Overhead: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.node.v1.Overhead" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -15,7 +15,7 @@ public struct Overhead: ObjectView {
   }
 }
 
-public struct RuntimeClass: KindFields, MetadataFields {
+public struct RuntimeClass: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.node.v1.RuntimeClass" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -34,7 +34,7 @@ public struct RuntimeClass: KindFields, MetadataFields {
   }
 }
 
-public struct Scheduling: ObjectView {
+public struct Scheduling: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.node.v1.Scheduling" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

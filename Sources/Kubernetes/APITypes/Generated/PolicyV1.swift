@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct Eviction: KindFields, MetadataFields {
+public struct Eviction: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.policy.v1.Eviction" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -15,7 +15,7 @@ public struct Eviction: KindFields, MetadataFields {
   }
 }
 
-public struct PodDisruptionBudget: KindFields, MetadataFields {
+public struct PodDisruptionBudget: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.policy.v1.PodDisruptionBudget" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -30,7 +30,7 @@ public struct PodDisruptionBudget: KindFields, MetadataFields {
   }
 }
 
-public struct PodDisruptionBudgetSpec: HasSelector {
+public struct PodDisruptionBudgetSpec: BuiltInView, HasSelector {
   public static var schemaName: StaticString { "io.k8s.api.policy.v1.PodDisruptionBudgetSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -49,7 +49,7 @@ public struct PodDisruptionBudgetSpec: HasSelector {
   }
 }
 
-public struct PodDisruptionBudgetStatus: HasObservedGeneration, HasConditions {
+public struct PodDisruptionBudgetStatus: BuiltInView, HasObservedGeneration, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.policy.v1.PodDisruptionBudgetStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

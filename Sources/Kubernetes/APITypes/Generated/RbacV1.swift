@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct AggregationRule: ObjectView {
+public struct AggregationRule: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.AggregationRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -15,7 +15,7 @@ public struct AggregationRule: ObjectView {
   }
 }
 
-public struct ClusterRole: KindFields, MetadataFields {
+public struct ClusterRole: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.ClusterRole" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -30,7 +30,7 @@ public struct ClusterRole: KindFields, MetadataFields {
   }
 }
 
-public struct ClusterRoleBinding: KindFields, MetadataFields {
+public struct ClusterRoleBinding: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.ClusterRoleBinding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -45,7 +45,7 @@ public struct ClusterRoleBinding: KindFields, MetadataFields {
   }
 }
 
-public struct RbacV1PolicyRule: HasVerbs, HasApiGroups, HasResources {
+public struct RbacV1PolicyRule: BuiltInView, HasVerbs, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.PolicyRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -60,7 +60,7 @@ public struct RbacV1PolicyRule: HasVerbs, HasApiGroups, HasResources {
   }
 }
 
-public struct Role: KindFields, MetadataFields {
+public struct Role: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.Role" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -71,7 +71,7 @@ public struct Role: KindFields, MetadataFields {
   }
 }
 
-public struct RoleBinding: KindFields, MetadataFields {
+public struct RoleBinding: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.RoleBinding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -86,7 +86,7 @@ public struct RoleBinding: KindFields, MetadataFields {
   }
 }
 
-public struct RoleRef: HasName, HasKind {
+public struct RoleRef: BuiltInView, HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.RoleRef" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -97,7 +97,7 @@ public struct RoleRef: HasName, HasKind {
   }
 }
 
-public struct Subject: HasName, HasKind, HasNamespace {
+public struct Subject: BuiltInView, HasName, HasKind, HasNamespace {
   public static var schemaName: StaticString { "io.k8s.api.rbac.v1.Subject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

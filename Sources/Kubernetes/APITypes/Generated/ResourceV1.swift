@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct AllocatedDeviceStatus: HasDriver, HasConditions {
+public struct AllocatedDeviceStatus: BuiltInView, HasDriver, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.AllocatedDeviceStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -31,7 +31,7 @@ public struct AllocatedDeviceStatus: HasDriver, HasConditions {
   }
 }
 
-public struct AllocationResult: ObjectView {
+public struct AllocationResult: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.AllocationResult" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -50,13 +50,13 @@ public struct AllocationResult: ObjectView {
   }
 }
 
-public struct CELDeviceSelector: HasExpression {
+public struct CELDeviceSelector: BuiltInView, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CELDeviceSelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct CapacityRequestPolicy: ObjectView {
+public struct CapacityRequestPolicy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CapacityRequestPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -75,7 +75,7 @@ public struct CapacityRequestPolicy: ObjectView {
   }
 }
 
-public struct CapacityRequestPolicyRange: ObjectView {
+public struct CapacityRequestPolicyRange: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CapacityRequestPolicyRange" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -94,7 +94,7 @@ public struct CapacityRequestPolicyRange: ObjectView {
   }
 }
 
-public struct CapacityRequirements: ObjectView {
+public struct CapacityRequirements: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CapacityRequirements" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -105,7 +105,7 @@ public struct CapacityRequirements: ObjectView {
   }
 }
 
-public struct Counter: ObjectView {
+public struct Counter: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.Counter" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -116,7 +116,7 @@ public struct Counter: ObjectView {
   }
 }
 
-public struct CounterSet: HasName {
+public struct CounterSet: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CounterSet" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -127,7 +127,7 @@ public struct CounterSet: HasName {
   }
 }
 
-public struct Device: HasName {
+public struct Device: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.Device" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -186,7 +186,7 @@ public struct Device: HasName {
   }
 }
 
-public struct DeviceAllocationConfiguration: ObjectView {
+public struct DeviceAllocationConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceAllocationConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -205,7 +205,7 @@ public struct DeviceAllocationConfiguration: ObjectView {
   }
 }
 
-public struct DeviceAllocationResult: ObjectView {
+public struct DeviceAllocationResult: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceAllocationResult" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -220,7 +220,7 @@ public struct DeviceAllocationResult: ObjectView {
   }
 }
 
-public struct DeviceAttribute: ObjectView {
+public struct DeviceAttribute: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceAttribute" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -259,7 +259,7 @@ public struct DeviceAttribute: ObjectView {
   }
 }
 
-public struct DeviceCapacity: ObjectView {
+public struct DeviceCapacity: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceCapacity" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -274,7 +274,7 @@ public struct DeviceCapacity: ObjectView {
   }
 }
 
-public struct DeviceClaim: ObjectView {
+public struct DeviceClaim: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -293,7 +293,7 @@ public struct DeviceClaim: ObjectView {
   }
 }
 
-public struct DeviceClaimConfiguration: ObjectView {
+public struct DeviceClaimConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceClaimConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -308,7 +308,7 @@ public struct DeviceClaimConfiguration: ObjectView {
   }
 }
 
-public struct DeviceClass: KindFields, MetadataFields {
+public struct DeviceClass: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceClass" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -319,7 +319,7 @@ public struct DeviceClass: KindFields, MetadataFields {
   }
 }
 
-public struct DeviceClassConfiguration: ObjectView {
+public struct DeviceClassConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceClassConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -330,7 +330,7 @@ public struct DeviceClassConfiguration: ObjectView {
   }
 }
 
-public struct DeviceClassSpec: ObjectView {
+public struct DeviceClassSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceClassSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -349,7 +349,7 @@ public struct DeviceClassSpec: ObjectView {
   }
 }
 
-public struct DeviceConstraint: ObjectView {
+public struct DeviceConstraint: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceConstraint" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -368,7 +368,7 @@ public struct DeviceConstraint: ObjectView {
   }
 }
 
-public struct DeviceCounterConsumption: ObjectView {
+public struct DeviceCounterConsumption: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceCounterConsumption" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -387,7 +387,7 @@ public struct DeviceCounterConsumption: ObjectView {
   }
 }
 
-public struct DeviceRequest: HasName {
+public struct DeviceRequest: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -402,7 +402,7 @@ public struct DeviceRequest: HasName {
   }
 }
 
-public struct DeviceRequestAllocationResult: HasDriver {
+public struct DeviceRequestAllocationResult: BuiltInView, HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceRequestAllocationResult" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -449,7 +449,7 @@ public struct DeviceRequestAllocationResult: HasDriver {
   }
 }
 
-public struct DeviceSelector: ObjectView {
+public struct DeviceSelector: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceSelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -460,13 +460,13 @@ public struct DeviceSelector: ObjectView {
   }
 }
 
-public struct DeviceSubRequest: DeviceRequestFields, HasName {
+public struct DeviceSubRequest: BuiltInView, DeviceRequestFields, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceSubRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct DeviceTaint: HasKey, HasValue {
+public struct DeviceTaint: BuiltInView, HasKey, HasValue {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaint" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -481,7 +481,7 @@ public struct DeviceTaint: HasKey, HasValue {
   }
 }
 
-public struct DeviceToleration: HasValue {
+public struct DeviceToleration: BuiltInView, HasValue {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceToleration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -504,7 +504,7 @@ public struct DeviceToleration: HasValue {
   }
 }
 
-public struct ExactDeviceRequest: DeviceRequestFields {
+public struct ExactDeviceRequest: BuiltInView, DeviceRequestFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ExactDeviceRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -515,7 +515,7 @@ public struct ExactDeviceRequest: DeviceRequestFields {
   }
 }
 
-public struct NetworkDeviceData: ObjectView {
+public struct NetworkDeviceData: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.NetworkDeviceData" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -534,7 +534,7 @@ public struct NetworkDeviceData: ObjectView {
   }
 }
 
-public struct NodeAllocatableResourceMapping: ObjectView {
+public struct NodeAllocatableResourceMapping: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.NodeAllocatableResourceMapping" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -549,7 +549,7 @@ public struct NodeAllocatableResourceMapping: ObjectView {
   }
 }
 
-public struct OpaqueDeviceConfiguration: HasDriver {
+public struct OpaqueDeviceConfiguration: BuiltInView, HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.OpaqueDeviceConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -560,7 +560,7 @@ public struct OpaqueDeviceConfiguration: HasDriver {
   }
 }
 
-public struct ResourceClaim: KindFields, MetadataFields {
+public struct ResourceClaim: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -575,7 +575,7 @@ public struct ResourceClaim: KindFields, MetadataFields {
   }
 }
 
-public struct ResourceClaimConsumerReference: HasName {
+public struct ResourceClaimConsumerReference: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimConsumerReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -594,7 +594,7 @@ public struct ResourceClaimConsumerReference: HasName {
   }
 }
 
-public struct ResourceClaimSpec: ObjectView {
+public struct ResourceClaimSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -605,7 +605,7 @@ public struct ResourceClaimSpec: ObjectView {
   }
 }
 
-public struct ResourceClaimStatus: ObjectView {
+public struct ResourceClaimStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -624,7 +624,7 @@ public struct ResourceClaimStatus: ObjectView {
   }
 }
 
-public struct ResourceClaimTemplate: KindFields, MetadataFields {
+public struct ResourceClaimTemplate: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimTemplate" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -635,7 +635,7 @@ public struct ResourceClaimTemplate: KindFields, MetadataFields {
   }
 }
 
-public struct ResourceClaimTemplateSpec: MetadataFields {
+public struct ResourceClaimTemplateSpec: BuiltInView, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimTemplateSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -646,7 +646,7 @@ public struct ResourceClaimTemplateSpec: MetadataFields {
   }
 }
 
-public struct ResourcePool: HasName {
+public struct ResourcePool: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourcePool" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -661,7 +661,7 @@ public struct ResourcePool: HasName {
   }
 }
 
-public struct ResourceSlice: KindFields, MetadataFields {
+public struct ResourceSlice: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceSlice" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -672,7 +672,7 @@ public struct ResourceSlice: KindFields, MetadataFields {
   }
 }
 
-public struct ResourceSliceSpec: HasDriver {
+public struct ResourceSliceSpec: BuiltInView, HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceSliceSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -715,13 +715,13 @@ public struct ResourceSliceSpec: HasDriver {
   }
 }
 
-public struct DeviceDerivedAttribute: HasName, HasExpression {
+public struct DeviceDerivedAttribute: BuiltInView, HasName, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceDerivedAttribute" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct DeviceTaintRule: KindFields, MetadataFields {
+public struct DeviceTaintRule: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -736,7 +736,7 @@ public struct DeviceTaintRule: KindFields, MetadataFields {
   }
 }
 
-public struct DeviceTaintRuleSpec: ObjectView {
+public struct DeviceTaintRuleSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintRuleSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -751,13 +751,13 @@ public struct DeviceTaintRuleSpec: ObjectView {
   }
 }
 
-public struct DeviceTaintRuleStatus: HasConditions {
+public struct DeviceTaintRuleStatus: BuiltInView, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintRuleStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct DeviceTaintSelector: ObjectView {
+public struct DeviceTaintSelector: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintSelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -776,7 +776,7 @@ public struct DeviceTaintSelector: ObjectView {
   }
 }
 
-public struct NodeAllocatableMapping: ObjectView {
+public struct NodeAllocatableMapping: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.NodeAllocatableMapping" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -795,7 +795,7 @@ public struct NodeAllocatableMapping: ObjectView {
   }
 }
 
-public struct NodeAllocatableOverhead: ObjectView {
+public struct NodeAllocatableOverhead: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.NodeAllocatableOverhead" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -810,7 +810,7 @@ public struct NodeAllocatableOverhead: ObjectView {
   }
 }
 
-public struct NodeAllocatableResource: ObjectView {
+public struct NodeAllocatableResource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.NodeAllocatableResource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

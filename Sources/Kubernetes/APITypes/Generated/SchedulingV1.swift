@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct PriorityClass: KindFields, MetadataFields {
+public struct PriorityClass: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1.PriorityClass" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct WorkloadPodGroupDisruptionMode: ObjectView {
+public struct WorkloadPodGroupDisruptionMode: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupDisruptionMode" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -19,7 +19,7 @@ public struct WorkloadPodGroupDisruptionMode: ObjectView {
   }
 }
 
-public struct WorkloadPodGroupResourceClaim: HasName {
+public struct WorkloadPodGroupResourceClaim: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupResourceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -34,7 +34,7 @@ public struct WorkloadPodGroupResourceClaim: HasName {
   }
 }
 
-public struct WorkloadPodGroupSchedulingConstraints: ObjectView {
+public struct WorkloadPodGroupSchedulingConstraints: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupSchedulingConstraints" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -45,7 +45,7 @@ public struct WorkloadPodGroupSchedulingConstraints: ObjectView {
   }
 }
 
-public struct WorkloadPodGroupSchedulingPolicy: ObjectView {
+public struct WorkloadPodGroupSchedulingPolicy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupSchedulingPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -60,13 +60,13 @@ public struct WorkloadPodGroupSchedulingPolicy: ObjectView {
   }
 }
 
-public struct TopologyConstraint: HasKey {
+public struct TopologyConstraint: BuiltInView, HasKey {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1alpha3.TopologyConstraint" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
-public struct WorkloadPodGroupGangSchedulingPolicy: ObjectView {
+public struct WorkloadPodGroupGangSchedulingPolicy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1alpha3.WorkloadPodGroupGangSchedulingPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

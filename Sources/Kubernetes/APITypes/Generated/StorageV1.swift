@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct CSIDriver: KindFields, MetadataFields {
+public struct CSIDriver: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSIDriver" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -15,7 +15,7 @@ public struct CSIDriver: KindFields, MetadataFields {
   }
 }
 
-public struct CSIDriverSpec: ObjectView {
+public struct CSIDriverSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSIDriverSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -66,7 +66,7 @@ public struct CSIDriverSpec: ObjectView {
   }
 }
 
-public struct CSINode: KindFields, MetadataFields {
+public struct CSINode: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINode" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -81,7 +81,7 @@ public struct CSINode: KindFields, MetadataFields {
   }
 }
 
-public struct CSINodeDriver: HasName {
+public struct CSINodeDriver: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINodeDriver" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -100,7 +100,7 @@ public struct CSINodeDriver: HasName {
   }
 }
 
-public struct CSINodeSpec: ObjectView {
+public struct CSINodeSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINodeSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -111,7 +111,7 @@ public struct CSINodeSpec: ObjectView {
   }
 }
 
-public struct CSIStorageCapacity: KindFields, MetadataFields {
+public struct CSIStorageCapacity: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSIStorageCapacity" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -134,7 +134,7 @@ public struct CSIStorageCapacity: KindFields, MetadataFields {
   }
 }
 
-public struct StorageClass: KindFields, MetadataFields {
+public struct StorageClass: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageClass" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -169,7 +169,7 @@ public struct StorageClass: KindFields, MetadataFields {
   }
 }
 
-public struct StorageV1TokenRequest: ObjectView {
+public struct StorageV1TokenRequest: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.TokenRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -184,7 +184,7 @@ public struct StorageV1TokenRequest: ObjectView {
   }
 }
 
-public struct VolumeAttachment: KindFields, MetadataFields {
+public struct VolumeAttachment: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttachment" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -199,7 +199,7 @@ public struct VolumeAttachment: KindFields, MetadataFields {
   }
 }
 
-public struct VolumeAttachmentSource: ObjectView {
+public struct VolumeAttachmentSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttachmentSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -214,7 +214,7 @@ public struct VolumeAttachmentSource: ObjectView {
   }
 }
 
-public struct VolumeAttachmentSpec: ObjectView {
+public struct VolumeAttachmentSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttachmentSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -233,7 +233,7 @@ public struct VolumeAttachmentSpec: ObjectView {
   }
 }
 
-public struct VolumeAttachmentStatus: ObjectView {
+public struct VolumeAttachmentStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttachmentStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -256,7 +256,7 @@ public struct VolumeAttachmentStatus: ObjectView {
   }
 }
 
-public struct VolumeAttributesClass: KindFields, MetadataFields {
+public struct VolumeAttributesClass: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttributesClass" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -271,7 +271,7 @@ public struct VolumeAttributesClass: KindFields, MetadataFields {
   }
 }
 
-public struct VolumeError: HasMessage {
+public struct VolumeError: BuiltInView, HasMessage {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeError" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -286,7 +286,7 @@ public struct VolumeError: HasMessage {
   }
 }
 
-public struct VolumeNodeResources: ObjectView {
+public struct VolumeNodeResources: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeNodeResources" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -297,7 +297,7 @@ public struct VolumeNodeResources: ObjectView {
   }
 }
 
-public struct CSINodeStatus: ObjectView {
+public struct CSINodeStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINodeStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -308,7 +308,7 @@ public struct CSINodeStatus: ObjectView {
   }
 }
 
-public struct StorageHealth: HasName {
+public struct StorageHealth: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageHealth" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -319,7 +319,7 @@ public struct StorageHealth: HasName {
   }
 }
 
-public struct StorageHealthCondition: HasMessage, HasLastTransitionTime {
+public struct StorageHealthCondition: BuiltInView, HasMessage, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageHealthCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

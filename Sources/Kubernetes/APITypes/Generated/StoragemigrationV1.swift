@@ -4,7 +4,7 @@
 public import Documents
 public import Primitives
 
-public struct StorageVersionMigration: KindFields, MetadataFields {
+public struct StorageVersionMigration: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storagemigration.v1.StorageVersionMigration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -19,7 +19,7 @@ public struct StorageVersionMigration: KindFields, MetadataFields {
   }
 }
 
-public struct StorageVersionMigrationSpec: ObjectView {
+public struct StorageVersionMigrationSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storagemigration.v1.StorageVersionMigrationSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
@@ -30,7 +30,7 @@ public struct StorageVersionMigrationSpec: ObjectView {
   }
 }
 
-public struct StorageVersionMigrationStatus: HasConditions, HasResourceVersion {
+public struct StorageVersionMigrationStatus: BuiltInView, HasConditions, HasResourceVersion {
   public static var schemaName: StaticString { "io.k8s.api.storagemigration.v1.StorageVersionMigrationStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }

@@ -1,14 +1,6 @@
 public import Documents
 public import Primitives
 
-// Lets a custom resource have properties of Kubernetes' types, such as `ObjectMeta` or `PodSpec`.
-
-extension ObjectView {
-  public init(from decoder: any Decoder) throws { self.init(raw: try Value(from: decoder)) }
-
-  public func encode(to encoder: any Encoder) throws { try raw.encode(to: encoder) }
-}
-
 extension ByteString: Codable {
   public init(from decoder: any Decoder) throws { self.init(try String(from: decoder)) }
 
