@@ -20,33 +20,33 @@ internal import Requests
 /// `@unchecked Sendable`: confined to the connection's event loop, except while it waits for a reader thread to list,
 /// read history or encode.
 final class WatchHandler: @unchecked Sendable {
-  private let call: KubernetesCall
+  let call: KubernetesCall
   /// The resource as it was defined when the watch started.
-  private let type: ResourceType
-  private let options: ListOptions
-  private let query: ListQuery
-  private var changes: WatchEventEncoder
-  private let converter: RecordConverter?
-  private var stream: WatchStream?
+  let type: ResourceType
+  let options: ListOptions
+  let query: ListQuery
+  var changes: WatchEventEncoder
+  let converter: RecordConverter?
+  var stream: WatchStream?
   /// The revision up to which all events have been read from the watch stream.
-  private var revision = Revision.zero
+  var revision = Revision.zero
   /// The events up to `revision` that a resumed watch has missed. They are sent first.
-  private var backlog: [WatchEvent] = []
+  var backlog: [WatchEvent] = []
   /// The stored size of the events that were encoded since the watch was last up to date.
-  private var burstBytes = 0
+  var burstBytes = 0
   private var isReading = false
   private var isPumping = false
   /// Whether an event batch awaits authorization, conversion or encoding. A reader thread may own `changes` meanwhile.
-  private var isEncoding = false
+  var isEncoding = false
   /// Whether the batch waits for a conversion webhook, which `end` does not wait for.
-  private var isConverting = false
+  var isConverting = false
   /// Whether the watch ends once the current batch is written.
-  private var endsAfterBatch = false
+  var endsAfterBatch = false
   /// Whether the last batch was part of a transaction, with more to follow.
-  private var isFragment = false
+  var isFragment = false
   /// Whether only some of the initial events, or of a transaction's events, were sent. A client that resumed from the last
   /// one would miss the rest.
-  private var isIncomplete = false
+  var isIncomplete = false
   /// Whether the next progress notification is sent as a bookmark.
   private var owesBookmark = false
   /// Whether the client must be reauthenticated and reauthorized before the next event.
@@ -55,13 +55,13 @@ final class WatchHandler: @unchecked Sendable {
   private var crdWatchID: Int64?
   private var needsCRDCheck = false
   /// The keys that the watch shows, if it hides others. It ends when they change.
-  private var visible: VisibleKeys?
+  var visible: VisibleKeys?
   /// The IDs of the stream's watches on roles and bindings, which can change `visible`.
   private var rbacWatchIDs: [Int64] = []
   /// If the CRD is gone, the revision up to which the deletions of its objects are still sent.
-  private var lastRevision: Revision?
+  var lastRevision: Revision?
   private var secondsLeft: Double
-  private var token: OpenStreams.Token?
+  var token: OpenStreams.Token?
 
   /// The minimum default timeout of a watch. Jitter is added, so that clients do not all reconnect at once.
   private static let secondsMin = 1_800.0
@@ -70,8 +70,8 @@ final class WatchHandler: @unchecked Sendable {
   private static let bookmarkSeconds = 60.0
   private static let lastBookmarkSeconds = 2.0
   /// The maximum stored size in bytes of one batch, and the maximum number of events encoded on the event loop.
-  private static let batchBytes = 65_536
-  private static let batchEvents = 256
+  static let batchBytes = 65_536
+  static let batchEvents = 256
 
   init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
     self.call = call
@@ -86,142 +86,9 @@ final class WatchHandler: @unchecked Sendable {
     secondsLeft = requested > 0 ? requested : Self.secondsMin * (1 + .random(in: 0..<1))
   }
 
-  func start() throws(APIError) {
-    call.assertOnLoop()
-    do throws(APIError) {
-      token = try call.context.streams.add { [weak self] in
-        guard let self else { return }
-        call.responder.execute { self.end() }
-      } onRecheck: { [weak self] in
-        guard let self else { return }
-        call.responder.execute { self.recheck() }
-      }
-    } catch {
-      // A client retries on the same connection, which would never reach a member that has a leader.
-      if error == .noLeader { call.responder.retireConnection() }
-      throw error
-    }
-    call.responder.onCancel = { self.close() }
-    let requested: Revision? =
-      switch options.consistency {
-      case .newest: nil
-      case .notOlderThan(let revision), .exactly(let revision): revision
-      }
-    if options.sendsInitialEvents {
-      isIncomplete = true
-      let list: @Sendable () -> Void = {
-        self.fixVisibility { self.scheduleList(at: $0, mayWait: true) }
-      }
-      if let requested { call.afterReaching(requested, list) } else { call.afterReadBarrier(list) }
-    } else if let requested, requested != .zero {
-      revision = requested
-      let oldest = call.context.oldestReadableRevision
-      if requested < oldest { changes.expired = (requested, oldest) }
-      if call.authorization.visibility == nil { return followAfterBacklog() }
-      call.afterReaching(requested) { self.fixVisibility { _ in self.resumeIfStillVisible() } }
-    } else {
-      call.afterReadBarrier {
-        self.fixVisibility { latest in
-          self.revision = latest == .zero ? self.call.context.member.store.currentRevision : latest
-          self.follow()
-        }
-      }
-    }
-  }
-
-  // MARK: Filtered watches
-
-  /// Decides which namespaces the watch shows. `body` is called as by `withVisibleRevision`.
-  private func fixVisibility(then body: @escaping @Sendable (Revision) -> Void) {
-    call.withVisibleRevision { latest in
-      self.visible = VisibleKeys(self.call.authorization.visibility, of: self.type)
-      body(latest)
-    }
-  }
-
-  private func resumeIfStillVisible() {
-    guard let since = call.authorization.visibility?.since, revision < since.revision else {
-      return followAfterBacklog()
-    }
-    call.begin(call.responseHeaders())
-    fail(.visibilityChanged)
-  }
-
-  /// Whether the last authorization has shown other namespaces than the client has.
-  private var hasVisibilityChanged: Bool {
-    let latest = call.authorization.visibility
-    return visible.map { !$0.isConfirmed(by: latest) } ?? (latest?.namespaces != nil)
-  }
-
-  /// Makes each change of RBAC reauthorize the watch, because a grant causes no other event.
-  private func watchRBAC(on stream: WatchStream) {
-    for type in RBACIndex.types {
-      if case .created(let id, _) = stream.create(WatchRequest(.prefix(type.prefix()))) {
-        rbacWatchIDs.append(id)
-      }
-    }
-    needsRecheck = true
-  }
-
-  private func shown(_ events: [WatchEvent]) -> [WatchEvent] {
-    guard let visible else { return events }
-    return events.filter { visible.contains($0.record) }
-  }
-
-  // MARK: Initial events
-
-  /// - Parameter mayWait: whether the watch may wait for an index to be built.
-  private func scheduleList(at latest: Revision, mayWait: Bool) {
-    call.inListQueue { self.list(at: latest, mayWait: mayWait) }
-  }
-
-  /// Sends the existing objects, and then watches from their revision.
-  private func list(at latest: Revision, mayWait: Bool) {
-    let store = call.context.member.store
-    do throws(APIError) {
-      if case .notOlderThan(let requested) = options.consistency, requested > store.currentRevision
-      {
-        throw .tooLargeRevision(requested, current: store.currentRevision)
-      }
-      let retry: SelectorIndexes.Waiter = { self.scheduleList(at: latest, mayWait: false) }
-      guard
-        let (records, _) = try query.open(
-          at: latest, showing: call.authorization.visibility, in: call.context,
-          retry: mayWait ? retry : nil)
-      else { return }
-      try call.checkCRD()
-      let chunks = InitialEventChunks(
-        source: RecordSource(records, converter), changes: changes,
-        marksEnd: options.marksInitialEvents)
-      ChunkedResponse(call, chunks) { chunks in
-        self.revision = chunks.source.revision
-        self.changes = chunks.changes
-        self.isIncomplete = false
-        self.follow()
-      }.start()
-    } catch { call.reject(error) }
-  }
-
   // MARK: Changes
 
-  /// Looks up the events since `revision` in a journal, if there is one for the selector, and then watches from there.
-  private func followAfterBacklog() {
-    let (context, first) = (call.context, revision)
-    guard
-      ChangeJournals.missedRevisions.contains(
-        context.member.store.currentRevision.rawValue - first.rawValue),
-      let (scope, values) = query.partition(in: context.store)
-    else { return follow() }
-    call.inListQueue {
-      let found = context.journals.backlog(of: self.query.keys, in: values, scope, after: first)
-      self.call.responder.execute {
-        if let found { (self.backlog, self.revision) = found }
-        self.follow()
-      }
-    }
-  }
-
-  private func follow() {
+  func follow() {
     call.assertOnLoop()
     let responder = call.responder
     if responder.isFinished || token == nil { return }
@@ -277,12 +144,12 @@ final class WatchHandler: @unchecked Sendable {
   }
 
   /// Ends the watch if the client is no longer authorized, even if there are no events.
-  private func recheck() {
+  func recheck() {
     needsRecheck = true
     pump()
   }
 
-  private func pump() {
+  func pump() {
     call.assertOnLoop()
     // Prevent re-entry, because a write can trigger `onWritable` synchronously.
     if isPumping { return }
@@ -375,149 +242,32 @@ final class WatchHandler: @unchecked Sendable {
     pump()
   }
 
-  /// Sends events if the client is still authorized.
-  /// - Parameter revision: the last event's revision. All revocations up to it are enforced.
-  private func deliver(_ events: [WatchEvent], _ revision: Revision) {
-    do throws(APIError) {
-      if try call.reauthorizeWatch(through: revision) {
-        return hasVisibilityChanged ? fail(.visibilityChanged) : decrypt(events)
-      }
-    } catch { return fail(error) }
-    isEncoding = true
-    call.reauthorizeWatch(through: revision) { error in
-      if case .tooManyRequests? = error {
-        return self.retryLater { self.deliver(events, revision) }
-      }
-      self.isEncoding = false
-      // End without an error, so that the client resumes from its last event.
-      if case .stopping? = error { return self.end() }
-      if let error { return self.fail(error) }
-      if self.hasVisibilityChanged { return self.fail(.visibilityChanged) }
-      self.decrypt(events)
-      if self.endsAfterBatch { self.end() } else { self.pump() }
-    }
+  // MARK: Filtered watches
+
+  /// Whether the last authorization has shown other namespaces than the client has.
+  var hasVisibilityChanged: Bool {
+    let latest = call.authorization.visibility
+    return visible.map { !$0.isConfirmed(by: latest) } ?? (latest?.namespaces != nil)
   }
 
-  /// Retries `body` after a delay because the reader queue is full, instead of making the client restart its watch.
-  private func retryLater(_ body: @escaping @Sendable () -> Void) {
-    call.responder.schedule(afterSeconds: ChunkLimits.retrySeconds) {
-      (self.isEncoding, self.isConverting) = (false, false)
-      if self.stream == nil { return }
-      if self.endsAfterBatch { return self.end() }
-      body()
-      self.pump()
-    }
-  }
-
-  /// Decrypts events, and passes them on. Only a seed that a KMS plugin must decrypt first needs a reader thread.
-  private func decrypt(_ events: [WatchEvent]) {
-    guard let store = call.context.store.covering(query.keys.key) else { return convert(events) }
-    let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
-    do throws(APIError) {
-      convert(visible.replaced(by: try store.decrypted(visible.records, mayBlock: false)))
-    } catch {
-      guard error == .needsKMS else { return fail(error) }
-      prepare { [records = visible.records] () throws(APIError) in
-        _ = try store.decrypted(records)
-      } then: {
-        self.decrypt(events)
+  /// Makes each change of RBAC reauthorize the watch, because a grant causes no other event.
+  private func watchRBAC(on stream: WatchStream) {
+    for type in RBACIndex.types {
+      if case .created(let id, _) = stream.create(WatchRequest(.prefix(type.prefix()))) {
+        rbacWatchIDs.append(id)
       }
     }
+    needsRecheck = true
   }
 
-  /// Converts events to the client's API version, and sends them. Ends the watch if its CRD has changed.
-  private func convert(_ events: [WatchEvent]) {
-    if !type.isCustom { return send(events) }
-    guard let kinds = call.context.kinds.cache.current else {
-      return prepare { () throws(APIError) in
-        _ = try self.call.context.kinds.refresh()
-      } then: {
-        self.convert(events)
-      }
-    }
-    if let current = kinds.table.type(group: type.group, plural: type.plural) {
-      // The client resumes from its last event, and then gets objects as the new CRD defines them.
-      if current.specDigest != type.specDigest { return end() }
-    } else if lastRevision == nil {
-      lastRevision = call.context.member.store.currentRevision
-    }
-    let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
-    guard let converter, visible.records.contains(where: { converter.changes($0.value) }) else {
-      return send(events)
-    }
-    (isEncoding, isConverting) = (true, true)
-    let isAccepted = call.submit(in: .stream) {
-      self.call.context.convertedRecords.convert(visible.records, by: converter) { outcome in
-        self.call.responder.execute {
-          if self.stream == nil { return }
-          if case .failure(.tooManyRequests) = outcome {
-            return self.retryLater { self.convert(events) }
-          }
-          (self.isEncoding, self.isConverting) = (false, false)
-          do throws(APIError) { self.send(visible.replaced(by: try outcome.get())) } catch {
-            return self.fail(error)
-          }
-          self.pump()
-        }
-      }
-    }
-    if !isAccepted { retryLater { self.convert(events) } }
-  }
-
-  /// Fills a cache on a reader thread, and then continues with the batch.
-  private func prepare(
-    _ work: @escaping @Sendable () throws(APIError) -> Void,
-    then body: @escaping @Sendable () -> Void
-  ) {
-    isEncoding = true
-    let isAccepted = call.submit {
-      let outcome = Result(catching: work)
-      self.call.responder.execute {
-        self.isEncoding = false
-        if case .failure(let error) = outcome { return self.fail(error) }
-        body()
-        if self.endsAfterBatch { self.end() } else { self.pump() }
-      }
-    }
-    if !isAccepted { retryLater(body) }
-  }
-
-  /// Encodes and writes events. Only the first few of a burst are encoded on the event loop, so a
-  /// watch that catches up does so in its user's turns.
-  private func send(_ events: [WatchEvent]) {
-    for event in events {
-      burstBytes += max(event.record.valueCount, event.previous?.valueCount ?? 0)
-    }
-    if events.isEmpty || events.count <= Self.batchEvents && burstBytes <= Self.batchBytes {
-      let startTime = RequestTimes.now
-      write { () throws(APIError) in try changes.chunks(events) }
-      return call.logIfLoopWasBlocked(since: startTime)
-    }
-
-    isEncoding = true
-    let isAccepted = call.submit(in: .stream) {
-      if self.call.responder.isCancelled { return }
-      let chunks = Result { () throws(APIError) in try self.changes.chunks(events) }
-      self.call.responder.execute {
-        self.isEncoding = false
-        self.write(chunks.get)
-        if self.endsAfterBatch { self.end() } else { self.pump() }
-      }
-    }
-    if !isAccepted { retryLater { self.send(events) } }
-  }
-
-  private func write(_ chunks: () throws(APIError) -> [Bytes]) {
-    call.assertOnLoop()
-    do throws(APIError) {
-      for piece in try chunks() { call.write(piece) }
-      isIncomplete = isFragment
-    } catch { fail(error) }
+  private func shown(_ events: [WatchEvent]) -> [WatchEvent] {
+    guard let visible else { return events }
+    return events.filter { visible.contains($0.record) }
   }
 
   // MARK: Ending
 
-  private func fail(_ error: APIError) {
+  func fail(_ error: APIError) {
     call.context.noteIfUndecodable(error)
     // A denial may only mean that a webhook has not been asked about a new namespace yet.
     let error = error.code == 403 && visible != nil ? .visibilityChanged : error
@@ -530,7 +280,7 @@ final class WatchHandler: @unchecked Sendable {
     end()
   }
 
-  private func end() {
+  func end() {
     call.assertOnLoop()
     if isEncoding, !isConverting {
       endsAfterBatch = true
@@ -548,7 +298,7 @@ final class WatchHandler: @unchecked Sendable {
     close()
   }
 
-  private func close() {
+  func close() {
     stream?.close()
     stream = nil
     if let token { call.context.streams.remove(token) }

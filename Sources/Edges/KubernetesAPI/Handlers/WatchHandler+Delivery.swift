@@ -1,0 +1,152 @@
+internal import APIMachinery
+internal import HTTPTransport
+internal import KubernetesCaches
+internal import KubernetesRuntime
+internal import KubernetesWebhooks
+internal import MVCC
+internal import Member
+internal import Primitives
+internal import Requests
+
+// Takes a batch of events to the client: it is authorized, decrypted, converted and encoded.
+extension WatchHandler {
+  /// Sends events if the client is still authorized.
+  /// - Parameter revision: the last event's revision. All revocations up to it are enforced.
+  func deliver(_ events: [WatchEvent], _ revision: Revision) {
+    do throws(APIError) {
+      if try call.reauthorizeWatch(through: revision) {
+        return hasVisibilityChanged ? fail(.visibilityChanged) : decrypt(events)
+      }
+    } catch { return fail(error) }
+    isEncoding = true
+    call.reauthorizeWatch(through: revision) { error in
+      if case .tooManyRequests? = error {
+        return self.retryLater { self.deliver(events, revision) }
+      }
+      self.isEncoding = false
+      // End without an error, so that the client resumes from its last event.
+      if case .stopping? = error { return self.end() }
+      if let error { return self.fail(error) }
+      if self.hasVisibilityChanged { return self.fail(.visibilityChanged) }
+      self.decrypt(events)
+      if self.endsAfterBatch { self.end() } else { self.pump() }
+    }
+  }
+
+  /// Retries `body` after a delay because the reader queue is full, instead of making the client restart its watch.
+  private func retryLater(_ body: @escaping @Sendable () -> Void) {
+    call.responder.schedule(afterSeconds: ChunkLimits.retrySeconds) {
+      (self.isEncoding, self.isConverting) = (false, false)
+      if self.stream == nil { return }
+      if self.endsAfterBatch { return self.end() }
+      body()
+      self.pump()
+    }
+  }
+
+  /// Decrypts events, and passes them on. Only a seed that a KMS plugin must decrypt first needs a reader thread.
+  private func decrypt(_ events: [WatchEvent]) {
+    guard let store = call.context.store.covering(query.keys.key) else { return convert(events) }
+    let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
+    do throws(APIError) {
+      convert(visible.replaced(by: try store.decrypted(visible.records, mayBlock: false)))
+    } catch {
+      guard error == .needsKMS else { return fail(error) }
+      prepare { [records = visible.records] () throws(APIError) in
+        _ = try store.decrypted(records)
+      } then: {
+        self.decrypt(events)
+      }
+    }
+  }
+
+  /// Converts events to the client's API version, and sends them. Ends the watch if its CRD has changed.
+  func convert(_ events: [WatchEvent]) {
+    if !type.isCustom { return send(events) }
+    guard let kinds = call.context.kinds.cache.current else {
+      return prepare { () throws(APIError) in
+        _ = try self.call.context.kinds.refresh()
+      } then: {
+        self.convert(events)
+      }
+    }
+    if let current = kinds.table.type(group: type.group, plural: type.plural) {
+      // The client resumes from its last event, and then gets objects as the new CRD defines them.
+      if current.specDigest != type.specDigest { return end() }
+    } else if lastRevision == nil {
+      lastRevision = call.context.member.store.currentRevision
+    }
+    let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
+    guard let converter, visible.records.contains(where: { converter.changes($0.value) }) else {
+      return send(events)
+    }
+    (isEncoding, isConverting) = (true, true)
+    let isAccepted = call.submit(in: .stream) {
+      self.call.context.convertedRecords.convert(visible.records, by: converter) { outcome in
+        self.call.responder.execute {
+          if self.stream == nil { return }
+          if case .failure(.tooManyRequests) = outcome {
+            return self.retryLater { self.convert(events) }
+          }
+          (self.isEncoding, self.isConverting) = (false, false)
+          do throws(APIError) { self.send(visible.replaced(by: try outcome.get())) } catch {
+            return self.fail(error)
+          }
+          self.pump()
+        }
+      }
+    }
+    if !isAccepted { retryLater { self.convert(events) } }
+  }
+
+  /// Fills a cache on a reader thread, and then continues with the batch.
+  private func prepare(
+    _ work: @escaping @Sendable () throws(APIError) -> Void,
+    then body: @escaping @Sendable () -> Void
+  ) {
+    isEncoding = true
+    let isAccepted = call.submit {
+      let outcome = Result(catching: work)
+      self.call.responder.execute {
+        self.isEncoding = false
+        if case .failure(let error) = outcome { return self.fail(error) }
+        body()
+        if self.endsAfterBatch { self.end() } else { self.pump() }
+      }
+    }
+    if !isAccepted { retryLater(body) }
+  }
+
+  /// Encodes and writes events. Only the first few of a burst are encoded on the event loop, so a
+  /// watch that catches up does so in its user's turns.
+  private func send(_ events: [WatchEvent]) {
+    for event in events {
+      burstBytes += max(event.record.valueCount, event.previous?.valueCount ?? 0)
+    }
+    if events.isEmpty || events.count <= Self.batchEvents && burstBytes <= Self.batchBytes {
+      let startTime = RequestTimes.now
+      write { () throws(APIError) in try changes.chunks(events) }
+      return call.logIfLoopWasBlocked(since: startTime)
+    }
+
+    isEncoding = true
+    let isAccepted = call.submit(in: .stream) {
+      if self.call.responder.isCancelled { return }
+      let chunks = Result { () throws(APIError) in try self.changes.chunks(events) }
+      self.call.responder.execute {
+        self.isEncoding = false
+        self.write(chunks.get)
+        if self.endsAfterBatch { self.end() } else { self.pump() }
+      }
+    }
+    if !isAccepted { retryLater { self.send(events) } }
+  }
+
+  private func write(_ chunks: () throws(APIError) -> [Bytes]) {
+    call.assertOnLoop()
+    do throws(APIError) {
+      for piece in try chunks() { call.write(piece) }
+      isIncomplete = isFragment
+    } catch { fail(error) }
+  }
+}
