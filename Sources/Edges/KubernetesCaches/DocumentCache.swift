@@ -73,6 +73,15 @@ package final class DocumentCache: Sendable {
   /// The size of the cached documents and their keys.
   package var byteCount: Int { state.withLock { $0.byteCount } }
 
+  /// Returns a document if it is cached and at hand. Cheap enough for an event loop.
+  package func cached(
+    _ document: APIDocument, accept: ByteString, _ kinds: ResourceTable,
+    extensions: [ExtensionVersion]
+  ) -> Document? {
+    let key = Key(document: document, form: document.form(accept: accept), extensions: extensions)
+    return state.withLockIfAvailable { $0.kinds.isCopy(of: kinds) ? $0.documents[key] : nil } ?? nil
+  }
+
   /// Passes a document to `completion`: immediately if it is cached, and otherwise after its build. Call it on a reader
   /// thread, because comparing resource tables can be slow.
   package func get(
@@ -82,7 +91,7 @@ package final class DocumentCache: Sendable {
   ) {
     let key = Key(document: document, form: document.form(accept: accept), extensions: extensions)
     let lookup = state.withLock { state -> Lookup in
-      if state.kinds != kinds { state.reset(kinds) }
+      if state.kinds == kinds { state.kinds = kinds } else { state.reset(kinds) }
       if let cached = state.documents[key] { return .ready(.success(cached)) }
       if state.jobs.reduce(0, { $0 + $1.completions.count })
         >= KubernetesLimits.waitingObjectReads

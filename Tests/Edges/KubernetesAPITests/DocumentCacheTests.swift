@@ -81,6 +81,25 @@ struct DocumentCacheTests {
     #expect(work.all.count == 6 && work.all[4] != work.all[5])
   }
 
+  @Test("are at hand for an event loop only with the CRDs of the last request")
+  func cached() throws {
+    let cache = DocumentCache(serverAddress: "127.0.0.1:6443") { body in
+      body()
+      return true
+    }
+    func isAtHand(_ kinds: ResourceTable) -> Bool {
+      cache.cached(.groups, accept: "", kinds, extensions: []) != nil
+    }
+    var changed = ResourceTable.kubernetes
+    try changed.define(Definitions.value(property: "Boat"))
+    #expect(!isAtHand(.kubernetes))
+    cache.get(.groups, accept: "", .kubernetes) { _ in }
+    #expect(isAtHand(.kubernetes))
+    #expect(!isAtHand(changed))
+    cache.get(.groups, accept: "", changed) { _ in }
+    #expect(isAtHand(changed))
+  }
+
   @Test("fail for all waiting callers when no thread is available")
   func refusal() {
     let work = Work()

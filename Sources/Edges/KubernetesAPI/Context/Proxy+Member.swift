@@ -23,8 +23,10 @@ extension ReverseProxy {
 extension Aggregator {
   convenience init(_ proxy: ReverseProxy, _ store: DecryptingStore, _ kinds: ResourceTableCache) {
     let cache = PrefixCache<[APIService]>(store, prefixes: [APIService.prefix], empty: [])
-    self.init(proxy) { () throws(APIError) in
-      try cache.refresh { _, records in
+    self.init(proxy) { (mayBlock) throws(APIError) in
+      if let current = cache.current { return current }
+      guard mayBlock else { throw .needsReader }
+      return try cache.refresh { _, records in
         records.compactMap { record in
           CrashGuard.load.run(for: record.key) { APIService(record) } ?? nil
         }

@@ -9,20 +9,34 @@ internal import Requests
 extension KubernetesCall {
   func serve(_ document: APIDocument) {
     let cache = document.isOpenAPI ? context.openAPI : context.discovery
+    let accept = header("accept")
+    if let extensions = try? extensions(in: document, mayBlock: false),
+      let cached = cache.cached(document, accept: accept, kinds, extensions: extensions)
+    {
+      return respond(cached)
+    }
     onReaderThread { [self] in
       rejectingErrors { () throws(APIError) in
-        var extensions: [ExtensionVersion] = []
-        switch document {
-        case .openAPIv3(let path): if try relayToExtension("/" + path) { return }
-        case .paths, .groups, .group, .openAPIv3Paths:
-          // An APIService that cannot be decrypted must not break the discovery of all groups.
-          extensions = (try? context.aggregator?.versions(besides: kinds)) ?? []
-        default: break
-        }
-        cache.get(document, accept: header("accept"), kinds, extensions: extensions) { result in
+        if case .openAPIv3(let path) = document, try relayToExtension("/" + path) { return }
+        // An APIService that cannot be decrypted must not break the discovery of all groups.
+        let extensions = (try? extensions(in: document, mayBlock: true)) ?? []
+        cache.get(document, accept: accept, kinds, extensions: extensions) { result in
           self.rejectingErrors { () throws(APIError) in try self.respond(result.get()) }
         }
       }
+    }
+  }
+
+  /// Returns the versions of extension API servers that a document lists.
+  private func extensions(in document: APIDocument, mayBlock: Bool) throws(APIError)
+    -> [ExtensionVersion]
+  {
+    switch document {
+    case .paths, .groups, .group, .openAPIv3Paths:
+      try context.aggregator?.versions(besides: kinds, mayBlock: mayBlock) ?? []
+    // An extension may serve this document itself.
+    case .openAPIv3 where !mayBlock: throw .needsReader
+    default: []
     }
   }
 

@@ -36,22 +36,25 @@ package final class Aggregator: ExtensionAPIs {
   private static let sweepInterval = Duration.seconds(5)
 
   private let proxy: ReverseProxy
-  private let services: @Sendable () throws(APIError) -> [APIService]
+  private let services: @Sendable (_ mayBlock: Bool) throws(APIError) -> [APIService]
   private let view: @Sendable () throws(APIError) -> any StoreView
   private let entries = Mutex<[ByteString: Entry]>([:])
   /// By the UID of the namespace.
   private let sweeps = Mutex<[ByteString: Sweep]>([:])
 
   package init(
-    _ proxy: ReverseProxy, services: @escaping @Sendable () throws(APIError) -> [APIService],
+    _ proxy: ReverseProxy,
+    services: @escaping @Sendable (_ mayBlock: Bool) throws(APIError) -> [APIService],
     view: @escaping @Sendable () throws(APIError) -> any StoreView
   ) {
     (self.proxy, self.services, self.view) = (proxy, services, view)
   }
 
   /// Returns the stored APIServices with what is known about them, except for those that `kinds` overrides.
-  private func current(besides kinds: ResourceTable) throws(APIError) -> [Entry] {
-    try services().filter { !Self.isLocal($0, in: kinds) }.map { service in
+  private func current(besides kinds: ResourceTable, mayBlock: Bool = true) throws(APIError)
+    -> [Entry]
+  {
+    try services(mayBlock).filter { !Self.isLocal($0, in: kinds) }.map { service in
       let known = entries.withLock { $0[service.name] }
       var entry =
         known.flatMap { $0.service.spec == service.spec ? $0 : nil } ?? Entry(service: service)
@@ -67,8 +70,11 @@ package final class Aggregator: ExtensionAPIs {
 
   // MARK: Requests
 
-  package func versions(besides kinds: ResourceTable) throws(APIError) -> [ExtensionVersion] {
-    try current(besides: kinds).map { entry in
+  /// - Parameter mayBlock: whether the store may be read. If it must be and may not, this throws.
+  package func versions(besides kinds: ResourceTable, mayBlock: Bool = true) throws(APIError)
+    -> [ExtensionVersion]
+  {
+    try current(besides: kinds, mayBlock: mayBlock).map { entry in
       var version = ExtensionVersion(apiServiceSpec: entry.service.spec)
       if entry.availability == .passed {
         (version.resources, version.openAPIHash) = (entry.resources, entry.openAPIHash)
@@ -110,7 +116,7 @@ package final class Aggregator: ExtensionAPIs {
 
   /// Starts the probes that are due, and those of changed APIServices. Call it about once a second.
   package func poll() {
-    guard let services = try? services() else { return }
+    guard let services = try? services(true) else { return }
     entries.withLock { entries in
       let previous = exchange(&entries, with: [:])
       for service in services {

@@ -36,6 +36,9 @@ public struct ResourceTable: Equatable, Sendable {
     left.shared === right.shared || left.shared.contents == right.shared.contents
   }
 
+  /// Whether a table is a copy of the other. Cost: O(1).
+  package func isCopy(of other: ResourceTable) -> Bool { shared === other.shared }
+
   /// The built-in types, followed by the custom types in the order of their registration.
   public var types: [ResourceType] { shared.contents.types }
   public var schema: Schema { shared.contents.schema }
