@@ -31,6 +31,8 @@ package final class EncodedEventCache: Sendable {
   private static let bytesMax = 16 * 1024 * 1024
 
   private let state = Mutex(State())
+  /// Whether the records of recent events match selectors.
+  package let matches = ResultCache<Bool>(countMax: 4_096)
 
   package init() {}
 

@@ -60,6 +60,34 @@ struct WatchTests {
     await server.stop()
   }
 
+  @Test("of custom resources share the matches of equal selectors, and of no others")
+  func sharedMatches() async throws {
+    let server = try await TestServer()
+    try await Safes.install(on: server)
+    let selectors: [String] = ["a%3D1", "a%3D1", "a%3D2", "a", "a,b"]
+    var watches: [OpenWatch] = []
+    for selector in selectors {
+      let query: String = "?watch=1&sendInitialEvents=false&resourceVersionMatch=NotOlderThan"
+      watches.append(try await server.watch(Safes.path + query + "&labelSelector=" + selector))
+    }
+    for labels: String in [#""a":"1""#, #""a":"2""#, #""b":"1""#, #""a":"1","c":"last""#] {
+      let patch: String = #"{"metadata":{"labels":{\#(labels)}}}"#
+      let reply = try await server.sendRequest("PATCH", Safes.path + "/s", patch, type: Safes.merge)
+      try #require(reply.status == 200)
+    }
+    let expected: [String] = ["ADA", "ADA", "AMD", "AMMM", "AM"]
+    for (watch, initials) in zip(watches, expected) {
+      // A deletion shows the last state that matched, so only the number of events marks the end.
+      let found: String = try await eventually("the events \(initials)") {
+        let text = try await watch.head().text
+        let kinds = text.matches(of: /"type":"([A-Z])/).map { String($0.1) }
+        return kinds.count == initials.count ? kinds.joined() : nil
+      }
+      #expect(found == initials)
+    }
+    await server.stop()
+  }
+
   @Test("from the highest possible revision only wait")
   func highestRevision() async throws {
     let server = try await Self.start()

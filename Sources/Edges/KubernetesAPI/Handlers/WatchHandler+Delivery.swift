@@ -76,8 +76,9 @@ extension WatchHandler {
     } else if lastRevision == nil {
       lastRevision = call.context.member.store.currentRevision
     }
+    guard let converter else { return send(events) }
     let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
-    guard let converter, visible.records.contains(where: { converter.changes($0.value) }) else {
+    guard visible.records.contains(where: { converter.changes($0.value) }) else {
       return send(events)
     }
     (isEncoding, isConverting) = (true, true)

@@ -18,6 +18,8 @@ struct WatchEventEncoder {
   private let version: ByteString
   private let selector: ObjectSelector
   private let events: EncodedEventCache
+  /// Identifies the selector, and the form of the records that it is matched with.
+  private var selection = Hasher()
 
   /// The event size in bytes from which an event is its own chunk, shared between watches. Smaller ones are coalesced.
   private static let sharedBytes = 16_384
@@ -30,6 +32,9 @@ struct WatchEventEncoder {
     self.version = version
     self.selector = selector
     self.events = events
+    selection.combine(selector)
+    selection.combine(version)
+    selection.combine(type.specDigest)
   }
 
   /// Encodes events in order.
@@ -72,7 +77,7 @@ struct WatchEventEncoder {
     of change: WatchEvent
   ) throws(APIError) -> (kind: ChangeKind, record: Record)? {
     let new = change.record.isTombstone ? nil : change.record
-    let isSelected = new.map(selector.matches) ?? false
+    let isSelected = new.map(matches) ?? false
     guard let previous = change.previous else {
       if change.record.version == 1 { return new.flatMap { isSelected ? (.added, $0) : nil } }
       // The previous value was compacted.
@@ -81,9 +86,17 @@ struct WatchEventEncoder {
       }
       return (.modified, new)
     }
-    let wasSelected = selector.matches(previous)
+    let wasSelected = matches(previous)
     if isSelected, let new { return (wasSelected ? .modified : .added, new) }
     return wasSelected ? (.deleted, previous) : nil
+  }
+
+  /// Matches JSON once for all watches with an equal selector. Matching protobuf costs no more than the lookup.
+  private func matches(_ record: Record) -> Bool {
+    if selector.selectsAll || writer.type.isStoredAsProtobuf { return selector.matches(record) }
+    var inputs = selection
+    inputs.combine(record.revision)
+    return events.matches.result(for: inputs) { selector.matches(record) }
   }
 
   /// Appends an `ADDED` event for an existing object.

@@ -24,6 +24,9 @@ public struct ResponseEncoder: Sendable {
   /// The writer of `Table` responses; nil unless the client requested a table.
   let table: TableWriter?
 
+  /// What scans of custom resources have found. A full cache takes 3 MiB.
+  private static let scanned = ResultCache<StoredJSON.Edits?>(countMax: 49_152)
+
   /// Creates an encoder for the version in the request path. `now` is the Unix time for the ages in tables.
   public init(_ type: ResourceType, version: ByteString, form: ResponseFormat, now: Int64) {
     self.type = type
@@ -120,15 +123,26 @@ public struct ResponseEncoder: Sendable {
         record, record.value.span, typeIndex, includesTypeMeta: includesTypeMeta, to: &json)
       return json.text.append(to: &output)
     }
-    var text = TextBuffer(capacity: record.value.count + 512)
-    if let scanned = scanIfServable(record.value),
-      StoredJSON.appendObject(
-        record.value, scanned: scanned, apiVersion: apiVersion, revision: record.modRevision,
-        to: &text)
-    {
-      return text.append(to: &output)
+    guard let edits = edits(of: record) else {
+      return output.append(contentsOf: try value(record).goJSON)
     }
-    output += try value(record).goJSON
+    var text = TextBuffer(capacity: record.value.count + 512)
+    StoredJSON.appendObject(
+      record.value, edits, apiVersion: apiVersion, revision: record.modRevision, to: &text)
+    text.append(to: &output)
+  }
+
+  /// Returns nil if a custom resource must be decoded. Only the first read of a revision under a CRD scans it.
+  private func edits(of record: StoredRecord) -> StoredJSON.Edits? {
+    var inputs = Hasher(record)
+    inputs.combine(type.specDigest)
+    inputs.combine(apiVersion)
+    // A conversion webhook need not return the same bytes each time.
+    inputs.combine(record.value.count)
+    inputs.combine(CRC32C.checksum(record.value))
+    return Self.scanned.result(for: inputs) {
+      scanIfServable(record.value).flatMap { StoredJSON.edits(of: record.value, scanned: $0) }
+    }
   }
 
   /// Scans a custom resource, and returns nil if reading changes it. With a webhook, the caller has normalized it.

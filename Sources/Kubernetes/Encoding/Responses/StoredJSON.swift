@@ -42,63 +42,74 @@ enum StoredJSON {
     }
   }
 
-  /// Appends a custom resource with `apiVersion` and `resourceVersion` set. It relies on the stored members being
-  /// sorted, as kube-apiserver writes them. Returns false, and appends nothing, if the object needs the slow path.
-  /// - Parameter scanned: a scanner that has skipped the object.
-  static func appendObject(
-    _ bytes: Bytes, scanned: JSONScanner, apiVersion: ByteString, revision: Revision,
-    to output: inout TextBuffer
-  ) -> Bool {
-    var scanned = scanned
-    guard scanned.isAtEnd(), scanned.isCompact, isText(bytes, scanned) else { return false }
+  /// The places where a response differs from a stored custom resource.
+  struct Edits {
+    /// The value of `apiVersion`.
+    fileprivate let apiVersion: Range<Int>
+    /// The member `resourceVersion`, or an empty range where it belongs.
+    fileprivate let version: Range<Int>
+    fileprivate let hasMarkup: Bool
+  }
 
-    var edits: [(range: Range<Int>, text: Bytes)] = []
+  /// Returns nil if the object needs the slow path.
+  /// - Parameter scanned: a scanner that has skipped the object.
+  static func edits(of bytes: Bytes, scanned: JSONScanner) -> Edits? {
+    var scanned = scanned
+    guard scanned.isAtEnd(), scanned.isCompact, isText(bytes, scanned) else { return nil }
+
+    var apiVersion: Range<Int>?
+    var version: Range<Int>?
     var scanner = JSONScanner(bytes, in: bytes.indices)
     _ = scanner.skipMembers { scanner, name in
       let start = scanner.offset
       if "metadata".equals(bytes.span, in: name) {
-        guard let edit = edit(&scanner, bytes, revision) else { return false }
-        edits.append(edit)
-      } else if scanner.skipValue(), "apiVersion".equals(bytes.span, in: name) {
-        edits.append((start..<scanner.offset, Value.string(apiVersion).goJSON))
-      }
-      return edits.count < 2
-    }
-    guard edits.count == 2 else { return false }
-
-    var start = bytes.startIndex
-    for edit in edits {
-      append(
-        start..<edit.range.lowerBound, of: bytes, hasMarkup: scanned.hasMarkup, to: &output)
-      output.append(edit.text)
-      start = edit.range.upperBound
-    }
-    append(start..<bytes.endIndex, of: bytes, hasMarkup: scanned.hasMarkup, to: &output)
-    return true
-  }
-
-  /// Scans the metadata, and returns the edit that sets `resourceVersion`. Returns nil if the metadata is not an
-  /// object.
-  private static func edit(
-    _ scanner: inout JSONScanner, _ bytes: Bytes, _ revision: Revision
-  ) -> (range: Range<Int>, text: Bytes)? {
-    let name = Bytes("resourceVersion".utf8)
-    let member = Bytes("\"resourceVersion\":\"\(revision)\"".utf8)
-    var edit: (range: Range<Int>, text: Bytes)?
-    var isEmpty = true
-    let isObject = scanner.skipMembers { scanner, other in
-      isEmpty = false
-      let isSame = bytes[other] == name[...]
-      // Insert before the opening quote of the first key that sorts after `resourceVersion`.
-      if edit == nil, !isSame, !bytes[other].lexicographicallyPrecedes(name) {
-        edit = (other.lowerBound - 1..<other.lowerBound - 1, member + [UInt8(ascii: ",")])
+        version = findVersion(&scanner, bytes)
+        return version != nil && apiVersion == nil
       }
       guard scanner.skipValue() else { return false }
-      if isSame { edit = (other.lowerBound - 1..<scanner.offset, member) }
+      if "apiVersion".equals(bytes.span, in: name) { apiVersion = start..<scanner.offset }
+      return version == nil || apiVersion == nil
+    }
+    guard let apiVersion, let version else { return nil }
+    return Edits(apiVersion: apiVersion, version: version, hasMarkup: scanned.hasMarkup)
+  }
+
+  /// Scans the metadata, whose members kube-apiserver writes sorted. Returns nil if it is not an object.
+  private static func findVersion(_ scanner: inout JSONScanner, _ bytes: Bytes) -> Range<Int>? {
+    let name = "resourceVersion".utf8
+    var found: Range<Int>?
+    let isObject = scanner.skipMembers { scanner, other in
+      let quote = other.lowerBound - 1
+      // Insert before the first member that sorts after `resourceVersion`.
+      if found == nil, !bytes[other].lexicographicallyPrecedes(name) { found = quote..<quote }
+      guard scanner.skipValue() else { return false }
+      if bytes[other].elementsEqual(name) { found = quote..<scanner.offset }
       return true
     }
-    guard isObject else { return nil }
-    let last = scanner.offset - 1
-    return edit ?? (last..<last, (isEmpty ? [] : [UInt8(ascii: ",")]) + member)
+    return isObject ? found ?? scanner.offset - 1..<scanner.offset - 1 : nil
+  }
+
+  /// Appends a custom resource with `apiVersion` and `resourceVersion` set.
+  static func appendObject(
+    _ bytes: Bytes, _ edits: Edits, apiVersion: ByteString, revision: Revision,
+    to output: inout TextBuffer
+  ) {
+    var member = Bytes("\"resourceVersion\":\"\(revision)\"".utf8)
+    let position = edits.version.lowerBound
+    if edits.version.isEmpty, bytes[position] != UInt8(ascii: "}") {
+      member.append(UInt8(ascii: ","))
+    } else if edits.version.isEmpty, bytes[position - 1] != UInt8(ascii: "{") {
+      member.insert(UInt8(ascii: ","), at: 0)
+    }
+    var parts = [(edits.apiVersion, Value.string(apiVersion).goJSON), (edits.version, member)]
+    if position < edits.apiVersion.lowerBound { parts.reverse() }
+
+    var start = bytes.startIndex
+    for (range, text) in parts {
+      append(start..<range.lowerBound, of: bytes, hasMarkup: edits.hasMarkup, to: &output)
+      output.append(text)
+      start = range.upperBound
+    }
+    append(start..<bytes.endIndex, of: bytes, hasMarkup: edits.hasMarkup, to: &output)
   }
 }
