@@ -3,8 +3,14 @@ package enum ChunkLimits {
   package static let bytes = 262_144
   /// The number of records in one batch.
   package static let records = 500
-  /// The number of batches after which a reader thread yields.
+  /// The stored size of a batch whose records are only matched, or reduced to their metadata. Records that must be loaded
+  /// or decrypted are limited to `bytes`; the others are shared with the store.
+  package static let skimmedBytes = 4 * 1024 * 1024
+  /// The size up to which the items of a protobuf list are kept while its length is summed.
+  package static let keptBytes = 1024 * 1024
+  /// The number of batches, and the time, after which a reader thread yields.
   package static let batchesPerSlice = 8
+  package static let sliceTime = Duration.milliseconds(20)
   /// The delay before a retry if the reader queue is full.
   package static let retrySeconds = 0.1
   /// The maximum number of bytes that one response, and all responses together, may buffer during webhook conversion.

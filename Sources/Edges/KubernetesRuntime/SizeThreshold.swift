@@ -2,11 +2,12 @@
 package enum SizeThreshold {
   /// The maximum size of an object that is encoded or partly updated on the event loop, which takes less than a millisecond.
   package static let inlineRead = 8_192
+  /// The same for an object, or a list, whose stored protobuf is only copied or transcoded.
+  package static let inlineCopy = 98_304
   /// The maximum size of a write that is admitted on the event loop. A node's Lease is smaller, and a Pod is larger.
   package static let inlineWrite = 1_536
-  /// The maximum number of objects, and their total size, of a list that is served on the event loop.
+  /// The maximum number of objects of a list that is served on the event loop.
   package static let inlineListObjects = 128
-  package static let inlineListBytes = 98_304
   /// The response size from which gzip is used if the client accepts it, as in kube-apiserver.
   package static let compression = 131_072
   /// The number of keys to count, and of objects to scan, that takes about 50 ms and so is a long read.

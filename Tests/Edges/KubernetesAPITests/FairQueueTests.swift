@@ -122,9 +122,7 @@ struct FairQueueTests {
     "a list is dropped when its client has left, also during its scan", arguments: [false, true])
   func abandoned(hasBegun: Bool) async throws {
     let server = try await Self.start()
-    for number in 0..<3 * ChunkLimits.batchesPerSlice {
-      try await server.create("c\(number)", data: String(repeating: "x", count: ChunkLimits.bytes))
-    }
+    try await ListTests.fill(server)
     let registry = MetricRegistry()
     server.api.context.metrics.register(in: registry)
     let (held, gate) = (HeldThreads(), HeldThreads())

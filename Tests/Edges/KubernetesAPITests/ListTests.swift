@@ -17,7 +17,7 @@ struct ListTests {
   private static let count = ChunkLimits.records * ChunkLimits.batchesPerSlice + 100
 
   /// Writes objects directly as etcd clients would, which is faster.
-  private static func fill(_ server: TestServer) async throws {
+  static func fill(_ server: TestServer) async throws {
     _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
     var write = TransactionOperation()
     for number in 0..<count {
@@ -71,6 +71,49 @@ struct ListTests {
       #expect(count == Self.count)
     }
     await server.stop()
+  }
+
+  @Test("of large objects have each selected one once, in every form")
+  func largeObjects() async throws {
+    let server = try await TestServer()
+    // They fill two skimmed batches, and the selected ones are more than a protobuf list keeps.
+    let (count, data) = (24, String(repeating: "x", count: 200_000))
+    _ = try await server.text("POST", "/api/v1/namespaces", #"{"metadata":{"name":"shop"}}"#)
+    for number in 0..<count {
+      let label: String = number % 2 == 0 ? "even" : number == 23 ? "last" : "odd"
+      try await server.create("c\(100 + number)", label: label, data: data)
+    }
+    let protobuf: String = "application/vnd.kubernetes.protobuf"
+    let metadata: String = ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
+    let selections: [(query: String, numbers: [Int])] = [
+      ("", Array(0..<count)), ("?labelSelector=l%3Deven", Array(stride(from: 0, to: count, by: 2))),
+      ("?labelSelector=l%3Dlast", [23]), ("?labelSelector=l%3Dnone", []),
+    ]
+    for (query, numbers) in selections {
+      for accept in [protobuf, protobuf + metadata, "application/json" + metadata] {
+        let reply = try await server.sendRequest("GET", Self.path + query, accept: accept)
+        let names =
+          accept.hasPrefix(protobuf)
+          ? try Self.names(inProtobuf: Bytes(reply.body)) : Self.names(reply.text).map(String.init)
+        #expect(names.map { Int($0.dropFirst()) } == numbers.map { 100 + $0 }, "\(query) \(accept)")
+      }
+    }
+    await server.stop()
+  }
+
+  /// Returns the names of a list's items. It throws unless the list has its declared length.
+  private static func names(inProtobuf message: Bytes) throws -> [String] {
+    var names: [String] = []
+    var reader = ByteReader(message, in: try StorageEnvelope(message).content)
+    while !reader.isAtEnd {
+      let (field, _) = try reader.readTag()
+      let item = try reader.readLengthDelimited()
+      guard field == 2, let metadata = try message.span.payload(1, in: item),
+        let name = try message.span.payload(1, in: metadata)
+      else { continue }
+      names.append(String(decoding: message[name], as: UTF8.self))
+    }
+    return names
   }
 
   @Test("from a collection deletion name each object, and the revision at which it was found")

@@ -4,7 +4,7 @@ internal import Synchronization
 /// Reads a range in chunks, all at one revision, so that the sender needs memory for only one chunk at a time.
 ///
 /// Limits are supported; filters and orders other than ascending by key are not (see `isStreamable`). If the revision
-/// is compacted during the read, the next chunk throws `compacted`, unless `retain` was called.
+/// is compacted during the read, the next chunk throws `compacted`.
 public struct RangeCursor: Sendable {
   public struct Chunk: Sendable {
     public var records: [Record]
@@ -23,7 +23,6 @@ public struct RangeCursor: Sendable {
   private let end: Bytes?
   private var next: Bytes?
   private var left: Int64
-  private var retained: RetainedRead?
 
   fileprivate init(
     _ store: Store, _ operation: RangeOperation, pin: Revision, present: Revision, count: Int
@@ -43,11 +42,6 @@ public struct RangeCursor: Sendable {
     operation.sortTarget == .key && operation.sortOrder != .descending && !operation.hasFilters
   }
 
-  /// Lets this cursor and its copies outlive a compaction, as a `RetainedRead` does.
-  package mutating func retain() {
-    retained = RetainedRead(of: [operation.keys], at: pin, in: store)
-  }
-
   /// Reads the next chunk: at least one record if any remain, and at most `maxRecords` or about `maxBytes`. The chunk
   /// with a summary is the last. Reading an older revision may block on the engine.
   public mutating func read(maxRecords: Int, maxBytes: Int) throws(StoreError) -> Chunk {
@@ -57,14 +51,9 @@ public struct RangeCursor: Sendable {
       let wanted = min(
         Int64(maxRecords - records.count), left, Int64(store.configuration.rangeSliceRecords))
       var slice = RangeSlice()
-      if let retained {
-        slice = try retained.slice(
-          from: from, to: end, maxRecords: Int(max(1, wanted)), maxBytes: maxBytes - bytes)
-      } else {
-        try store.advance(
-          &slice, from: from, to: end, at: pin, maxRecords: Int(max(1, wanted)),
-          maxBytes: maxBytes - bytes, wantsValues: operation.wantsValues)
-      }
+      try store.advance(
+        &slice, from: from, to: end, at: pin, maxRecords: Int(max(1, wanted)),
+        maxBytes: maxBytes - bytes, wantsValues: operation.wantsValues)
       next = slice.next
       bytes += slice.bytes
       left -= Int64(slice.records.count)

@@ -41,17 +41,19 @@ package final class RetainedRead: Sendable {
   }
 
   /// Returns the first records of a range, and its unread rest. May block on the engine.
-  package func records(in keys: KeyRange, maxRecords: Int, maxBytes: Int) throws(StoreError)
-    -> (records: [Record], rest: KeyRange?)
+  /// - Parameter maxLoadedBytes: bounds the part of `maxBytes` that must be read from the engine.
+  package func records(in keys: KeyRange, maxRecords: Int, maxBytes: Int, maxLoadedBytes: Int)
+    throws(StoreError) -> (records: [Record], rest: KeyRange?)
   {
     let slice = try slice(
-      from: keys.key, to: keys.upperBound, maxRecords: maxRecords, maxBytes: maxBytes)
+      from: keys.key, to: keys.upperBound, maxRecords: maxRecords, maxBytes: maxBytes,
+      maxLoadedBytes: maxLoadedBytes)
     return (slice.records, slice.next.map { KeyRange($0, end: keys.end) })
   }
 
-  func slice(from: Bytes, to: Bytes?, maxRecords: Int, maxBytes: Int) throws(StoreError)
-    -> RangeSlice
-  {
+  private func slice(
+    from: Bytes, to: Bytes?, maxRecords: Int, maxBytes: Int, maxLoadedBytes: Int = .max
+  ) throws(StoreError) -> RangeSlice {
     let owner = ObjectIdentifier(self)
     for _ in 0..<Store.attempts {
       var (slice, saved) = try store.state.withLockForSlice(pause: store.configuration.pause) {
@@ -63,8 +65,8 @@ package final class RetainedRead: Sendable {
         var slice = RangeSlice()
         state.collect(
           from: from, to: to, at: revision, maxRecords: maxRecords,
-          maxVisited: store.configuration.rangeSliceRecords, maxBytes: maxBytes, wantsValues: true,
-          into: &slice)
+          maxVisited: store.configuration.rangeSliceRecords, maxBytes: maxBytes,
+          maxMissingBytes: maxLoadedBytes, wantsValues: true, into: &slice)
         return (slice, saved)
       }
       do throws(StoreError) { try store.resolve(&slice, at: revision) } catch {

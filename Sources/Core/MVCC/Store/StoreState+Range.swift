@@ -41,12 +41,14 @@ extension StoreState {
   /// visited `maxVisited` keys.
   func collect(
     from: Bytes, to: Bytes?, at pin: Revision, maxRecords: Int, maxVisited: Int,
-    maxBytes: Int = .max, countOnly: Bool = false, wantsValues: Bool, into slice: inout RangeSlice
+    maxBytes: Int = .max, maxMissingBytes: Int = .max, countOnly: Bool = false, wantsValues: Bool,
+    into slice: inout RangeSlice
   ) {
     slice.next = nil
     var visited = 0
     func visit(_ record: Record, isDeleted: Bool) -> Bool {
-      if visited >= maxVisited || slice.records.count >= maxRecords || slice.bytes >= maxBytes {
+      let isFull = slice.bytes >= maxBytes || slice.missingBytes >= maxMissingBytes
+      if visited >= maxVisited || slice.records.count >= maxRecords || isFull {
         slice.next = record.key
         return false
       }

@@ -15,12 +15,12 @@ extension KubernetesCall {
     let key = type.key(namespace: path.namespace, name: name)
     let requested = try ListOptions.revision(query["resourceVersion"] ?? "")
     if requested == nil, context.member.servesReadsLocally {
-      return try read(key, since: nil, name, type)
+      return try read(key, since: nil, name, path, type)
     }
     return .deferred { call, resume in
       let read: @Sendable () -> Void = {
         call.rejectingErrors { () throws(APIError) in
-          resume(try call.read(key, since: requested, name, type))
+          resume(try call.read(key, since: requested, name, path, type))
         }
       }
       if let requested { call.afterReaching(requested, read) } else { call.afterReadBarrier(read) }
@@ -29,13 +29,16 @@ extension KubernetesCall {
 
   /// - Parameter requested: the minimum revision of the store, if any.
   private func read(
-    _ key: Bytes, since requested: Revision?, _ name: ByteString, _ type: ResourceType
+    _ key: Bytes, since requested: Revision?, _ name: ByteString, _ path: ObjectPath,
+    _ type: ResourceType
   ) throws(APIError) -> StageOutcome {
     let (record, revision) = context.member.store.get(key, in: 0..<key.count)
     try checkCRD()
     if let requested, requested > revision { throw .tooLargeRevision(requested, current: revision) }
     guard let record else { throw .notFound(type, name) }
-    if record.valueCount <= SizeThreshold.inlineRead, let record = context.store.resident(record) {
+    if record.valueCount <= SizeThreshold.inlineCopy, let record = context.store.resident(record),
+      record.valueCount <= SizeThreshold.inlineRead || isCopied(record, path, type)
+    {
       return .read(.resident(record))
     }
     // An event loop must not read from disk, call a KMS plugin, or encode a large object.
@@ -49,6 +52,13 @@ extension KubernetesCall {
         }
       }
     }
+  }
+
+  /// Whether the response to a get only copies or transcodes the stored protobuf, and nothing decodes it.
+  private func isCopied(_ record: Record, _ path: ObjectPath, _ type: ResourceType) -> Bool {
+    let writer = ResponseEncoder(type, version: path.resource.version, form: form)
+    return writer.copiesStoredBytes && path.subresource == nil && audit?.logsResponse != true
+      && record.withValueSpan { writer.stored?.content(of: $0) } != nil
   }
 
   /// Converts a custom resource to the requested version, if that needs a webhook.

@@ -108,7 +108,8 @@ final class ListHandler: Sendable {
 
   private func send(_ records: ListSource, count: Int) throws(APIError) {
     try call.checkCRD()
-    let source = RecordSource(records, converter)
+    let isSkimmed = writer.metadataVersion != nil || !options.selector.selectsAll
+    let source = RecordSource(records, converter, isSkimmed: isSkimmed)
     if options.limit > 0 {
       ChunkedResponse(
         call, PageChunks(source, count: count, options, prefix: prefix, writer),

@@ -1,5 +1,6 @@
 internal import APIMachinery
 internal import Authorization
+internal import Encoding
 internal import HTTPTransport
 internal import KubernetesCaches
 internal import KubernetesRuntime

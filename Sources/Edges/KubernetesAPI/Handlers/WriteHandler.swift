@@ -121,7 +121,7 @@ extension WritePlan {
   fileprivate func isLong(in form: ResponseFormat) -> Bool {
     guard case .write(let value) = change else { return false }
     return value.count
-      > (form.encoding == .yaml ? SizeThreshold.inlineRead : SizeThreshold.inlineListBytes)
+      > (form.encoding == .yaml ? SizeThreshold.inlineRead : SizeThreshold.inlineCopy)
   }
 }
 

@@ -7,7 +7,7 @@ internal import Member
 internal import Primitives
 
 enum ResponseProgress {
-  /// There is nothing to send until more is read.
+  /// There is too little to send until more is read.
   case pending
   /// A chunk is ready, and more follow.
   case partial
@@ -15,6 +15,18 @@ enum ResponseProgress {
   case complete
   /// The pending records must be converted by a webhook before encoding can continue.
   case unconverted
+}
+
+/// Has one element for each batch that may be read before the reader thread yields.
+struct TimeSlice: Sequence, IteratorProtocol {
+  private let deadline = RequestTimes.now + ChunkLimits.sliceTime
+  private var count = 0
+
+  mutating func next() -> Void? {
+    count += 1
+    let isOver = count > ChunkLimits.batchesPerSlice || count > 1 && RequestTimes.now > deadline
+    return isOver ? nil : ()
+  }
 }
 
 /// Encodes a response in chunks. Used by one thread at a time.
@@ -46,7 +58,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
   /// Runs on the event loop after the last chunk. If nil, the response ends there.
   private let continuation: ((Chunks) -> Void)?
   private var chunks: Chunks
-  /// A partial chunk that waits for a conversion webhook.
+  /// A partial chunk that waits for a conversion webhook, or for the next time slice.
   private var unfinished: Bytes = []
   /// Encoded chunks that are not sent yet.
   private var ready: [Bytes] = []
@@ -80,20 +92,19 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
   }
 
   private func makeChunk() {
-    var chunk = unfinished
-    unfinished = []
+    var chunk = exchange(&unfinished, with: [])
     if hasBegun { chunk.reserveCapacity(2 * ChunkLimits.bytes) }
     var progress = ResponseProgress.pending
     do throws(APIError) {
       while progress == .pending {
         try call.checkIsWanted()
         progress = try chunks.appendNext(to: &chunk)
-        if progress == .unconverted {
-          unfinished = chunk
-          return convert()
-        }
+        if progress == .partial || progress == .complete { break }
+        unfinished = exchange(&chunk, with: [])
+        if progress == .unconverted { return convert() }
         // Yield to other queued reads. If the queue is full, continue here.
-        if progress == .pending, scheduleChunk() { return }
+        if scheduleChunk() { return }
+        chunk = exchange(&unfinished, with: [])
       }
     } catch { return fail(error) }
     isComplete = progress == .complete

@@ -17,6 +17,10 @@ struct ListChunks: ResponseChunks {
   /// The records whose encoded size is not summed yet. A protobuf list starts with its length, and needs no conversion
   /// webhook because only built-in resources use protobuf.
   private var unmeasured: RecordSource?
+  /// The first items, which were encoded instead of measured. `source` continues behind them.
+  private var kept: Bytes = []
+  private var isKeeping = true
+  /// The encoded size of the other items.
   private var byteCount = 0
   private let page: ListPage?
 
@@ -32,18 +36,10 @@ struct ListChunks: ResponseChunks {
 
   mutating func appendNext(to chunk: inout Bytes) throws(APIError) -> ResponseProgress {
     if try !measure() { return .pending }
-    if list == nil, byteCount > 0 {
-      chunk.reserveCapacity(min(byteCount + 512, 2 * ChunkLimits.bytes))
-    }
-    var list =
-      self.list
-      ?? ListResponse(
-        writer, page ?? ListPage(revision: source.revision), itemByteCount: byteCount, to: &chunk)
-    for _ in 0..<ChunkLimits.batchesPerSlice where chunk.count < ChunkLimits.bytes {
-      guard let (records, isLast) = try source.next() else {
-        self.list = list
-        return .unconverted
-      }
+    var list = self.list ?? begin(&chunk)
+    defer { self.list = list }
+    for _ in TimeSlice() {
+      guard let (records, isLast) = try source.next() else { return .unconverted }
       let count = try append(records, to: &list, &chunk)
       if count < records.count {
         source.putBack(records[count...], isLast: isLast)
@@ -51,65 +47,92 @@ struct ListChunks: ResponseChunks {
         list.end(to: &chunk)
         return .complete
       }
+      if chunk.count >= ChunkLimits.bytes { return .partial }
     }
-    self.list = list
-    return chunk.isEmpty ? .pending : .partial
+    return .pending
+  }
+
+  private mutating func begin(_ chunk: inout Bytes) -> ListResponse {
+    chunk.reserveCapacity(kept.count + min(byteCount + 512, 2 * ChunkLimits.bytes))
+    let list = ListResponse(
+      writer, page ?? ListPage(revision: source.revision), itemByteCount: kept.count + byteCount,
+      to: &chunk)
+    chunk += exchange(&kept, with: [])
+    return list
   }
 
   /// Returns the number of records that it has consumed.
   private func append(
     _ records: [Record], to list: inout ListResponse, _ chunk: inout Bytes
   ) throws(APIError) -> Int {
-    if writer.type.isCustom {
-      // A CRD's defaults and columns can make each item far larger than its record.
-      for (count, record) in records.enumerated() {
-        if chunk.count >= 2 * ChunkLimits.bytes { return count }
-        guard selector?.matches(record) ?? true else { continue }
+    // Built-in objects are transcoded together, because they share nested messages.
+    var (pending, pendingBytes, count) = ([StoredRecord](), 0, 0)
+    let (isProtobuf, isCustom) = (writer.form.encoding == .protobuf, writer.type.isCustom)
+    let isCopied = isProtobuf && selector == nil && writer.metadataVersion == nil
+    for record in records {
+      let isFull = chunk.count >= 2 * ChunkLimits.bytes || pendingBytes >= ChunkLimits.bytes
+      if isFull, isCustom || source.isSkimmed { break }
+      records.prefetch(at: count + 2, bytes: isCopied ? 4_096 : 256)
+      count += 1
+      guard selector?.matches(record) ?? true else { continue }
+      if isProtobuf {
+        try writer.appendItem(record, to: &chunk)
+      } else if isCustom {
+        // A CRD's defaults and columns can make each item far larger than its record.
         try list.append([StoredRecord(record, for: writer)], to: &chunk)
+      } else {
+        let item = StoredRecord(record, for: writer)
+        pending.append(item)
+        pendingBytes += item.value.count
       }
-      return records.count
     }
-    let selected = selector.map { records.filter($0.matches) } ?? records
-    guard writer.form.encoding == .protobuf else {
-      try list.append(selected.map { StoredRecord($0, for: writer) }, to: &chunk)
-      return records.count
-    }
-    for (offset, record) in selected.enumerated() {
-      selected.prefetch(at: offset + 2, bytes: 4_096)
-      let isDone = record.withValueSpan { list.append($0, at: record.revision.main, to: &chunk) }
-      if !isDone { try list.append([StoredRecord(record, for: writer)], to: &chunk) }
-    }
-    return records.count
-  }
-
-  /// Returns an object's encoded size, or zero if the selector excludes it.
-  private func itemByteCount(of record: Record) throws(APIError) -> Int {
-    guard selector?.matches(record) ?? true else { return 0 }
-    let count = record.withValueSpan {
-      ListResponse.itemByteCount(of: $0, at: record.revision.main, writer)
-    }
-    if let count { return count }
-    return try ListResponse.itemByteCount(of: StoredRecord(record, for: writer), writer)
+    try list.append(pending, to: &chunk)
+    return count
   }
 
   /// Adds up the encoded sizes of a bounded number of records. Returns whether the sum is complete.
   private mutating func measure() throws(APIError) -> Bool {
-    for _ in 0..<ChunkLimits.batchesPerSlice {
+    for _ in TimeSlice() {
       guard case (var records, let isLast)? = try unmeasured?.next() else { return true }
-      if isLast, byteCount == 0 {
-        // All selected records are in this batch, so they need not be read and matched again.
-        if let selector = selector.take() {
-          records.removeAll { !selector.matches($0) }
-        }
-        source = RecordSource(.records(records[...], at: source.revision), nil)
-      }
-      for (offset, record) in records.enumerated() {
+      if let selector { records.removeAll { !selector.matches($0) } }
+      let first = isKeeping ? try keep(records, isLast: isLast) : 0
+      for offset in first..<records.count {
         records.prefetch(at: offset + 4, bytes: 256)
-        byteCount += try itemByteCount(of: record)
+        byteCount += try writer.itemByteCount(of: records[offset])
       }
       if isLast { unmeasured = nil }
     }
     return unmeasured == nil
+  }
+
+  /// Encodes the first selected records that would otherwise be matched or transcoded twice, and returns their number.
+  private mutating func keep(_ records: [Record], isLast: Bool) throws(APIError) -> Int {
+    if isLast { selector = nil }
+    let room = selector == nil && writer.copiesStoredBytes ? 0 : ChunkLimits.keptBytes
+    var rest = records[...]
+    while kept.count < room, let record = rest.popFirst() {
+      try writer.appendItem(record, to: &kept)
+    }
+    source = unmeasured ?? source
+    source.putBack(rest, isLast: isLast)
+    isKeeping = rest.isEmpty
+    return rest.startIndex
+  }
+}
+
+// The items of a protobuf list, which are read in place where the stored bytes allow it.
+extension ResponseEncoder {
+  fileprivate func itemByteCount(of record: Record) throws(APIError) -> Int {
+    let count = record.withValueSpan {
+      ListResponse.itemByteCount(of: $0, at: record.revision.main, self)
+    }
+    if let count { return count }
+    return try ListResponse.itemByteCount(of: StoredRecord(record, for: self), self)
+  }
+
+  fileprivate func appendItem(_ record: Record, to output: inout Bytes) throws(APIError) {
+    let isDone = record.withValueSpan { appendItem($0, at: record.revision.main, to: &output) }
+    if !isDone { try appendItem(StoredRecord(record, for: self), to: &output) }
   }
 }
 
@@ -153,7 +176,7 @@ struct PageChunks: ResponseChunks {
 
   mutating func appendNext(to chunk: inout Bytes) throws(APIError) -> ResponseProgress {
     if let progress = try encoder?.appendNext(to: &chunk) { return progress }
-    for _ in 0..<ChunkLimits.batchesPerSlice {
+    for _ in TimeSlice() {
       guard let batch = try source.next(isContinuation: options.start != nil) else {
         return .unconverted
       }

@@ -56,31 +56,25 @@ struct ListQuery: Sendable {
       let sorted = found.lazy.filter(keys.contains).sorted { isOrdered($0, before: $1) }
       let read = RetainedRead(of: sorted.map { KeyRange($0) }, at: indexed, in: store.raw)
       return (.keys(sorted[...], read, store), sorted.count)
-    case .unavailable:
-      var operation = RangeOperation(keys)
-      operation.revision = revision
-      do throws(StoreError) {
-        var cursor = try store.raw.cursor(operation)
-        cursor.retain()
-        return (.store(cursor, store.covering(prefix)), cursor.count)
-      } catch { throw APIError(reading: error, isContinuation: isContinuation) }
+    case .unavailable: return try open([keys], at: revision, in: store)
     }
   }
 
-  /// Opens the visible parts of the keys. No hidden key is read or counted.
+  /// Opens parts of the keys. No other key is read or counted.
   private func open(
     _ ranges: [KeyRange], at revision: Revision, in store: DecryptingStore
   ) throws(APIError) -> (records: ListSource, count: Int) {
-    let read = RetainedRead(of: ranges, at: revision, in: store.raw)
-    var count = 0
+    var (revision, count) = (revision, 0)
     for keys in ranges {
       var operation = RangeOperation(keys)
       operation.revision = revision
-      do throws(StoreError) { count += try store.raw.cursor(operation).count } catch {
-        throw APIError(reading: error, isContinuation: isContinuation)
-      }
+      do throws(StoreError) {
+        let cursor = try store.raw.cursor(operation)
+        (revision, count) = (cursor.revision, count + cursor.count)
+      } catch { throw APIError(reading: error, isContinuation: isContinuation) }
     }
-    return (.ranges(ranges[...], read, store), count)
+    let read = RetainedRead(of: ranges, at: revision, in: store.raw)
+    return (.ranges(ranges[...], read, store.covering(prefix)), count)
   }
 
   /// Returns the current records if they are few, small and in memory. Returns nil if the list needs
@@ -107,7 +101,7 @@ struct ListQuery: Sendable {
         record.revision.main <= revision, !record.lacksValue
       else { return nil }
       size += record.valueCount
-      if size > SizeThreshold.inlineListBytes { return nil }
+      if size > SizeThreshold.inlineCopy { return nil }
       records.append(record)
     }
     return (.records(records[...], at: revision), records.count)

@@ -5,30 +5,24 @@ internal import Primitives
 
 /// Supplies the records of a list in batches.
 enum ListSource: Sendable {
-  /// The store at one revision. The second value decrypts the records, if their resource may be encrypted.
-  case store(RangeCursor, DecryptingStore?)
   /// The candidates from an index, in key order. Some may not exist at the revision.
   case keys(ArraySlice<Bytes>, RetainedRead, DecryptingStore)
-  /// The ranges of a filtered list, in key order.
-  case ranges(ArraySlice<KeyRange>, RetainedRead, DecryptingStore)
+  /// Ranges in key order. The last value decrypts the records, if their resource may be encrypted.
+  case ranges(ArraySlice<KeyRange>, RetainedRead, DecryptingStore?)
   /// Records that were already read, and the revision that the list reports.
   case records(ArraySlice<Record>, at: Revision)
 
   var revision: Revision {
     switch self {
-    case .store(let cursor, _): cursor.revision
     case .keys(_, let read, _), .ranges(_, let read, _): read.revision
     case .records(_, let revision): revision
     }
   }
 
   /// Returns the next batch of records. `isContinuation` is whether the request has a continue token.
-  mutating func next(isContinuation: Bool) throws(APIError) -> RecordSource.Batch {
+  /// - Parameter isSkimmed: whether only a small part of most records is read.
+  mutating func next(isContinuation: Bool, isSkimmed: Bool) throws(APIError) -> RecordSource.Batch {
     switch self {
-    case .store(var cursor, let store):
-      let batch = try cursor.next(isContinuation: isContinuation)
-      self = .store(cursor, store)
-      return (try store?.decrypted(batch.records) ?? batch.records, batch.summary != nil)
     case .keys(var keys, let read, let store):
       var records: [Record] = []
       var byteCount = 0
@@ -44,6 +38,7 @@ enum ListSource: Sendable {
       self = .keys(keys, read, store)
       return (try store.decrypted(records), keys.isEmpty)
     case .ranges(var ranges, let read, let store):
+      let maxBytes = isSkimmed && store == nil ? ChunkLimits.skimmedBytes : ChunkLimits.bytes
       var records: [Record] = []
       var byteCount = 0
       while records.count < ChunkLimits.records, byteCount < ChunkLimits.bytes,
@@ -52,30 +47,18 @@ enum ListSource: Sendable {
         do throws(StoreError) {
           let part = try read.records(
             in: keys, maxRecords: ChunkLimits.records - records.count,
-            maxBytes: ChunkLimits.bytes - byteCount)
+            maxBytes: maxBytes - byteCount, maxLoadedBytes: ChunkLimits.bytes - byteCount)
           if let rest = part.rest { ranges.insert(rest, at: ranges.startIndex) }
           records += part.records
           byteCount = part.records.reduce(byteCount) { $0 + $1.byteCount }
         } catch { throw APIError(reading: error, isContinuation: isContinuation) }
       }
       self = .ranges(ranges, read, store)
-      return (try store.decrypted(records), ranges.isEmpty)
+      return (try store?.decrypted(records) ?? records, ranges.isEmpty)
     case .records(let records, let revision):
       let rest = records.dropFirst(ChunkLimits.records)
       self = .records(rest, at: revision)
       return (Array(records.prefix(ChunkLimits.records)), rest.isEmpty)
-    }
-  }
-}
-
-extension RangeCursor {
-  /// Reads the next batch of records.
-  /// - Parameter isContinuation: whether the request has a continue token.
-  mutating func next(isContinuation: Bool = false) throws(APIError) -> Chunk {
-    do throws(StoreError) {
-      return try read(maxRecords: ChunkLimits.records, maxBytes: ChunkLimits.bytes)
-    } catch {
-      throw APIError(reading: error, isContinuation: isContinuation)
     }
   }
 }

@@ -10,13 +10,16 @@ struct RecordSource: Sendable {
   private var list: ListSource
   /// The webhook converter. Nil if the resource needs no conversion.
   private let converter: RecordConverter?
+  let isSkimmed: Bool
   /// The batch that is held back for conversion.
   private var batch: Batch?
   private var isConverted = false
   /// Whether a conversion webhook is expected, or was needed so far.
   private(set) var usesWebhook: Bool
 
-  init(_ list: ListSource, _ converter: RecordConverter?) {
+  /// - Parameter isSkimmed: whether only a small part of most records is read, which allows larger batches.
+  init(_ list: ListSource, _ converter: RecordConverter?, isSkimmed: Bool = false) {
+    self.isSkimmed = isSkimmed && converter == nil
     self.list = list
     self.converter = converter
     usesWebhook = converter?.expectsWebhook ?? false
@@ -27,8 +30,10 @@ struct RecordSource: Sendable {
   /// Returns the next batch, or nil if `convert` must be called first.
   /// - Parameter isContinuation: whether the request has a continue token.
   mutating func next(isContinuation: Bool = false) throws(APIError) -> Batch? {
-    let next: Batch
-    if let batch { next = batch } else { next = try list.next(isContinuation: isContinuation) }
+    let next =
+      if let batch { batch } else {
+        try list.next(isContinuation: isContinuation, isSkimmed: isSkimmed)
+      }
     if !isConverted, let converter, next.records.contains(where: { converter.changes($0.value) }) {
       batch = next
       usesWebhook =

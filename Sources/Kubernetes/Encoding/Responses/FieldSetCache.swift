@@ -13,7 +13,7 @@ final class FieldSetCache: Sendable {
 
   private static let count = 256
   /// The maximum size of a cached field set.
-  private static let bytesMax = 4_096
+  private static let bytesMax = 16_384
 
   /// Returns whether the bytes are a field set that can be copied into a response unchanged.
   func include(_ bytes: Span<UInt8>, in range: Range<Int>) -> Bool {

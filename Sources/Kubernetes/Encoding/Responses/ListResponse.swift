@@ -60,30 +60,14 @@ public struct ListResponse: Sendable {
   public static func itemByteCount(
     of record: StoredRecord, _ writer: ResponseEncoder
   ) throws(APIError) -> Int {
-    guard writer.form.encoding == .protobuf else { return 0 }
-    let count = try writer.message(record).count
-    return 1 + ByteWriter.varintLength(UInt64(count)) + count
+    writer.form.encoding == .protobuf ? try writer.message(record).parts.itemCount : 0
   }
 
   /// Returns the encoded size of an item whose stored protobuf can be passed through, or nil if it cannot.
   public static func itemByteCount(
     of value: Span<UInt8>, at revision: Revision, _ writer: ResponseEncoder
   ) -> Int? {
-    guard let count = writer.parts(of: value, at: revision)?.count else { return nil }
-    return 1 + ByteWriter.varintLength(UInt64(count)) + count
-  }
-
-  /// Appends an item by passing its stored protobuf through, with `resourceVersion` set. Returns false if that is not
-  /// possible.
-  public mutating func append(
-    _ value: Span<UInt8>, at revision: Revision, to output: inout Bytes
-  ) -> Bool {
-    guard let parts = writer.parts(of: value, at: revision) else { return false }
-    output.append(2 << 3 | 2)
-    output.appendVarint(UInt64(parts.count))
-    parts.append(value, to: &output)
-    isEmpty = false
-    return true
+    writer.parts(of: value, at: revision)?.itemCount
   }
 
   /// Appends items. If a record cannot be decoded, it throws and appends nothing.
@@ -111,10 +95,7 @@ public struct ListResponse: Sendable {
     _ record: StoredRecord, to output: inout Bytes
   ) throws(APIError) {
     if writer.form.encoding == .protobuf {
-      let message = try writer.message(record)
-      output.append(2 << 3 | 2)
-      output.appendVarint(UInt64(message.count))
-      message.append(to: &output)
+      try writer.appendItem(record, to: &output)
     } else {
       var item: Bytes = []
       try writer.appendJSON(record, includesTypeMeta: false, to: &item)

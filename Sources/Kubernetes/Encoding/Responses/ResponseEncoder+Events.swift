@@ -23,14 +23,16 @@ extension ResponseEncoder {
   public func appendEvent(
     _ kind: ChangeKind, _ record: StoredRecord, isFirst: Bool, to output: inout Bytes
   ) throws(APIError) {
-    var object: Bytes = []
     if form.encoding == .protobuf {
-      try appendProtobuf(record, to: &object)
-    } else {
-      object.reserveCapacity(4 * record.value.count)
-      try appendResponse(record, hasColumns: isFirst, to: &object)
+      return try appendProtobuf(record, to: &output) { appendFrame(kind, count: $0, to: &$1) }
     }
-    appendEvent(kind, object, to: &output)
+    let start = output.count
+    appendFrame(kind, count: 0, to: &output)
+    do throws(APIError) { try appendResponse(record, hasColumns: isFirst, to: &output) } catch {
+      output.removeLast(output.count - start)
+      throw error
+    }
+    output.append(contentsOf: "}\n".utf8)
   }
 
   /// Appends a bookmark event.
@@ -82,19 +84,26 @@ extension ResponseEncoder {
   }
 
   private func appendEvent(_ kind: ChangeKind, _ object: Bytes, to output: inout Bytes) {
+    appendFrame(kind, count: object.count, to: &output)
+    output += object
+    if form.encoding != .protobuf { output.append(contentsOf: "}\n".utf8) }
+  }
+
+  /// Appends the part of an event that precedes its object. Only protobuf needs the object's size.
+  private func appendFrame(_ kind: ChangeKind, count: Int, to output: inout Bytes) {
     guard form.encoding == .protobuf else {
-      output.append(contentsOf: #"{"type":"\#(kind.rawValue)","object":"#.utf8)
-      output.append(contentsOf: object)
-      output.append(contentsOf: "}\n".utf8)
-      return
+      return output.append(contentsOf: #"{"type":"\#(kind.rawValue)","object":"#.utf8)
     }
-    var raw: Bytes = []
-    ProtobufEnvelope.appendField(1, object, to: &raw)
-    var event: Bytes = []
-    ProtobufEnvelope.appendField(1, kind.rawValue.utf8, to: &event)
-    ProtobufEnvelope.appendField(2, raw, to: &event)
+    // The object is field 1 of a `RawExtension`, which is field 2 of the event.
+    var head: Bytes = []
+    ProtobufEnvelope.appendField(1, kind.rawValue.utf8, to: &head)
+    head.append(2 << 3 | 2)
+    head.appendVarint(UInt64(1 + ByteWriter.varintLength(UInt64(count)) + count))
+    head.append(1 << 3 | 2)
+    head.appendVarint(UInt64(count))
     // Each protobuf event is framed by its four-byte, big-endian length.
-    for shift in [24, 16, 8, 0] { output.append(UInt8(truncatingIfNeeded: event.count >> shift)) }
-    output.append(contentsOf: event)
+    let length = head.count + count
+    for shift in [24, 16, 8, 0] { output.append(UInt8(truncatingIfNeeded: length >> shift)) }
+    output += head
   }
 }

@@ -8,9 +8,11 @@ extension ResponseEncoder {
   /// The size up to which copying a value is cheaper than shortening it.
   private static let copiedBytes = 16_384
 
-  /// Returns a stored value that has only the metadata of a long one, or nil if the response needs more.
+  /// Returns a stored value that has only what the response needs of a long one, or nil if it needs all.
   package func shortened(_ value: Span<UInt8>) -> Bytes? {
-    guard metadataVersion != nil, value.count > Self.copiedBytes else { return nil }
+    guard value.count > Self.copiedBytes else { return nil }
+    if table != nil, form.rowObject != .whole { return stored?.withoutBinaryData(value) }
+    guard metadataVersion != nil else { return nil }
     if let stored, let content = stored.content(of: value) {
       guard let range = try? value.payload(1, in: content) else { return nil }
       return stored.wrapped(Self.message(withMetadata: value.copy(range)))
@@ -23,8 +25,7 @@ extension ResponseEncoder {
   /// Returns a message whose field 1 is the metadata of a record, with its range. Nil if the record must be decoded.
   func metadataMessage(_ record: StoredRecord) -> (bytes: Bytes, content: Range<Int>)? {
     if let content = stored?.content(of: record.value.span) { return (record.value, content) }
-    guard servesMetadataOfJSON, let json = record.value.span.metadataJSON,
-      let metadata = Self.transcoded(metadata: json)
+    guard servesMetadataOfJSON, let metadata = record.value.span.searchMetadata(Self.transcoded)
     else { return nil }
     let message = Self.message(withMetadata: metadata)
     return (message, message.indices)
@@ -44,16 +45,17 @@ extension ResponseEncoder {
   /// Transcodes an `ObjectMeta` from JSON to protobuf. Returns nil if it is unusual.
   ///
   /// The field sets of `managedFields` are most of it, and are JSON in both forms. Their indexes stand in for them.
-  private static func transcoded(metadata json: Bytes) -> Bytes? {
-    var (rest, fieldSets, copied) = (Bytes(), [Bytes](), 0)
-    var scanner = JSONScanner(json, in: json.indices)
+  private static func transcoded(_ scanner: inout JSONScanner, _ json: Bytes) -> Bytes? {
+    var (rest, fieldSets, copied) = (Bytes(), [Bytes](), scanner.offset)
+    rest.reserveCapacity(1_024)
     func cutFieldSet(_ scanner: inout JSONScanner, _ name: Range<Int>) -> Bool {
       guard "fieldsV1".equals(json.span, in: name) else { return scanner.skipValue() }
       let start = scanner.offset
       guard FieldSetJSON.skipSorted(&scanner, json),
         FieldSetCache.shared.include(json.span, in: start..<scanner.offset)
       else { return false }
-      rest += json[copied..<start] + String(fieldSets.count).utf8
+      rest += json[copied..<start]
+      rest += String(fieldSets.count).utf8
       fieldSets.append(Bytes(json[start..<scanner.offset]))
       copied = scanner.offset
       return true
@@ -64,8 +66,8 @@ extension ResponseEncoder {
     }
     guard isRead else { return nil }
 
+    rest += json[copied..<scanner.offset]
     let type = SchemaType(kubernetes: ResponseLayout.metadataType)
-    return Value(json: rest + json[copied...], fastPath: type)?
-      .message(as: type, RawExtensions(indexing: fieldSets))
+    return Value(json: rest, fastPath: type)?.message(as: type, RawExtensions(indexing: fieldSets))
   }
 }

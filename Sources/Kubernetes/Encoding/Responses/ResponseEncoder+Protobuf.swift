@@ -1,24 +1,47 @@
-internal import APIMachinery
+package import APIMachinery
 internal import Documents
-internal import Primitives
+package import Primitives
 internal import Requests
-internal import Serialization
+package import Serialization
 
 extension ResponseEncoder {
   /// Appends an object as protobuf, in its envelope.
-  func appendProtobuf(_ record: StoredRecord, to output: inout Bytes) throws(APIError) {
-    let message = try message(record)
+  /// - Parameter frame: appends what precedes an object of the given size.
+  func appendProtobuf(
+    _ record: StoredRecord, to output: inout Bytes, frame: (Int, inout Bytes) -> Void = { _, _ in }
+  ) throws(APIError) {
+    let (bytes, message) = try message(record)
     var kind = GroupVersionKind(apiVersion: apiVersion, kind: type.kind)
     if let shape = metadataVersion {
       kind = GroupVersionKind(apiVersion: shape, kind: "PartialObjectMetadata")
     }
-    ProtobufEnvelope.append(kind, count: message.count, to: &output)
-    message.append(to: &output)
+    var head: Bytes = []
+    ProtobufEnvelope.append(kind, count: message.count, to: &head)
+    let count = head.count + message.count + ProtobufEnvelope.end.count
+    if output.isEmpty { output.reserveCapacity(count + 32) }
+    frame(count, &output)
+    output += head
+    message.append(bytes.span, to: &output)
     ProtobufEnvelope.appendEnd(to: &output)
   }
 
+  /// Appends an item of a protobuf list.
+  package func appendItem(_ record: StoredRecord, to output: inout Bytes) throws(APIError) {
+    let (bytes, message) = try message(record)
+    message.appendItem(bytes.span, to: &output)
+  }
+
+  /// Does the same by passing stored protobuf through. Returns false if that is not possible.
+  package func appendItem(_ value: Span<UInt8>, at revision: Revision, to output: inout Bytes)
+    -> Bool
+  {
+    guard let parts = parts(of: value, at: revision) else { return false }
+    parts.appendItem(value, to: &output)
+    return true
+  }
+
   /// The API version of `PartialObjectMetadata` if the client requested it, or else nil.
-  var metadataVersion: ByteString? {
+  package var metadataVersion: ByteString? {
     switch form.shape {
     case .metadata(let apiVersion), .metadataList(let apiVersion): apiVersion
     case .whole, .table: nil
@@ -26,46 +49,33 @@ extension ResponseEncoder {
   }
 
   /// Returns the layout of a stored message that can be passed through to a protobuf response, or nil if it cannot.
-  func parts(of value: Span<UInt8>, at revision: Revision) -> VersionedMessageLayout? {
-    guard form.encoding == .protobuf, form.shape == .whole, let stored,
-      stored.typeIndex == typeIndex,
+  func parts(of value: Span<UInt8>, at revision: Revision) -> VersionedMessage? {
+    let isWhole = metadataVersion == nil
+    guard form.encoding == .protobuf, let stored, !isWhole || stored.typeIndex == typeIndex,
       let content = stored.content(of: value)
     else { return nil }
-    return try? VersionedMessageLayout(value, content, revision: revision)
+    return try? VersionedMessage(value, content, revision: revision, isWhole: isWhole)
   }
 
   /// Returns an object's message with `resourceVersion` set, or only its metadata if the client requested that.
-  func message(_ record: StoredRecord) throws(APIError) -> ResponseMessage {
+  func message(_ record: StoredRecord) throws(APIError) -> (bytes: Bytes, parts: VersionedMessage) {
     let isWhole = metadataVersion == nil
     let revision = record.modRevision
     if !isWhole || type.isStoredAsProtobuf && stored?.typeIndex == typeIndex,
       let (bytes, content) = metadataMessage(record),
-      let revised = try? VersionedMessage(bytes, content, revision: revision)
+      let revised = try? VersionedMessage(bytes.span, content, revision: revision, isWhole: isWhole)
     {
-      return ResponseMessage(message: revised, isWhole: isWhole)
+      return (bytes, revised)
     }
     let value = try value(record)
     do throws(CodecError) {
       let encoded = try ObjectCodec.encode(value, as: .protobuf).bytes
       let content = try StorageEnvelope(encoded).content
-      if let revised = try? VersionedMessage(encoded, content, revision: revision) {
-        return ResponseMessage(message: revised, isWhole: isWhole)
-      }
+      let parts = try? VersionedMessage(encoded.span, content, revision: revision, isWhole: isWhole)
+      if let parts { return (encoded, parts) }
     } catch {
       throw .internalError("\(error)")
     }
     throw .internalError("the object has no metadata")
-  }
-}
-
-/// A protobuf response: a whole object, or only its metadata field.
-struct ResponseMessage {
-  let message: VersionedMessage
-  let isWhole: Bool
-
-  var count: Int { isWhole ? message.count : message.metadataFieldCount }
-
-  func append(to output: inout Bytes) {
-    if isWhole { message.append(to: &output) } else { message.appendMetadataField(to: &output) }
   }
 }

@@ -1,34 +1,10 @@
 internal import Primitives
 internal import Serialization
 
-/// A stored protobuf message, written to a response with `resourceVersion` spliced into its metadata.
+/// The byte ranges of a stored protobuf message, for writing it with `resourceVersion` spliced into its metadata.
 struct VersionedMessage {
-  private let bytes: Bytes
-  private let parts: VersionedMessageLayout
-
-  /// Wraps the object's message, which is at the range `content` of `bytes`.
-  init(_ bytes: Bytes, _ content: Range<Int>, revision: Revision) throws(TranscodingError) {
-    self.bytes = bytes
-    parts = try VersionedMessageLayout(bytes.span, content, revision: revision)
-  }
-
-  var count: Int { parts.count }
-
-  /// The encoded size of the metadata field, including its tag and length.
-  var metadataFieldCount: Int { parts.metadataFieldCount }
-
-  func append(to output: inout Bytes) { parts.append(bytes.span, to: &output) }
-
-  func appendMetadataField(to output: inout Bytes) {
-    parts.appendMetadataField(bytes.span, to: &output)
-  }
-}
-
-/// The byte ranges for splicing `resourceVersion` into a stored message.
-struct VersionedMessageLayout {
-  private let content: Range<Int>
-  /// The metadata field, including its tag and length. It is an empty range at the start if there is none.
-  private var metadata = 0..<0
+  /// The fields behind the metadata. It is empty if only the metadata is written.
+  private var others: Range<Int>
   /// The parts of the metadata before and after `resourceVersion`.
   private var before = 0..<0
   private var behind = 0..<0
@@ -41,8 +17,11 @@ struct VersionedMessageLayout {
   private static let field: UInt64 = 6
 
   /// Locates the metadata in the object's message, which is at the range `content` of `bytes`.
-  init(_ bytes: Span<UInt8>, _ content: Range<Int>, revision: Revision) throws(TranscodingError) {
-    self.content = content
+  /// - Parameter isWhole: whether the fields behind the metadata are written too.
+  init(_ bytes: Span<UInt8>, _ content: Range<Int>, revision: Revision, isWhole: Bool)
+    throws(TranscodingError)
+  {
+    others = isWhole ? content : 0..<0
     self.revision = revision
     var digitCount = 1
     var rest = revision.rawValue
@@ -51,8 +30,6 @@ struct VersionedMessageLayout {
       rest /= 10
     }
     self.digitCount = digitCount
-    metadata = content.lowerBound..<content.lowerBound
-    (before, behind) = (metadata, metadata)
     // `resourceVersion` takes a tag byte, a length byte and its digits.
     defer { metadataCount = before.count + behind.count + 2 + digitCount }
     var position = content.lowerBound
@@ -60,7 +37,7 @@ struct VersionedMessageLayout {
     // In every kind, the metadata is field 1.
     guard first.tag == 1 << 3 | 2 else { return }
     let inner = first.content
-    metadata = content.lowerBound..<position
+    if isWhole { others = position..<content.upperBound }
     (before, behind) = (inner, inner.upperBound..<inner.upperBound)
     position = inner.lowerBound
     while position < inner.upperBound {
@@ -73,18 +50,20 @@ struct VersionedMessageLayout {
     }
   }
 
-  var count: Int { content.count - metadata.count + metadataFieldCount }
+  var count: Int {
+    1 + ByteWriter.varintLength(UInt64(metadataCount)) + metadataCount + others.count
+  }
 
-  var metadataFieldCount: Int {
-    1 + ByteWriter.varintLength(UInt64(metadataCount)) + metadataCount
+  /// The encoded size as an item of a list.
+  var itemCount: Int { 1 + ByteWriter.varintLength(UInt64(count)) + count }
+
+  func appendItem(_ bytes: Span<UInt8>, to output: inout Bytes) {
+    output.append(2 << 3 | 2)
+    output.appendVarint(UInt64(count))
+    append(bytes, to: &output)
   }
 
   func append(_ bytes: Span<UInt8>, to output: inout Bytes) {
-    appendMetadataField(bytes, to: &output)
-    output.append(bytes, in: metadata.upperBound..<content.upperBound)
-  }
-
-  func appendMetadataField(_ bytes: Span<UInt8>, to output: inout Bytes) {
     output.append(1 << 3 | 2)
     output.appendVarint(UInt64(metadataCount))
     output.append(bytes, in: before)
@@ -101,6 +80,7 @@ struct VersionedMessageLayout {
     text[offset - 2] = UInt8(Self.field << 3 | 2)
     output.append(text.span, in: offset - 2..<text.count)
     output.append(bytes, in: behind)
+    output.append(bytes, in: others)
   }
 }
 

@@ -93,7 +93,7 @@ public struct ObjectSelector: Hashable, Sendable {
       }
     }
     if selectsAll { return }
-    let labelPaths = labels.requirements.isEmpty ? [] : [Self.labelsPath]
+    let labelPaths = labelKeys?.map { Self.labelsPath + [$0] } ?? [Self.labelsPath]
     projection = decoder.projection(of: labelPaths + self.fields.flatMap(\.field.definition.paths))
   }
 

@@ -67,7 +67,7 @@ extension ObjectSelector {
     }
     for case .isOneOf(let key, let values) in labels.requirements {
       found.append(
-        (field(at: .label(key), [Self.labelsPath]), values.map { Bytes($0.utf8) }))
+        (field(at: .label(key), [Self.labelsPath + [key]]), values.map { Bytes($0.utf8) }))
     }
     return found
   }

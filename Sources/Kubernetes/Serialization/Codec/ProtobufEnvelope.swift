@@ -20,7 +20,7 @@ public enum ProtobufEnvelope {
   }
 
   /// The end of the envelope: an empty `contentEncoding` and an empty `contentType`.
-  static let end: Bytes = [3 << 3 | 2, 0, 4 << 3 | 2, 0]
+  package static let end: Bytes = [3 << 3 | 2, 0, 4 << 3 | 2, 0]
 
   public static func appendEnd(to output: inout Bytes) { output.append(contentsOf: end) }
 

@@ -37,7 +37,7 @@ package struct JSONProjection: Hashable, Sendable {
     let isRead = scanner.skipMembers { scanner, name in
       guard let member = members.first(where: { $0.name.equals(bytes.span, in: name) }) else {
         // A name with an escape sequence could be any name.
-        return !bytes[name].contains(UInt8(ascii: "\\")) && scanner.skipValue()
+        return !name.contains { bytes[$0] == UInt8(ascii: "\\") } && scanner.skipValue()
       }
       let isLast = mayStop && found.count + 1 == members.count
       guard found[member.name] == nil,
@@ -53,12 +53,15 @@ package struct JSONProjection: Hashable, Sendable {
 
 extension Span<UInt8> {
   /// Returns the JSON of a stored object's metadata, without reading what follows it.
-  package var metadataJSON: Bytes? {
+  package var metadataJSON: Bytes? { searchMetadata { $0.copyValue(from: $1) } }
+
+  /// Calls `read` with a scanner at the metadata of stored JSON. If that fails, it may be called again with more bytes.
+  package func searchMetadata(_ read: (inout JSONScanner, Bytes) -> Bytes?) -> Bytes? {
     searchJSON { scanner, bytes in
       var metadata: Bytes?
       _ = scanner.skipMembers { scanner, name in
         guard "metadata".equals(bytes.span, in: name) else { return scanner.skipValue() }
-        metadata = scanner.copyValue(from: bytes)
+        metadata = read(&scanner, bytes)
         return false
       }
       return metadata

@@ -50,6 +50,26 @@ public struct StoredForm: Hashable, Sendable {
     return bytes
   }
 
+  /// Returns a stored value whose top-level maps of binary data have only their keys, which is all that tables read.
+  package func withoutBinaryData(_ value: Span<UInt8>) -> Bytes? {
+    guard let content = content(of: value) else { return nil }
+    let forms = FlatFieldTypes.kubernetes
+    var (message, copied) = (Bytes(), content.lowerBound)
+    let isRead = value.forEachField(in: content) { tag, whole, entry in
+      guard case .field(let field) = MessageNumbers.kubernetes.target(tag >> 3, in: typeIndex),
+        case let form = forms.all[Int(forms.starts[typeIndex]) + field], form.kind == .map,
+        forms.all[Int(form.inner)].kind == .bytes, let key = try? value.payload(1, in: entry)
+      else { return true }
+      message += value.copy(copied..<whole.lowerBound)
+      let keyField = value.copy(entry.lowerBound..<key.upperBound)
+      ProtobufEnvelope.appendField(UInt8(tag >> 3), keyField, to: &message)
+      copied = whole.upperBound
+      return true
+    }
+    guard isRead, !message.isEmpty else { return nil }
+    return wrapped(message + value.copy(copied..<content.upperBound))
+  }
+
   /// Returns the range of the object's message, or nil if the record has a different envelope.
   public func content(of bytes: Span<UInt8>) -> Range<Int>? {
     guard bytes.count > head.count + 4 else { return nil }

@@ -121,16 +121,19 @@ struct ReadShortcutTests {
 
     var form = ResponseFormat(.json)
     form.shape = .table(apiVersion: meta)
-    let table = try #require(ResponseEncoder(type, version: version, form: form, now: 0).table)
+    var writer = ResponseEncoder(type, version: version, form: form, now: 0)
+    let table = try #require(writer.table)
     var (short, full) = (Bytes(), Bytes())
     table.appendCells(
       try record.object(type, in: apiVersion, readAs: table.decode(record)), to: &short)
     table.appendCells(object, to: &full)
     #expect(text(short) == text(full), comment)
+    var shortened = record
+    shortened.value = writer.shortened(value.span) ?? value
+    #expect(try writer.responseBody(shortened) == writer.responseBody(record), comment)
 
     form.shape = .metadata(apiVersion: meta)
-    var writer = ResponseEncoder(type, version: version, form: form, now: 0)
-    var shortened = record
+    writer = ResponseEncoder(type, version: version, form: form, now: 0)
     shortened.value = writer.shortened(value.span) ?? value
     var expected = TextBuffer()
     ValueJSON.appendObject(
@@ -144,7 +147,10 @@ struct ReadShortcutTests {
     if type.isCustom {
       // Stored JSON is passed through, with its order and escapes.
       writer = ResponseEncoder(type, version: version, form: ResponseFormat(.json), now: 0)
-      #expect(try Value(json: writer.responseBody(record)) == object, comment)
+      let first = try writer.responseBody(record)
+      #expect(try Value(json: first) == object, comment)
+      // The second read uses what the first has found.
+      #expect(try writer.responseBody(record) == first, comment)
     } else {
       form.encoding = .protobuf
       writer = ResponseEncoder(type, version: version, form: form, now: 0)
@@ -152,11 +158,16 @@ struct ReadShortcutTests {
       let whole =
         try type.isStoredAsProtobuf ? value : ObjectCodec.encode(object, as: .protobuf).bytes
       let message = try VersionedMessage(
-        whole, StorageEnvelope(whole).content, revision: Revision(7))
+        whole.span, StorageEnvelope(whole).content, revision: Revision(7), isWhole: false)
       (short, full) = ([], [])
-      try writer.message(shortened).append(to: &short)
-      message.appendMetadataField(to: &full)
+      try writer.appendItem(shortened, to: &short)
+      message.appendItem(whole.span, to: &full)
       #expect(short == full, comment)
+
+      short = []
+      let isCopied = writer.appendItem(value.span, at: Revision(7), to: &short)
+      #expect(isCopied == type.isStoredAsProtobuf, comment)
+      #expect(!isCopied || short == full, comment)
     }
   }
 
@@ -172,13 +183,17 @@ struct ReadShortcutTests {
       {"apiVersion":"shop.example/v1","kind":"Gadget","spec":{"size":3,"color":"<\u00e9\"","old":1.5},
        "status":{"conditions":[{"type":"Ready","status":"True"}],"phase":"up"}}
       """#)
-    for round in 0..<150 {
+    for round in 0..<100 {
       writer.rarity = writer.pick([2, 10, 1_000_000])
       let varied = writer.chance(2) ? content : maker.changed(content)
       let object = varied.with("apiVersion", "shop.example/v1").with("kind", "Gadget")
         .with("metadata", Self.metadata(&writer, &maker))
         .with("data", writer.chance(5) ? .string(ByteString(repeating: "d", count: 20_000)) : nil)
-      try Self.compare(writer.bytes(object), writer.pick(types), "seed \(seed), round \(round)")
+      // The same revision is read before and after a change of its CRD.
+      let value = writer.bytes(object)
+      for type in [writer.pick(types), writer.pick(types)] {
+        try Self.compare(value, type, "seed \(seed), round \(round)")
+      }
     }
   }
 
@@ -215,6 +230,46 @@ struct ReadShortcutTests {
       let writer = ResponseEncoder(Samples.type(type), version: "v1", form: form, now: 0)
       let shortened = writer.shortened(value.span) ?? value
       #expect(shortened.count < 200)
+    }
+  }
+
+  @Test("copy no binary data for a table")
+  func binaryData() throws {
+    var form = ResponseFormat(.json)
+    form.shape = .table(apiVersion: Self.meta)
+    let long = Value.string(ByteString(repeating: "a", count: 40_000))
+    let secret = json(#"{"apiVersion":"v1","kind":"Secret","metadata":{"name":"s"},"type":"t"}"#)
+      .with("data", .object(["a": long, "b": "", "c": long]))
+    let record = try Samples.record(secret.jsonText)
+    var writer = ResponseEncoder(Samples.type("secrets"), version: "v1", form: form, now: 0)
+    var shortened = record
+    shortened.value = writer.shortened(record.value.span) ?? record.value
+    #expect(shortened.value.count < 200)
+    #expect(try writer.responseBody(shortened) == writer.responseBody(record))
+
+    form.rowObject = .whole
+    writer = ResponseEncoder(writer.type, version: "v1", form: form, now: 0)
+    let whole = writer.shortened(record.value.span)
+    #expect(whole == nil)
+  }
+
+  @Test("set the resourceVersion of a custom resource wherever it belongs")
+  func resourceVersion() throws {
+    let writer = ResponseEncoder(
+      try Self.gadgetTypes()[0], version: "v1", form: ResponseFormat(.json), now: 0)
+    func object(_ metadata: ByteString) -> ByteString {
+      #"{"metadata":{\#(metadata)},"apiVersion":"shop.example/v1","kind":"Gadget"}"#
+    }
+    let version: ByteString = #""resourceVersion":"7""#
+    let cases: [(stored: ByteString, served: ByteString)] = [
+      ("", version), (#""name":"a""#, #""name":"a",\#(version)"#),
+      (#""uid":"u""#, #"\#(version),"uid":"u""#),
+      (#""uid":"u","resourceVersion":"1","name":"a""#, #""uid":"u",\#(version),"name":"a""#),
+    ]
+    for (stored, served) in cases {
+      let value = Bytes(object(stored).utf8)
+      let record = StoredRecord(key: [], value: value, modRevision: Revision(7))
+      #expect(text(try writer.responseBody(record)) == object(served) + "\n")
     }
   }
 
