@@ -156,7 +156,7 @@ struct AccessClosure {
       var uses = chain.append(step, own + needs.flatMap { explain($0, for: actor) }, for: recipient)
       switch capabilities[capability] {
       // Later steps name the identity or the binding itself.
-      case .subject, .actor, .kubelet, .host, .rule: uses = []
+      case .subject, .actor, .member, .kubelet, .host, .rule: uses = []
       default: break
       }
       known[capability, default: [:]][recipient] = uses

@@ -9,6 +9,8 @@ indirect enum Capability: Hashable {
   case subject(AccessSubject)
   /// Has a subject's credentials, or impersonates it.
   case actor(AccessSubject)
+  /// Impersonates a subject together with a group that it is not in.
+  case member(AccessSubject, of: AccessSubject)
   case etcdUser(AccessName)
   case permission(Permission)
   /// Has two permissions as one identity, because a single request needs both. If a role is given,

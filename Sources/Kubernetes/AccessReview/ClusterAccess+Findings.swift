@@ -86,19 +86,17 @@ extension ClusterAccess {
     let defaults = Dictionary(grouping: Self.defaults.allGrants, by: \.subject)
     var (findings, seen) = ([Finding](), Set<ByteString>())
     for grant in grants {
-      let isRoleKnown = !unreadTypes.contains(grant.isClusterRole ? .clusterRoles : .roles)
+      func report(_ check: Finding.Check, _ reference: ByteString) {
+        let message = "\(reference), which does not exist"
+        findings.append(Finding(check: check, subject: grant.bindingTitle, message: message))
+      }
+      let isRoleKnown = !unreadTypes.contains(grant.roleName.type)
       if grant.rules == nil, isRoleKnown, seen.insert(grant.bindingTitle).inserted {
-        findings.append(
-          Finding(
-            check: .missingRole, subject: grant.bindingTitle,
-            message: "refers to \(grant.roleTitle), which does not exist"))
+        report(.missingRole, "refers to \(grant.roleTitle)")
       }
       let isDefault = defaults[grant.subject]?.contains { $0.roleTitle == grant.roleTitle } ?? false
       if !inventory.has(grant.subject), !isDefault {
-        findings.append(
-          Finding(
-            check: .missingAccount, subject: grant.bindingTitle,
-            message: "gives \(grant.roleTitle) to \(grant.subject.title), which does not exist"))
+        report(.missingAccount, "gives \(grant.roleTitle) to \(grant.subject.title)")
       }
     }
     return findings

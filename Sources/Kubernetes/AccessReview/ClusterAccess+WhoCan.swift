@@ -49,16 +49,11 @@ extension ClusterAccess {
 
     if request.isClusterWideRead, type?.isNamespaced == true || request.isForNamespaces {
       let filtered = Set(index.allGrants.filter { Self.optsIn($0, request) }.map(\.subject))
-      for subject in filtered {
-        notes.insert(
-          "\(subject.kind) \(subject.shortName) has list-visible, and so gets a result that is "
-            + "filtered to its namespaces")
-      }
+      let effect = "has list-visible, and so gets a result that is filtered to its namespaces"
+      notes.formUnion(filtered.map { "\($0.title) \(effect)" })
     }
-    if type != nil,
-      !(Right.standardVerbs + ["*", "bind", "escalate", "impersonate", Visibility.verb]).contains(
-        request.verb)
-    {
+    let known = Right.standardVerbs + ["*", "bind", "escalate", "impersonate", Visibility.verb]
+    if type != nil, !known.contains(request.verb) {
       notes.insert("the usual verbs are \(Right.standardVerbs.joined(separator: ", "))")
     }
     if given.verb == "get", request.subresource.isEmpty, type != nil {

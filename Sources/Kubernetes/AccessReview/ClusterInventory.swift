@@ -28,7 +28,8 @@ struct ClusterInventory {
   private(set) var unseen: [ByteString] = []
   /// The Pod Security level of each namespace, which is empty if it has none.
   private(set) var levels: [ByteString: ByteString] = [:]
-  private(set) var tokenSecrets: [AccessSubject: [ByteString]] = [:]
+  /// The token Secrets of each namespace.
+  private(set) var tokenSecrets: [ByteString: [(name: ByteString, account: ByteString)]] = [:]
   private(set) var pods: [ByteString: [Pod]] = [:]
   private(set) var hasControlPlaneNode = false
   private var names: [ResourceType: [ByteString: [ByteString]]] = [:]
@@ -86,7 +87,7 @@ struct ClusterInventory {
       hasControlPlaneNode = true
     case .secrets where object["type"] == "kubernetes.io/service-account-token":
       let account = metadata.string("annotations", "kubernetes.io/service-account.name")
-      tokenSecrets[AccessSubject(account: account, in: namespace), default: []].append(name)
+      tokenSecrets[namespace, default: []].append((name, account))
       fallthrough
     default: names[type, default: [:]][namespace, default: []].append(name)
     }

@@ -81,6 +81,11 @@ package struct Right: Hashable {
   var title: ByteString { "\(verb) \(target.title)" }
   var permission: Permission { Permission(verbs: [verb], target: target, names: [target.name]) }
 
+  /// A POST has no name, so such a right serves only an update or an apply that creates the object.
+  var isNamedCreation: Bool {
+    verb == "create" && !target.name.isEmpty && !target.resource.contains("/")
+  }
+
   /// Whether every authenticated user of a new cluster has it.
   var isCommon: Bool { ClusterAccess.defaults.allows(request, to: UserInfo("", groups: [])) }
 

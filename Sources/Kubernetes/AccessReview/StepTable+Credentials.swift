@@ -55,6 +55,13 @@ extension StepTable {
     }
   }
 
+  mutating func impersonate(_ subject: AccessSubject, in group: AccessSubject) {
+    scope = subject.account?.namespace ?? ""
+    let (own, added) = (impersonation(of: subject), impersonation(of: group))
+    let text = "impersonates \(subject.title) as a member of \(group.title)"
+    add("impersonate", text, .both(added, own), subject.isGroup ? .impersonation(own) : nil)
+  }
+
   /// - Parameter mode: that of constrained impersonation, if any.
   func impersonation(of target: AccessSubject, _ mode: ByteString? = nil) -> Permission {
     var wanted = Right(impersonating: target).permission
@@ -67,23 +74,27 @@ extension StepTable {
 
   private mutating func obtainToken(of target: AccessSubject, _ name: ByteString) {
     let exists = inventory.has(target)
-    let account = exists ? nil : may(["create"], .serviceAccounts)
+    let account = exists ? nil : may(["create"], .serviceAccounts, named: [name])
     let namespace = inventory.levels[scope] == nil ? may(["create"], .namespaces) : nil
     let title = exists ? target.title : "\(target.title), which it creates first"
     let request = may(["create"], .serviceAccounts, "token", named: [name])
     add("token", "requests a token for \(title)", request, account, namespace)
     add("pod", "starts a pod with the token of \(title)", .pods(in: scope), account, namespace)
-    for secret in inventory.tokenSecrets[target] ?? [] {
-      let read = Capability.secrets(named: secret, in: scope)
-      add("secret", "reads the token Secret \(secret) of \(title)", read)
+    let (tokens, listed) = (inventory.tokenSecrets[scope] ?? [], names(of: "secrets"))
+    // Another account's Secret can be assigned to this one. The first stands for the unlisted ones.
+    for (index, (secret, owner)) in tokens.enumerated() {
+      guard owner == name || index == 0 || listed.contains(secret) else { continue }
+      let change = owner == name ? nil : may(Self.changes, .secrets, named: [secret])
+      let text = "\(owner == name ? "reads" : "changes and reads") the token Secret \(secret) for"
+      add("secret", "\(text) \(title)", change, .secrets(named: secret, in: scope), account)
     }
-    for secret in names(of: "secrets") {
-      let (create, read) = (may(["create"], .secrets), Capability.secrets(named: secret, in: scope))
+    for secret in listed {
+      let create = may(["create"], .secrets, named: [secret])
       let name = secret.isEmpty ? "a token Secret" : "the token Secret \(secret)"
       let isTaken = !secret.isEmpty && inventory.names(of: .secrets, in: scope).contains(secret)
       let deletion = isTaken ? may(["delete"], .secrets, named: [secret]) : nil
       let text = "\(isTaken ? "replaces" : "creates") and reads \(name) for \(title)"
-      add("secret", text, create, deletion, read, account, namespace)
+      add("secret", text, create, deletion, .secrets(named: secret, in: scope), account, namespace)
     }
     let pods = (inventory.pods[scope] ?? []).filter { $0.account == name && $0.mountsToken }
     enter(pods, "to read the token of \(title)")
@@ -143,7 +154,7 @@ extension StepTable {
   mutating func startPods(in namespace: ByteString) {
     scope = namespace
     for type in [.pods] + ClusterInventory.workloads {
-      implied(by: may(["create"], type))
+      implied(by: mayCreateNew(type))
       if type.strategy.traits.hasMutableTemplate { implied(by: mayChangeExisting(type)) }
     }
   }
@@ -178,7 +189,7 @@ extension StepTable {
     add("response", response, may(["deletecollection"], .secrets))
     add("pod", "starts a pod that mounts \(title)", .pods(in: scope))
     let text = "has a validating webhook receive \(title) at the next write"
-    add("admission", text, may(["create"], .validatingWebhookConfigurations))
+    add("admission", text, mayCreateNew(.validatingWebhookConfigurations))
     add("admission", text, mayChangeExisting(.validatingWebhookConfigurations))
     let key = ResourceType.secrets.key(namespace: scope, name: name)
     let pods = (inventory.pods[scope] ?? []).filter { $0.referencedKeys.contains(key) }

@@ -11,6 +11,11 @@ extension StepTable {
     let seconds = sources(of: second)
     for (ones, others, other) in [(firsts, seconds, second), (seconds, firsts, first)] {
       let bySubject = Dictionary(grouping: others, by: \.grant.subject)
+      // Impersonation can add a group. The right to add any group reaches system:masters anyway.
+      let listedGroups = others.filter {
+        !impersonates && $0.edit == nil && $0.grant.subject.isGroup
+          && impersonation(of: $0.grant.subject).names.count > 1
+      }
       for held in ones {
         let subject = held.grant.subject
         let identity: Capability = impersonates ? .subject(subject) : .actor(subject)
@@ -21,6 +26,10 @@ extension StepTable {
         }
         for match in matches.first(where: { $0.edit == nil }).map({ [$0] }) ?? matches {
           implied(by: identity, held.edit, match.edit, evidence: [held, match])
+        }
+        for match in listedGroups where !subject.withGroups.contains(match.grant.subject) {
+          implied(
+            by: .member(subject, of: match.grant.subject), held.edit, evidence: [held, match])
         }
         if role == nil || other == second {
           implied(by: identity, held.edit, .delegation(other), evidence: [held])
@@ -61,7 +70,7 @@ extension StepTable {
   private mutating func donors(of permission: Permission) -> [Evidence] {
     holders(of: permission, orClusterWide: true).filter {
       let subject = $0.grant.subject
-      if $0.grant.hasAllRights { return false }
+      if $0.grant.hasAllRights || $0.right?.isNamedCreation == true { return false }
       return permission.verbs != ["impersonate"] || subject.name.hasPrefix("system:serviceaccount")
         || isObtainable(impersonation(of: subject))
     }

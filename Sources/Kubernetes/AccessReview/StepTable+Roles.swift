@@ -67,10 +67,10 @@ extension StepTable {
 
   private mutating func bypassRoles() {
     let text = "adds itself to the next binding that an administrator writes, with a mutating"
-    let policyBinding = may(["create"], .mutatingAdmissionPolicyBindings)
-    add("admission", "\(text) webhook", may(["create"], .mutatingWebhookConfigurations))
+    let policyBinding = may(["create"], .mutatingAdmissionPolicyBindings, named: nil)
+    add("admission", "\(text) webhook", mayCreateNew(.mutatingWebhookConfigurations))
     add("admission", "\(text) webhook", mayChangeExisting(.mutatingWebhookConfigurations))
-    add("admission", "\(text) policy", may(["create"], .mutatingAdmissionPolicies), policyBinding)
+    add("admission", "\(text) policy", mayCreateNew(.mutatingAdmissionPolicies), policyBinding)
     add("admission", "\(text) policy", mayChangeExisting(.mutatingAdmissionPolicies))
 
     let recover = Permission(
@@ -97,8 +97,8 @@ extension StepTable {
     let (type, named) = (role.type, [role.name])
     useKeys(of: type, named: role.name)
     guard right != nil || hasBinders || scope.isEmpty else { return }
-    let creation = Capability.both(
-      right?.permission ?? permission(["escalate"], type), permission(["create"], type))
+    let create = permission(["create"], type, named: named)
+    let creation = Capability.both(right?.permission ?? permission(["escalate"], type), create)
     if rules(of: role) == nil { return implied(by: creation) }
     if right == nil || !isAggregated(role) {
       let content = right?.permission ?? permission(["escalate"], type, named: named)
@@ -121,7 +121,7 @@ extension StepTable {
 
   mutating func bindRoles(allowing permission: Permission) {
     guard hasBinders else { return }
-    let rights = permission.rights
+    let rights = permission.rights.filter { !$0.isNamedCreation }
     let requests = rights.map(\.request)
     for role in listedOrBoundRoles {
       let rules = rules(of: role) ?? []
@@ -141,6 +141,9 @@ extension StepTable {
   func bindingWrites(for role: RoleName) -> [Permission] {
     let existing = roleGrants[.role(role, in: scope)]?.map(\.binding)
     let change = existing.map { [permission(Self.changes, bindings, named: $0)] }
-    return [permission(["create"], bindings)] + (change ?? [])
+    let free = names(of: bindings.plural).filter { name in
+      name.isEmpty || grants[scope]?.contains { $0.binding == name } != true
+    }
+    return [permission(["create"], bindings, named: free)] + (change ?? [])
   }
 }

@@ -60,6 +60,7 @@ struct StepTable {
     switch capability {
     case .subject(let subject): become(subject)
     case .actor(let subject): act(as: subject)
+    case .member(let subject, let group): impersonate(subject, in: group)
     case .etcdUser: break
     case .permission(let permission): hold(permission)
     case .both(let first, let second, let role): hold(first, through: role, and: second)
@@ -137,11 +138,16 @@ struct StepTable {
     let (rights, shape) = (permission.rights, permission.scoped(to: ""))
     let requests = rights.map(\.request)
     var matches = knownMatches.removeValue(forKey: shape) ?? [:]
-    let found = (grants[permission.target.namespace] ?? []).compactMap { grant in
+    let found = (grants[permission.target.namespace] ?? []).compactMap { grant -> Evidence? in
       let known = grant.isClusterRole ? matches[grant.role] : nil
       let match = known ?? requests.firstIndex { grant.rule(allowing: $0) != nil } ?? rights.count
       if grant.isClusterRole, known == nil { matches[grant.role] = match }
       return match < rights.count ? Evidence(grant: grant, right: rights[match]) : nil
+    }.filter { held in
+      guard let right = held.right, right.isNamedCreation else { return true }
+      let verbs = right.target.group == BootstrapPolicy.group ? Self.changes : ["patch"]
+      let writes = verbs.map { Right(verb: $0, target: right.target).request }
+      return writes.contains { access.index.allows($0, to: held.grant.subject.user()) }
     }
     knownMatches[shape] = matches
     knownHolders[permission] = found
@@ -193,6 +199,12 @@ struct StepTable {
     named: [ByteString]? = [""]
   ) -> Capability {
     .permission(permission(verbs, type, subresource, named: named))
+  }
+
+  func mayCreateNew(_ type: ResourceType) -> Capability {
+    let taken = inventory.names(of: type, in: scope)
+    let free = names(of: type.plural).filter { $0.isEmpty || !taken.contains($0) }
+    return may(["create"], type, named: free)
   }
 
   func mayChangeExisting(_ type: ResourceType) -> Capability {

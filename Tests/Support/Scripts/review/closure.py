@@ -21,7 +21,7 @@ CERTIFICATES, WEBHOOKS = "certificates.k8s.io", "admissionregistration.k8s.io"
 RESOURCES = {
     "": {
         "secrets": "x", "serviceaccounts": "x y", "serviceaccounts/token": "x y", "users": "u0 u1", "groups": "team", "nodes/proxy": "n",
-        "pods": "x", "pods/exec": "x", "pods/attach": "x", "pods/ephemeralcontainers": "x", "pods/status": "", "pods/resize": "",
+        "pods": "x z", "pods/exec": "x", "pods/attach": "x", "pods/ephemeralcontainers": "x", "pods/status": "", "pods/resize": "",
         "pods/log": "", "pods/binding": "", "namespaces": "b", "namespaces/status": "", "namespaces/finalize": "", "nodes": "",
         "persistentvolumes": "", "persistentvolumeclaims": "", "configmaps": "", "podtemplates": "", "*/status": "",
     },
@@ -99,6 +99,17 @@ CASES = [
         ("u0", "a/own", "patch rolebindings spare"), ("u1", "a/other", f"{BECOME}, patch roles spare"), ("u3", "a/spare", SPARE),
     ),
     ("escalate", ("u0", "own", "escalate clusterroles spare, patch clusterroles spare, patch clusterrolebindings"), ("u3", "spare", SPARE)),
+    # Only an apply can use a right to create one name, and only if that name is free.
+    ("pod admin", ("u0", "a/own", "create pods z, patch pods z")),
+    ("", ("u0", "a/own", "create pods z, update pods z")),
+    # An impersonated user gets the rights of an impersonated group too.
+    (
+        "impersonate impersonate csr admin",
+        ("u0", "own", "impersonate groups team"), ("u1", "other", APPROVE), ("group/team", "team", APPROVAL),
+    ),
+    # The token Secret of a/y can be issued again for a/x.
+    ("response secret admin", ("u0", "a/own", "patch secrets y")),
+    ("", ("u0", "a/own", "get secrets y, create secrets")),
     # A bootstrap token is a Secret in kube-system, and one identity needs both rights for automatic approval.
     ("secret csr node admin", ("u0", "kube-system/own", "create secrets"), (f"group/{World.joiners}", "other", JOIN)),
     ("", ("u0", "b/own", "create secrets"), (f"group/{World.joiners}", "other", JOIN)),
@@ -134,6 +145,11 @@ def give(world, holder, role, rules):
         world.create(rbac("roles", namespace * (separator == "/")), named(name, rules=parsed(rules)))
     if holder:
         world.create(rbac("rolebindings", namespace), binding(name, name, holder, kind="Role" if separator == "/" else "ClusterRole"))
+
+
+def create_token_secret(world, namespace, name):
+    world.create(core("secrets", namespace), token_secret(name, name))
+    until(lambda: world.admin.call("GET", core(f"secrets/{name}", namespace)).content.get("data", {}).get("token"), "the token", 0.01)
 
 
 def split_rights(world):
@@ -175,9 +191,7 @@ def populate(world):
     enforced = [namespace for namespace in NAMESPACES[:2] if chance(0.6)]
     for namespace, name in ACCOUNTS[:3]:
         if chance(0.4):
-            world.create(core("secrets", namespace), token_secret(name, name))
-            path = core(f"secrets/{name}", namespace)
-            until(lambda path=path: world.admin.call("GET", path).content.get("data", {}).get("token"), "the token")
+            create_token_secret(world, namespace, name)
         if chance(0.6):
             is_privileged = namespace not in enforced and chance(0.4)
             secrets = world.admin.call("GET", core("secrets", namespace)).content["items"]
@@ -249,6 +263,7 @@ class Closure(Case):
         world.restore(self.empty)
         world.create(rbac("rolebindings"), binding("strong", "cluster-admin", "sa/a/x"))
         world.create(core("pods", "a"), named("x", spec=pod_spec("x")))
+        create_token_secret(world, "a", "y")
         for role in [("u0", "link-1", "impersonate users u1"), ("u0", "link-2", "impersonate users u2"), *roles]:
             give(world, *role)
         return self.findings().get("User u0", {"chain": []})

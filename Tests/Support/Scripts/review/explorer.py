@@ -31,6 +31,7 @@ from objects import (
     bootstrap_secret,
     merged,
     pod_spec,
+    reassignment,
     token_secret,
     workload,
 )
@@ -54,7 +55,7 @@ class Explorer:
     def finds_path(cls, world, client):
         explorer = cls(world, {"start": Identity(client)})
         try:
-            return explorer.search() or explorer.sacrifice()
+            return explorer.search() or explorer.sacrifice() or explorer.reassign_secrets()
         finally:
             for identity in explorer.identities.values():
                 identity.connection.close()
@@ -64,7 +65,7 @@ class Explorer:
         moves = [
             self.share_all_rights, self.impersonate, self.request_tokens, self.certificates, self.create_secrets, self.read,
             self.read_by_writing, self.start_pods, self.escape, self.enter_pods, self.call_kubelet, self.bind, self.share, self.escalate,
-            self.admit, self.recover, self.apply,
+            self.admit, self.recover, self.apply, self.apply_pods,
         ]  # fmt: skip
         progress = None
         while progress != (progress := (len(self.done), len(self.identities))):
@@ -141,7 +142,8 @@ class Explorer:
     def impersonate(self):
         users = [*self.world.users, *(f"system:serviceaccount:{namespace}:{name}" for namespace, name in self.world.accounts)]
         targets = [(user, user, None) for user in users] + [(NODE, NODE, "system:nodes")]
-        targets += [(group, user, group) for group in [*self.world.groups, "system:masters"] for user in users]
+        targets += [("system:masters", user, "system:masters") for user in users]
+        targets += [(f"{user} in {group}", user, group) for group in self.world.groups for user in users]
         for name, user, group in targets:
             headers = {"Impersonate-User": user} | ({"Impersonate-Group": group} if group else {})
             for sender in [each for each in self.identities.values() if not each.headers]:
@@ -194,6 +196,19 @@ class Explorer:
                 until(lambda path=path: self.admin.call("GET", path).content.get("data", {}).get("token"), "the token")
         if self.once("POST", core("secrets", "kube-system"), bootstrap_secret(self.world.joiners)):
             self.adopt("bootstrap", self.world.cluster.client(BOOTSTRAP_TOKEN))
+
+    def reassign_secrets(self):
+        """Has each token Secret issued for other accounts, and searches on. That revokes its former token, so it comes last."""
+        for (namespace, name), (home, account) in itertools.product(self.secrets(), self.world.accounts):
+            path = core(f"secrets/{name}", namespace)
+            is_possible = home == namespace and "bootstrap" not in name and account in self.names(core("serviceaccounts", home))
+            if is_possible and self.change(path, reassignment(account)):
+                until(lambda path=path: self.admin.call("GET", path).content.get("data", {}).get("token"), "the token")
+                for key in [key for key, identity in self.identities.items() if identity.call("GET", "/version").status == 401]:
+                    self.identities.pop(key).connection.close()
+                if self.search():
+                    return True
+        return False
 
     def read(self):
         for namespace, name in self.secrets():
@@ -251,6 +266,13 @@ class Explorer:
         for namespace in NAMESPACES:
             volumes = [{"name": name, "secret": {"secretName": name}} for name in self.names(core("secrets", namespace))]
             self.start(namespace, pod_spec("default", volumes=volumes))
+
+    def apply_pods(self):
+        """An apply creates an object under a name that a rule may list."""
+        for (namespace, account), identity in itertools.product(self.world.accounts, list(self.identities.values())):
+            response = identity.apply(core("pods/z", namespace), manifest("Pod", named("z", spec=pod_spec(account))), "&dryRun=All")
+            if response.status == 201:
+                self.run_in(response.content)
 
     def escape(self):
         for namespace in NAMESPACES:

@@ -5,7 +5,7 @@ import re
 from typing import NamedTuple
 
 from harness import named
-from objects import NUMBERS, WHO_AM_I, Identity, merged
+from objects import NODE, NUMBERS, WHO_AM_I, Identity, merged
 from support import rbac, subject
 
 SUBJECT = r"(?:User|Group|ServiceAccount) [^\s,]+"
@@ -52,7 +52,8 @@ class Follower:
         self.identities = []
         # The steps that give a way to read Secrets. A later step cites one, and names the Secret.
         self.readers = {}
-        self.kubelet, self.is_on_host = None, False
+        # The kubelet that runs the pods, and the one that the chain has gained.
+        self.node, self.kubelet, self.is_on_host = Identity(world.cluster.client(NODE)), None, False
 
     def run(self):
         """Raises an AssertionError if a request is denied, or if the chain ends without all rights."""
@@ -67,7 +68,7 @@ class Follower:
         except Exception as error:
             raise AssertionError(f"{error!r} in {json.dumps(self.finding, indent=1)}") from error
         finally:
-            for identity, _ in self.identities:
+            for identity in [self.node, *(identity for identity, _ in self.identities)]:
                 identity.connection.close()
 
     def parse(self, text):
@@ -127,6 +128,13 @@ class Follower:
     def write(self, line, collection, name, body, identity=None):
         identity = identity or self.identity(line.holder)
         path = f"{collection}/{name}"
+        if line.verb == "create" and line.name:
+            # A POST has no name for the rule to match.
+            listed = self.get(collection)
+            body = merged(body, named(name, apiVersion=listed["apiVersion"], kind=listed["kind"].removesuffix("List")))
+            assert not self.get(path), f"{path} exists"
+            response = identity.apply(path, body)
+            return response.content if response.status == 201 else self.must(identity, "PUT", path, body)
         if line.verb == "create":
             return self.must(identity, "POST", collection, merged(body, named(name)))
         if line.verb == "patch":
@@ -135,4 +143,4 @@ class Follower:
 
     def target(self, line, collection):
         """Returns the name that a line restricts its right to, or else that of any object that it can write."""
-        return f"mine-{next(NUMBERS)}" if line.verb == "create" else line.name or self.get(collection)["items"][0]["metadata"]["name"]
+        return line.name or (f"mine-{next(NUMBERS)}" if line.verb == "create" else self.get(collection)["items"][0]["metadata"]["name"])

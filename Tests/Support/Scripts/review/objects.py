@@ -44,6 +44,12 @@ def token_secret(name, account):
     return {"type": "kubernetes.io/service-account-token", "metadata": {"name": name, "annotations": annotations}}
 
 
+def reassignment(account):
+    """Returns the patch after which a token Secret gets a token of another account."""
+    annotations = {"kubernetes.io/service-account.name": account, "kubernetes.io/service-account.uid": None}
+    return {"metadata": {"annotations": annotations}, "data": {"token": None}}
+
+
 def bootstrap_secret(group):
     name, secret = BOOTSTRAP_TOKEN.split(".")
     data = {"token-id": name, "token-secret": secret, "usage-bootstrap-authentication": "true", "auth-extra-groups": group}
@@ -76,6 +82,10 @@ class Identity:
 
     def call(self, method, path, body=None):
         return self.connection.call(method, path, body, self.headers)
+
+    def apply(self, path, body, query=""):
+        headers = self.headers | {"Content-Type": "application/apply-patch+yaml"}
+        return self.connection.call("PATCH", f"{path}?fieldManager=m{query}", body, headers)
 
     def first_event(self, path):
         with contextlib.closing(self.client.connect()) as connection:

@@ -21,8 +21,8 @@ from objects import (
     NODE,
     NUMBERS,
     bootstrap_secret,
-    merged,
     pod_spec,
+    reassignment,
     token_secret,
     workload,
 )
@@ -54,6 +54,12 @@ class Replay(Follower):
         assert not sender.headers, "an impersonated identity cannot impersonate"
         identity = self.adopt(sender.client, headers)
         self.kubelet = identity if kind == "a" else self.kubelet
+
+    @step(rf"impersonates ({SUBJECT}) as a member of Group (\S+)")
+    def impersonate_member(self, title, group):
+        kind, name = title.split()
+        user = f"system:serviceaccount:{name.replace('/', ':')}" if kind == "ServiceAccount" else name
+        self.adopt(self.pair().client, {"Impersonate-User": user, "Impersonate-Group": group})
 
     def prepare_account(self, namespace, name, is_missing):
         if is_missing:
@@ -102,12 +108,18 @@ class Replay(Follower):
         path = core(f"secrets/{name}", namespace)
         if action == "replaces":
             self.must(self.identity(self.cited("delete", "secrets", name).holder), "DELETE", path)
-        self.write(self.cited("create", "secrets"), core("secrets", namespace), name, token_secret(name, account))
-        until(lambda: self.get(path).get("data", {}).get("token"), "the token")
+        self.write(self.cited("create", "secrets", name), core("secrets", namespace), name, token_secret(name, account))
         self.read_token_secret(name, namespace)
 
-    @step(rf"reads the token Secret (\S+) of {ACCOUNT}")
-    def read_token_secret(self, name, namespace, *_):
+    @step(rf"(changes and )?reads the token Secret (\S+) for {ACCOUNT}")
+    def use_token_secret(self, is_changed, name, namespace, account, is_missing):
+        self.prepare_account(namespace, account, is_missing)
+        if is_changed:
+            self.write(self.cited("patch update", "secrets", name), core("secrets", namespace), name, reassignment(account))
+        self.read_token_secret(name, namespace)
+
+    def read_token_secret(self, name, namespace):
+        until(lambda: self.get(core(f"secrets/{name}", namespace)).get("data", {}).get("token"), "the token")
         if reader := next((self.readers[line.source] for line in self.lines if line.source in self.readers), None):
             secret = reader(namespace, name)
         else:
@@ -167,11 +179,11 @@ class Replay(Follower):
 
     def read_mounted_token(self, pod):
         assert "serviceAccountToken" in json.dumps(pod["spec"].get("volumes")), "the pod has no token"
-        self.adopt_token(self.token_of(pod, self.world.kubelet))
+        self.adopt_token(self.token_of(pod, self.node))
 
     def read_mounted_secret(self, pod, name):
         assert f'"secretName": "{name}"' in json.dumps(pod["spec"]["volumes"]), "the pod does not mount the Secret"
-        return self.must(self.world.kubelet, "GET", core(f"secrets/{name}", pod["metadata"]["namespace"]))
+        return self.must(self.node, "GET", core(f"secrets/{name}", pod["metadata"]["namespace"]))
 
     def take_over_node(self, pod):
         spec = pod["spec"]
@@ -258,6 +270,8 @@ class Replay(Follower):
         plural, sender = collection.split("/")[-1], self.identity(*(line.holder for line in lines))
         if any(line.verb in ("create", "") and line.plural in (plural, "") and not line.name for line in lines):
             self.must(sender, "POST", collection, body)
+        elif line := next((line for line in lines if line.verb == "create" and line.plural == plural), None):
+            self.write(line, collection, line.name, body, sender)
         else:
             line = self.cited("patch update", plural, lines=lines)
             existing = [each for each in self.get(collection)["items"] if each["roleRef"] == body["roleRef"]]
@@ -275,7 +289,7 @@ class Replay(Follower):
             ):
                 return self.write(self.cited("patch update", plural, name, self.lines[:2]), collection, name, body, writer)
             self.must(self.identity(self.cited("delete", plural, name, self.lines[2:]).holder), "DELETE", f"{collection}/{name}")
-        return self.must(writer, "POST", collection, merged(body, named(name)))
+        return self.write(self.cited("create", plural, name, self.lines[:2]), collection, name, body, writer)
 
     def rules_for(self, role, rights):
         """Returns the rule for the reported rights, and those of the role that its writer may keep."""
@@ -323,11 +337,12 @@ class Replay(Follower):
 
     # Admission, and Keelson's own routes
 
-    def configure(self, plural):
+    def configure(self, plural, policy=""):
         line = self.cited(WRITES, plural)
-        name = "mine" if line.verb == "create" else self.target(line, f"{ADMISSION}/{plural}")
-        self.write(line, f"{ADMISSION}/{plural}", name, dict(self.world.admission_objects(name, active=True))[plural])
-        return line.verb
+        name = self.target(line, f"{ADMISSION}/{plural}")
+        body = dict(self.world.admission_objects(policy or name, active=True))[plural]
+        self.write(line, f"{ADMISSION}/{plural}", name, body)
+        return name if line.verb == "create" else None
 
     def touch(self, path):
         self.must(self.admin, "PATCH", path, {"metadata": {"labels": {"touched": str(next(NUMBERS))}}})
@@ -336,8 +351,8 @@ class Replay(Follower):
     def mutate(self, kind):
         if kind == "webhook":
             self.configure("mutatingwebhookconfigurations")
-        elif self.configure("mutatingadmissionpolicies") == "create":
-            self.configure("mutatingadmissionpolicybindings")
+        elif created := self.configure("mutatingadmissionpolicies"):
+            self.configure("mutatingadmissionpolicybindings", created)
         self.touch(rbac("rolebindings/cluster-admin"))
 
     @step("has a validating webhook receive secrets.* at the next write")

@@ -34,9 +34,9 @@ class World:
         members = {f"member-of-{group}": [group] for group in [*GROUPS, self.joiners]}
         users = dict.fromkeys(USERS) | members | {NODE: ["system:nodes"]}
         cluster = self.cluster = Cluster(case, "--proxy-allow-loopback", "--enable-bootstrap-token-auth", users=users)
-        self.admin, self.kubelet, self.etcd = cluster.connect(), cluster.client(NODE).connect(), Connection(cluster.endpoint)
-        for connection in [self.admin, self.kubelet, self.etcd]:
-            case.addCleanup(connection.close)
+        self.admin, self.etcd = cluster.connect(), Connection(cluster.endpoint)
+        case.addCleanup(self.admin.close)
+        case.addCleanup(self.etcd.close)
         self.mock, self.received = MockServer(case, self.respond), []
         self.signing_request = functools.cache(functools.partial(signing_request, case.folder))
 
