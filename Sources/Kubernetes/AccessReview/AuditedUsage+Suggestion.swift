@@ -26,9 +26,8 @@ extension AuditedUsage {
     if isTruncated { unseen.append(Right.overflow) }
     let held = access.map { self.held(in: $0, unseen: &unseen) } ?? []
     let idle = self.unused(of: held)
-    let (unused, wildcards) = (
-      Right.rows(idle), Right.rows(held.subtracting(idle).filter(\.hasWildcard))
-    )
+    let unused = Right.rows(idle)
+    let wildcards = Right.rows(held.subtracting(idle).filter(\.hasWildcard))
     let denied = Right.rows(denied.subtracting(used))
 
     var comments = [

@@ -41,9 +41,8 @@ package struct AuditedUsage {
     let decision = event.string("annotations", "authorization.k8s.io/decision")
     if decision.isEmpty || event.string("requestURI").hasPrefix("/etcdserverpb.") { return }
 
-    let (sender, impersonated) = (
-      Self.user(event["user"]), event["impersonatedUser"].map(Self.user)
-    )
+    let sender = Self.user(event["user"])
+    let impersonated = event["impersonatedUser"].map(Self.user)
     var rights: [Right] = []
     if subject.includes(impersonated ?? sender) {
       rights = Self.rights(of: event)
@@ -77,8 +76,7 @@ package struct AuditedUsage {
     let uri = event.string("requestURI").utf8
     let path = ByteString(decoding: uri.prefix { $0 != UInt8(ascii: "?") })
     if let view = InspectionEndpoint(rawValue: path) {
-      let query = QueryParameters(
-        ByteString(decoding: uri.dropFirst(path.utf8.count + 1)))
+      let query = QueryParameters(ByteString(decoding: uri.dropFirst(path.utf8.count + 1)))
       let request = view.attributes(namespace: query["namespace"] ?? "")
       return request.path == nil ? [Right(request)] : []
     }

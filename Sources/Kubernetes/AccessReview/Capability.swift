@@ -110,12 +110,16 @@ extension RoleName {
 
 extension RoleGrant {
   var roleName: RoleName { RoleName(namespace: isClusterRole ? "" : namespace, name: role) }
+  var isCommon: Bool { namespace.isEmpty && subject == .everyone }
   var hasAllRights: Bool {
     rules?.contains { $0.allows(AuthorizationAttributes("*", "*", apiGroup: "*")) } == true
   }
 }
 
 extension AccessSubject {
+  static let everyone = AccessSubject("system:authenticated", isGroup: true)
+  static let administrators = AccessSubject(UserInfo.administrators, isGroup: true)
+
   /// The subject, and the groups that the server adds to it.
   var withGroups: [AccessSubject] { [self] + user().groups.map { Self($0, isGroup: true) } }
 }

@@ -64,21 +64,16 @@ extension ClusterAccess {
     roleNames.flatMap { id -> [Finding] in
       // An aggregated role only repeats the rules of others.
       guard let role = roles[id], role["aggregationRule"] == nil else { return [] }
-      let (namespace, name) = (id.namespace, id.name)
-      var defaults = Self.defaults.rules(ofRole: name, in: namespace) ?? []
-      if name.hasPrefix("keelson:backup-") {
+      let title = id.namespace.isEmpty ? id.title : "Role \(id.namespace)/\(id.name)"
+      var defaults = Self.defaults.rules(ofRole: id.name, in: id.namespace) ?? []
+      if id.name.hasPrefix("keelson:backup-") {
         defaults.append(
           PolicyRule(verbs: ["get", "list", "watch"], apiGroups: ["keelson.dev"], resources: ["*"]))
       }
       return PolicyRule.all(of: role).filter {
         [$0.verbs, $0.apiGroups, $0.resources, $0.nonResourceURLs].joined().contains("*")
           && !Self.isDefault($0, in: defaults)
-      }.map {
-        Finding(
-          check: .wildcard,
-          subject: namespace.isEmpty ? id.title : "Role \(namespace)/\(name)",
-          message: "allows \($0.summary)")
-      }
+      }.map { Finding(check: .wildcard, subject: title, message: "allows \($0.summary)") }
     }
   }
 

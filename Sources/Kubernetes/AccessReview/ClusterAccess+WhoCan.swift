@@ -35,12 +35,9 @@ extension ClusterAccess {
       }
       guard let rule = rules.first else { continue }
       if request.verb == Visibility.verb, !Self.optsIn(grant, request) { continue }
-      let subject = grant.subject
-      items.append(
-        Self.item(
-          subject.kind, subject.shortName, via: grant.bindingTitle, role: grant.roleTitle,
-          rule: rule.summary))
-      if subject.includes(.anonymous), request.path == nil {
+      let (kind, name, via) = (grant.subject.kind, grant.subject.shortName, grant.bindingTitle)
+      items.append(Self.item(kind, name, via: via, role: grant.roleTitle, rule: rule.summary))
+      if grant.subject.includes(.anonymous), request.path == nil {
         notes.insert("bindings to anonymous users take effect only with --anonymous-auth")
       }
     }
@@ -179,8 +176,4 @@ extension ClusterAccess {
       Self.item("EtcdUser", "\($0.name)", via: "etcd API", role: $0.roles, rule: $0.rule)
     }
   }
-}
-
-extension AccessSubject {
-  static let administrators = AccessSubject(UserInfo.administrators, isGroup: true)
 }

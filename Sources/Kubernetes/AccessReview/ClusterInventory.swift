@@ -92,9 +92,8 @@ struct ClusterInventory {
     default: names[type, default: [:]][namespace, default: []].append(name)
     }
 
-    guard isOffline || type.isA(.pods), let template = PodTemplates.pod(in: object)?.pod else {
-      return
-    }
+    guard isOffline || type.isA(.pods) else { return }
+    guard let template = PodTemplates.pod(in: object)?.pod else { return }
     let account = template.string("spec", "serviceAccountName")
     let containers = template.list("spec", "containers") + template.list("spec", "initContainers")
     let isPrivileged = containers.contains { $0[path: "securityContext", "privileged"] == true }

@@ -47,8 +47,9 @@ extension StepTable {
     if !scope.isEmpty { implied(by: .delegation(wanted.scoped(to: ""))) }
 
     var seen: Set<RoleName> = []
-    for held in donors(of: wanted) + edits(giving: wanted) {
+    for held in sources(of: wanted) where isDonor(held) {
       let role = held.grant.roleName
+      if held.grant.isCommon, held.edit != nil { implied(by: held.edit, evidence: [held]) }
       for write in seen.insert(role).inserted ? bindingWrites(for: role) : [] {
         let need = Capability.both(wanted, write, through: role)
         add("delegate", "binds \(role.title)\(place)", need, gives: held.right, isBinding: true)
@@ -62,43 +63,49 @@ extension StepTable {
     binderScopes.contains("") || holders(of: permission).contains { !$0.grant.hasAllRights }
   }
 
-  private mutating func sources(of permission: Permission) -> [Evidence] {
-    holders(of: permission, orClusterWide: true) + edits(giving: permission)
-  }
-
-  /// Returns the holders of a permission that may have a reason to pass it on.
-  private mutating func donors(of permission: Permission) -> [Evidence] {
-    holders(of: permission, orClusterWide: true).filter {
-      let subject = $0.grant.subject
-      if $0.grant.hasAllRights || $0.right?.isNamedCreation == true { return false }
-      return permission.verbs != ["impersonate"] || subject.name.hasPrefix("system:serviceaccount")
-        || isObtainable(impersonation(of: subject))
-    }
-  }
-
-  /// Returns the grants that would allow a permission if one of its holders put it into their role.
-  mutating func edits(giving permission: Permission) -> [Evidence] {
+  /// Returns the grants that allow a permission, and those that would if a holder put it into their
+  /// role. Grants of all rights are left out, because their holders can delegate anything.
+  mutating func sources(of permission: Permission) -> [Evidence] {
+    if let known = knownSources[permission] { return known }
+    var found = holders(of: permission, orClusterWide: true).filter { !$0.grant.hasAllRights }
+    let namespace = permission.target.namespace
     var seen: Set<Right> = []
-    let rights = donors(of: permission).compactMap(\.right).filter { seen.insert($0).inserted }
-    let scopes = permission.target.namespace.isEmpty ? [""] : ["", permission.target.namespace]
-    return rights.flatMap { right in
+    for held in found where isDonor(held) && !delegatesAlone(held, in: namespace) {
+      guard var right = held.right, seen.insert(right).inserted else { continue }
       // A ClusterRole takes only the rights that its writer holds in all namespaces.
-      scopes.flatMap { editableGrants[$0] ?? [] }.filter {
-        (!$0.isClusterRole || right.target.namespace.isEmpty)
-          && $0.rule(allowing: right.request) == nil
-      }.map { grant in
-        var right = right
+      let isClusterWide = right.target.namespace.isEmpty
+      let local = namespace.isEmpty ? [] : editableGrants[namespace] ?? []
+      let wide = editableGrants[""]?.filter { namespace.isEmpty || !$0.isCommon } ?? []
+      for grant in wide + local where isClusterWide || !grant.isClusterRole {
         right.target.namespace = grant.roleName.namespace
-        return Evidence(grant: grant, right: right, edit: .rule(right, in: grant.roleName))
+        if grant.rules?.contains(where: { $0.allows(right.request) }) == true { continue }
+        found.append(Evidence(grant: grant, right: right, edit: .rule(right, in: grant.roleName)))
       }
     }
+    knownSources[permission] = found
+    return found
+  }
+
+  /// A right to impersonate needs passing on only if its holder can be impersonated.
+  private mutating func isDonor(_ held: Evidence) -> Bool {
+    let subject = held.grant.subject
+    if held.right?.verb != "impersonate" { return held.right?.isNamedCreation != true }
+    return held.edit != nil || subject.name.hasPrefix("system:serviceaccount")
+      || isObtainable(impersonation(of: subject))
+  }
+
+  /// Whether the holder can give its right to anyone in a namespace, so that edits add nothing.
+  private func delegatesAlone(_ held: Evidence, in namespace: ByteString) -> Bool {
+    var writes = permission(["create"], .roleBindings).scoped(to: namespace).rights
+    if held.grant.namespace.isEmpty { writes += permission(Self.changes, .clusterRoles).rights }
+    let user = held.grant.subject.user()
+    return !namespace.isEmpty && writes.contains { access.index.allows($0.request, to: user) }
   }
 
   /// A writer of all ClusterRoles can use one that every user holds, so most others need no rows.
   mutating func isEditable(_ grant: RoleGrant) -> Bool {
     if !grant.isClusterRole || grant.rules == nil || isAggregated(grant.roleName) { return true }
     let write = permission(Self.changes + ["delete"], .clusterRoles, named: [grant.role])
-    return grant.subject == AccessSubject("system:authenticated", isGroup: true)
-      || holders(of: write).contains { $0.right?.target.name == grant.role }
+    return grant.isCommon || holders(of: write).contains { $0.right?.target.name == grant.role }
   }
 }

@@ -32,6 +32,7 @@ struct StepTable {
   private var knownHolders: [Permission: [Evidence]] = [:]
   /// The index of the first right that each ClusterRole allows, which is alike in all namespaces.
   private var knownMatches: [Permission: [ByteString: Int]] = [:]
+  var knownSources: [Permission: [Evidence]] = [:]
   private var steps: [Step] = []
 
   init(_ access: ClusterAccess, _ inventory: ClusterInventory) {
@@ -101,7 +102,8 @@ struct StepTable {
     scope = permission.target.namespace
     // An impersonated identity cannot impersonate, but it can pass that right on.
     let impersonates = permission.verbs == ["impersonate"]
-    for held in holders(of: permission) + (impersonates ? edits(giving: permission) : []) {
+    let edits = impersonates ? sources(of: permission).filter { $0.edit != nil } : []
+    for held in holders(of: permission) + edits {
       let holder = held.grant.subject
       implied(by: impersonates ? .subject(holder) : .actor(holder), held.edit, evidence: [held])
     }
