@@ -1,6 +1,8 @@
 package enum ChunkLimits {
   /// The size in bytes at which a chunk is sent.
   package static let bytes = 262_144
+  /// The size at which a chunk ends within a batch. Its last item usually fits into a buffer of twice `bytes`.
+  package static let fullBytes = 458_752
   /// The number of records in one batch.
   package static let records = 500
   /// The stored size of a batch whose records are only matched, or reduced to their metadata. Records that must be loaded

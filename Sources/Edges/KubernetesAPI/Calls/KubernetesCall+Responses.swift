@@ -25,25 +25,25 @@ extension KubernetesCall {
   }
 
   /// Sends a complete response, compressed if it is large. Callable from any thread.
+  /// - Parameter isInListQueue: whether this is a reader thread for lists, which can compress the body itself.
   func respond(
     _ status: Int, _ body: Bytes, contentType: ByteString? = nil, encoding: ObjectEncoding? = nil,
-    headers: Headers = [],
-    warnings: [ByteString] = []
+    headers: Headers = [], warnings: [ByteString] = [], isInListQueue: Bool = false
   ) {
     var all = responseHeaders(contentType: contentType, warnings: warnings)
     all.append(headers)
     audit?.note(response: body, in: encoding ?? form.encoding)
     if body.count >= SizeThreshold.compression, acceptsGzip {
       let plain = all
-      let isAccepted = submit(
-        in: .bulk, isLong: body.count >= Self.longCompressedBytes
-      ) {
+      let compress: @Sendable () -> Void = {
         if self.responder.isCancelled { return self.send(status, plain) }
         var fields = plain
         fields.append(Self.compressionHeaders)
         self.send(status, fields, GzipStream().compress(body, isLast: true))
       }
-      if isAccepted { return }
+      let isLong = body.count >= Self.longCompressedBytes
+      if isInListQueue, !isLong { return compress() }
+      if submit(in: .bulk, isLong: isLong, compress) { return }
     }
     send(status, all, body)
   }

@@ -109,7 +109,9 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
     } catch { return fail(error) }
     isComplete = progress == .complete
     if !hasBegun, ready.isEmpty {
-      if isComplete, continuation == nil { return call.respond(200, chunk) }
+      if isComplete, continuation == nil {
+        return call.respond(200, chunk, isInListQueue: !call.responder.loop.isCurrent)
+      }
       if !isComplete, chunks.mayBeCompressed, call.acceptsGzip, call.results.upgradeHeaders == nil {
         compression = GzipStream()
       }

@@ -70,7 +70,7 @@ struct ListChunks: ResponseChunks {
     let (isProtobuf, isCustom) = (writer.form.encoding == .protobuf, writer.type.isCustom)
     let isCopied = isProtobuf && selector == nil && writer.metadataVersion == nil
     for record in records {
-      let isFull = chunk.count >= 2 * ChunkLimits.bytes || pendingBytes >= ChunkLimits.bytes
+      let isFull = chunk.count >= ChunkLimits.fullBytes || pendingBytes >= ChunkLimits.bytes
       if isFull, isCustom || source.isSkimmed { break }
       records.prefetch(at: count + 2, bytes: isCopied ? 4_096 : 256)
       count += 1

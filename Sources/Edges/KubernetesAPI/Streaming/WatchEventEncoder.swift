@@ -122,7 +122,7 @@ struct InitialEventChunks: ResponseChunks {
     for _ in 0..<ChunkLimits.batchesPerSlice where chunk.count < ChunkLimits.bytes {
       guard let batch = try source.next() else { return .unconverted }
       for (count, record) in batch.records.enumerated() {
-        if chunk.count >= 2 * ChunkLimits.bytes {
+        if chunk.count >= ChunkLimits.fullBytes {
           source.putBack(batch.records[count...], isLast: batch.isLast)
           return .partial
         }

@@ -21,7 +21,7 @@ package struct JSONProjection: Hashable, Sendable {
 
   /// Decodes a stored value. It is decoded whole if it is not JSON, or is unusual.
   package func decode(_ value: Span<UInt8>) -> StoredValue {
-    let object = value.searchJSON { scanner, bytes in read(&scanner, bytes, mayStop: true) }
+    let object = value.searchJSON(first: 1_024) { read(&$0, $1, mayStop: true) }
     return object.map(StoredValue.json) ?? StoredValue(value.copy(value.indices))
   }
 
@@ -57,7 +57,7 @@ extension Span<UInt8> {
 
   /// Calls `read` with a scanner at the metadata of stored JSON. If that fails, it may be called again with more bytes.
   package func searchMetadata(_ read: (inout JSONScanner, Bytes) -> Bytes?) -> Bytes? {
-    searchJSON { scanner, bytes in
+    searchJSON(first: 4_096) { scanner, bytes in
       var metadata: Bytes?
       _ = scanner.skipMembers { scanner, name in
         guard "metadata".equals(bytes.span, in: name) else { return scanner.skipValue() }
@@ -69,9 +69,11 @@ extension Span<UInt8> {
   }
 
   /// Searches ever longer prefixes of a JSON object, so that the cost does not depend on the rest.
-  fileprivate func searchJSON<Found>(_ search: (inout JSONScanner, Bytes) -> Found?) -> Found? {
+  fileprivate func searchJSON<Found>(first: Int, _ search: (inout JSONScanner, Bytes) -> Found?)
+    -> Found?
+  {
     guard !isEmpty, self[0] == UInt8(ascii: "{") else { return nil }
-    var length = 4_096
+    var length = first
     while true {
       let bytes = copy(0..<Swift.min(length, count))
       var scanner = JSONScanner(bytes, in: bytes.indices)

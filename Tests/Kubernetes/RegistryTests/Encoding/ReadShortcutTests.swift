@@ -96,7 +96,7 @@ struct ReadShortcutTests {
           .with("fieldsV1", writer.pick([sets[0], sets[0], sets[1], sets[2]])))
     }
     // The lengths put the metadata before, across and behind the prefixes that are searched first.
-    let padding = ByteString(repeating: "x", count: writer.pick([0, 0, 3_900, 4_020, 70_000]))
+    let padding = ByteString(repeating: "x", count: writer.pick([0, 0, 900, 3_900, 4_020, 70_000]))
     return maker.object(SchemaType(kubernetes: ResponseLayout.metadataType))
       .with("managedFields", entries.isEmpty ? nil : .array(entries))
       .with(path: ["annotations", "padding"], .string(padding))
