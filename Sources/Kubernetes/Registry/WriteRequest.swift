@@ -407,17 +407,17 @@ public struct WriteRequest: Sendable {
   private func plan(
     _ change: ObjectUpdate, of current: StoredRecord, _ stored: StoredValue
   ) throws(APIError) -> WritePlan {
-    var (old, shown, new) = try change.admission.once("proposed") { () throws(APIError) in
+    let (old, shown, new) = try change.admission.once("proposed") { () throws(APIError) in
       let old = try target.read(current, readAs: stored)
       let shown = change.part(of: old)
       var new = try proposed(old, shown, isPartial: change.partial != nil)
+      if change.partial != nil, new.object[path: "metadata", "managedFields"] != nil {
+        new.object = new.object.withMetadata { $0["managedFields"] = nil }
+      }
       if !decodesWholeObject { new.object = new.object.sharingStorage(with: old) }
       return (old, shown, new)
     }
     let part = verb == .configure ? old : shown
-    if change.partial != nil, new.object[path: "metadata", "managedFields"] != nil {
-      new.object = new.object.withMetadata { $0["managedFields"] = nil }
-    }
     if verb == .update { try change.checkIdentity(new.object, old) }
     if verb == .configure, target.isSame(new.object, old) {
       return WritePlan(.none, unfinished: old, target)
