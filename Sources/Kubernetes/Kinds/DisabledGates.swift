@@ -20,13 +20,16 @@ public final class DisabledGates: Sendable {
 
   /// A field that needs a gate, or that leads to one that does.
   private struct Route {
-    let name: ByteString
+    /// A member with the field's name, whose key is computed only once.
+    let field: Value.Object.Member
     /// The index of the field's own gate.
     let gate: Int?
     let gatedValue: Value?
     /// The type of the field, or of its elements, if that has routes.
     let innerType: Int?
     let isMap: Bool
+
+    var name: ByteString { field.name }
 
     func isUsed(by value: Value) -> Bool { gatedValue.map { $0 == value } ?? true }
   }
@@ -66,7 +69,8 @@ public final class DisabledGates: Sendable {
         if own == nil, inner == nil { return nil }
         let isMap = if case .map = field.type { true } else { false }
         return Route(
-          name: field.name, gate: own?.gate, gatedValue: own?.value, innerType: inner, isMap: isMap)
+          field: .init(field.name, .null), gate: own?.gate, gatedValue: own?.value,
+          innerType: inner, isMap: isMap)
       }
     }
   }
@@ -97,9 +101,13 @@ public final class DisabledGates: Sendable {
   }
 
   private func gatesUsed(by object: Value, _ type: Int) -> GateSet {
+    guard case .object(let object) = object else { return 0 }
     var used: GateSet = 0
-    for route in routes[type] {
-      guard let value = object[route.name] else { continue }
+    let routes = routes[type]
+    // Most fields are absent, and copying their routes would cost more than looking for them.
+    for index in routes.indices {
+      guard let value = object[counterpartOf: routes[index].field] else { continue }
+      let route = routes[index]
       if let gate = route.gate, route.isUsed(by: value) { used |= 1 << gate }
       guard let inner = route.innerType else { continue }
 

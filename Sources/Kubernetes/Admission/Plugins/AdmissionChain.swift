@@ -58,7 +58,9 @@ public struct AdmissionChain: Sendable {
 
   func object(_ type: ResourceType, _ name: ByteString) -> Value? {
     let key = type.key(namespace: type.isNamespaced ? target.namespace : nil, name: name)
-    return records[key].flatMap(read)
+    // Comparing a few keys costs less than hashing one.
+    let record = records.count > 8 ? records[key] : records.first { $0.key == key }?.value
+    return record.flatMap(read)
   }
 
   /// Like `object`, for one whose key is not known before planning.

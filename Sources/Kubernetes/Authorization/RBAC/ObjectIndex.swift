@@ -23,6 +23,6 @@ extension ObjectIndex {
   public mutating func didLoad(at revision: Revision) {}
 
   public static func follows(_ type: ResourceType) -> Bool {
-    types.contains { $0.plural == type.plural && $0.group == type.group }
+    types.contains { $0.builtInIndex == type.builtInIndex }
   }
 }
