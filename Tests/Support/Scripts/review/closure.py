@@ -77,6 +77,8 @@ CASES = [
     ("impersonate delegate impersonate admin", ("u0", "a/missing", None), ("u1", "a/other", f"{BECOME}, create roles")),
     ("impersonate delegate impersonate admin", ("u0", "a/own", "delete roles own"), ("u1", "a/other", f"{BECOME}, create roles")),
     ("impersonate delegate impersonate admin", ("u0", "a:view", None), ("u1", "other", f"{BECOME}, create clusterroles")),
+    # A writer of all ClusterRoles uses one that every user holds.
+    ("impersonate delegate impersonate admin", ("u1", "other", f"{BECOME}, update clusterroles")),
     # The edit would drop the other right, the role is another's, or a ClusterRole cannot take a right in one namespace.
     ("", ("u0", "own", APPROVE), ("u1", "other", f"{APPROVAL}, update clusterroles own")),
     ("", ("u3", "a/own", SPARE), ("u1", "a/other", f"{BECOME}, patch roles own")),
@@ -250,7 +252,7 @@ class Closure(Case):
                     continue
                 is_suspect = not findings.keys() & titles and any(title.split()[1] in bound for title in titles)
                 # A search takes about 2,000 requests, and a chain only a few.
-                if is_suspect and (IS_LONG or counts["searches"] <= number // 2):
+                if is_suspect and (IS_LONG or counts["searches"] <= number // 3):
                     self.assertFalse(self.search(titles[0]), f"{titles[0]} is not reported in round {number}")
                     counts["searches"] += 1
             self.world.restore(self.empty)
