@@ -13,9 +13,9 @@ indirect enum Capability: Hashable {
   case member(AccessSubject, of: AccessSubject)
   case etcdUser(AccessName)
   case permission(Permission)
-  /// Has two permissions as one identity, because a single request needs both. If a role is given,
-  /// the identity has the first permission through that role.
-  case both(Permission, Permission, through: RoleName? = nil)
+  /// Has two permissions as one identity, because a single request needs both. It must have the
+  /// first one `through` a role, or have both `without` one, if those are given.
+  case both(Permission, Permission, through: RoleName? = nil, without: RoleName? = nil)
   /// Can impersonate a group, which is possible only together with some user.
   case impersonation(Permission)
   /// Can give a permission to any identity.

@@ -5,10 +5,14 @@ internal import Primitives
 /// The rows that move rights between the identities which a subject controls. An identity may put
 /// the rights that it holds into any role or binding that it can write, including that right itself.
 extension StepTable {
-  mutating func hold(_ first: Permission, through role: RoleName?, and second: Permission) {
+  mutating func hold(
+    _ first: Permission, through role: RoleName?, and second: Permission, without lost: RoleName?
+  ) {
     let impersonates = second.verbs[0].hasPrefix("impersonate")
-    let firsts = sources(of: first).filter { role == nil || $0.grant.roleName == role }
-    let seconds = sources(of: second)
+    let firsts = sources(of: first).filter {
+      role == nil ? $0.grant.roleName != lost : $0.grant.roleName == role
+    }
+    let seconds = sources(of: second).filter { $0.grant.roleName != lost }
     for (ones, others, other) in [(firsts, seconds, second), (seconds, firsts, first)] {
       let bySubject = Dictionary(grouping: others, by: \.grant.subject)
       // Impersonation can add a group. The right to add any group reaches system:masters anyway.

@@ -98,13 +98,14 @@ extension StepTable {
     useKeys(of: type, named: role.name)
     guard right != nil || hasBinders || scope.isEmpty else { return }
     let create = permission(["create"], type, named: named)
-    let creation = Capability.both(right?.permission ?? permission(["escalate"], type), create)
-    if rules(of: role) == nil { return implied(by: creation) }
+    let content = right?.permission ?? permission(["escalate"], type)
+    if rules(of: role) == nil { return implied(by: .both(content, create)) }
     if right == nil || !isAggregated(role) {
       let content = right?.permission ?? permission(["escalate"], type, named: named)
       implied(by: .both(content, permission(Self.changes, type, named: named)))
     }
-    implied(by: creation, may(["delete"], type, named: named))
+    // A deleted role no longer gives the rights to create it again.
+    implied(by: .both(content, create, without: role), may(["delete"], type, named: named))
   }
 
   static func mayBind(_ grant: RoleGrant) -> Bool {

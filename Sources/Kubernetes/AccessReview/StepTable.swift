@@ -64,7 +64,8 @@ struct StepTable {
     case .member(let subject, let group): impersonate(subject, in: group)
     case .etcdUser: break
     case .permission(let permission): hold(permission)
-    case .both(let first, let second, let role): hold(first, through: role, and: second)
+    case .both(let first, let second, let role, let lost):
+      hold(first, through: role, and: second, without: lost)
     case .impersonation(let group): impersonate(group)
     case .delegation(let permission): delegate(permission)
     case .allRights(let namespace): holdAllRights(in: namespace)

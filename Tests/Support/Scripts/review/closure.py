@@ -66,6 +66,7 @@ HALVES = [
 BECOME = "impersonate serviceaccounts"
 APPROVE, APPROVAL = "approve signers, create certificatesigningrequests", "update certificatesigningrequests/approval"
 JOIN = "create certificatesigningrequests, create certificatesigningrequests/nodeclient"
+REPLACE = "create roles, delete roles, escalate roles"
 SPARE = "get configmaps"
 CASES = [
     # A right moves through a Role, a named ClusterRole, a missing role, a replaced one and an aggregated one.
@@ -95,6 +96,9 @@ CASES = [
         ("u0", "own", f"{APPROVE}, patch clusterroles one"), ("u1", "other", f"{APPROVAL}, patch clusterroles two"),
         ("u2", "one", ""), ("u2", "two", ""),
     ),
+    # A role can be replaced only with rights from another one.
+    ("", ("u0", "a/own", REPLACE)),
+    ("escalate token admin", ("u0", "a/own", REPLACE), ("u0", "a/spare", SPARE)),
     # A binding is open while its role is empty.
     (
         "impersonate delegate impersonate admin",
