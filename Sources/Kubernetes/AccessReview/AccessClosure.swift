@@ -68,6 +68,9 @@ struct AccessClosure {
   /// - Parameter goals: distinct ones. The search for a subject ends when it has the first one.
   init(goals: [Capability], _ table: consuming StepTable) {
     self.goals = Array(goals.indices)
+    // Growing these would take a tenth of the time. Pages that stay unused cost nothing.
+    indices.reserveCapacity(64 * table.namespaces.count)
+    steps.reserveCapacity(256 * table.namespaces.count)
     for goal in goals { _ = index(of: goal) }
     var gain = 0
     while gain < capabilities.count {

@@ -10,7 +10,7 @@ extension ClusterAccess {
     let grants = index.allGrants
     let inventory = try await ClusterInventory(source, grants)
     var escalations: [Finding] = []
-    var closure = AccessClosure(goals: [.clusterAdmin], StepTable(self, inventory))
+    var closure = AccessClosure(goals: [.clusterAdmin], StepTable(self, inventory, grants: grants))
     closure.forEachSubject { _, _, chainTo in
       let chain = chainTo(0)
       guard chain.isOwn, !chain.isDirect else { return }

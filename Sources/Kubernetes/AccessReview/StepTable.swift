@@ -35,9 +35,10 @@ struct StepTable {
   var knownSources: [Permission: [Evidence]] = [:]
   private var steps: [Step] = []
 
-  init(_ access: ClusterAccess, _ inventory: ClusterInventory) {
+  /// - Parameter all: the index's `allGrants`, if the caller has them.
+  init(_ access: ClusterAccess, _ inventory: ClusterInventory, grants all: [RoleGrant]? = nil) {
     (self.access, self.inventory) = (access, inventory)
-    let all = access.index.allGrants
+    let all = all ?? access.index.allGrants
     grants = Dictionary(grouping: all, by: \.namespace)
     roleGrants = Dictionary(grouping: all) { .role($0.roleName, in: $0.namespace) }
     namespaces = Set(inventory.levels.keys).union(grants.keys).subtracting([""]).sorted()
@@ -137,11 +138,14 @@ struct StepTable {
     if orClusterWide, !permission.target.namespace.isEmpty {
       return holders(of: permission) + holders(of: permission.scoped(to: ""))
     }
-    if let known = knownHolders[permission] { return known }
+    let candidates = grants[permission.target.namespace] ?? []
+    // Most namespaces have so few grants that checking them again costs less than a cache entry.
+    let isCached = candidates.count > 16
+    if isCached, let known = knownHolders[permission] { return known }
     let (rights, shape) = (permission.rights, permission.scoped(to: ""))
     let requests = rights.map(\.request)
     var matches = knownMatches.removeValue(forKey: shape) ?? [:]
-    let found = (grants[permission.target.namespace] ?? []).compactMap { grant -> Evidence? in
+    let found = candidates.compactMap { grant -> Evidence? in
       let known = grant.isClusterRole ? matches[grant.role] : nil
       let match = known ?? requests.firstIndex { grant.rule(allowing: $0) != nil } ?? rights.count
       if grant.isClusterRole, known == nil { matches[grant.role] = match }
@@ -153,7 +157,7 @@ struct StepTable {
       return writes.contains { access.index.allows($0, to: held.grant.subject.user()) }
     }
     knownMatches[shape] = matches
-    knownHolders[permission] = found
+    if isCached { knownHolders[permission] = found }
     return found
   }
 
