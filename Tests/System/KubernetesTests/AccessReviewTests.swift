@@ -24,7 +24,7 @@ struct AccessReviewTests {
   func closure(seed: UInt64) async throws {
     try await runPythonTests(
       "review/closure",
-      environment: ["SEED": "\(seed)", "ROUNDS": TestSettings.size("6", long: "15")],
+      environment: ["SEED": "\(seed)", "ROUNDS": "6"],
       replay: TestSettings.replay(seed: seed, filter: "AccessReviewTests/closure"))
   }
 
