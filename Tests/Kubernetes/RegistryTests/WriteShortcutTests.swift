@@ -279,4 +279,27 @@ struct WriteShortcutTests {
     }
     #expect(steps[1] < steps[0] / 2)
   }
+
+  @Test("a failed attempt to skip CEL rules takes only a small part of the work budget")
+  func failedSkip() throws {
+    let schema = try yaml(
+      "{type: object, properties: {list: {type: array, items: {type: integer}, "
+        + "x-kubernetes-validations: [{rule: 'self.all(a, self.all(b, a + b < 17))'}]}}}")
+    let (remembering, new) = (
+      try #require(CELValidator(schema)), try #require(CELValidator(schema))
+    )
+    let stored = try yaml("{metadata: {uid: u}, list: [1, 2, 3, 4, 5, 6, 1, 2]}")
+    try #require(remembering.errors(in: stored, replacing: nil).isEmpty)
+
+    // Only the last pair violates the rule.
+    let costly = stored.with("list", .array(Array(repeating: 1, count: 250) + [9]))
+    let steps = try [remembering, new].map { validator in
+      let (errors, cost) = try WorkBudget.run { () throws(APIError) in
+        WorkBudget.measure { validator.errors(in: costly, replacing: stored) }
+      }
+      #expect(errors.count == 1)
+      return cost.steps
+    }
+    #expect(steps[0] > steps[1] && steps[0] < steps[1] * 3 / 2)
+  }
 }
