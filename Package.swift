@@ -157,94 +157,102 @@ let package = Package(
       "Base/Telemetry",
       ["Primitives", "Descriptors", .product(name: "Logging", package: "swift-log")]),
 
-    // Core: the replicated store, synchronous and deterministic.
+    // Store: the replicated store. All of it but SnapshotFile and Member is deterministic.
     module(
-      "Core/Raft", ["Primitives", deque]),
-    module("Core/WriteAheadLog", ["Primitives", "Environment"]),
-    module("Core/Engine", ["Primitives", "CRocksDB", "CRocksFlush"]),
-    module("Core/MVCC", ["Primitives", "Engine", deque]),
-    module("Core/Access", ["Primitives"]),
+      "Store/Raft", ["Primitives", deque]),
+    module("Store/WriteAheadLog", ["Primitives", "Environment"]),
+    module("Store/Engine", ["Primitives", "CRocksDB", "CRocksFlush"]),
+    module("Store/MVCC", ["Primitives", "Engine", deque]),
+    module("Store/Access", ["Primitives"]),
     module(
-      "Core/ReplicaCore",
+      "Store/ReplicaCore",
       [
         "Primitives", "Environment", "Raft", "WriteAheadLog", "MVCC", "Engine", "Access",
         deque, heap,
       ]),
     module(
-      "Core/Storage",
+      "Store/Storage",
       ["Primitives", "Environment", "Raft", "WriteAheadLog", "MVCC", "Engine", "ReplicaCore"]),
-
-    // Services: formats and rules that do not depend on a member.
-    module("Services/SnapshotFile", ["Primitives", "Descriptors", "COpenSSL"]),
-    module("Services/Ciphers", ["Primitives", "COpenSSL", "CSodium"]),
-    module("Services/Certificates", ["Primitives", "Descriptors", "COpenSSL", "COpenSSLSetup"]),
+    module("Store/SnapshotFile", ["Primitives", "Descriptors", "COpenSSL"]),
     module(
-      "Services/Identity",
+      "Store/Member",
+      [
+        "Primitives", "Environment", "LinuxEnvironment", "Engine", "MVCC", "Raft", "ReplicaCore",
+        "Access", "WriteAheadLog", "Storage", "Telemetry", "SnapshotFile", "CFutex", "Descriptors",
+        deque,
+      ]),
+
+    // Security: ciphers, certificates and passwords.
+    module("Security/Ciphers", ["Primitives", "COpenSSL", "CSodium"]),
+    module("Security/Certificates", ["Primitives", "Descriptors", "COpenSSL", "COpenSSLSetup"]),
+    module(
+      "Security/Identity",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Access", "Certificates", "CCrypt",
         "Descriptors",
         "COpenSSL",
       ]),
-    module("Services/ServiceRecords", ["CResolver"]),
 
-    // Kubernetes: the behaviour of kube-apiserver and its controllers, without I/O.
-    module("Kubernetes/Documents", ["CYAML", "Primitives"]),
+    // ObjectModel: Kubernetes objects, their kinds and their stored form, without I/O.
+    module("ObjectModel/Documents", ["CYAML", "Primitives"]),
     // Its accessors are compiled, and optimised, in the modules that use them.
-    module("Kubernetes/APITypes", ["Primitives", "Documents"], settings: unoptimized),
-    module("Kubernetes/CEL", ["Primitives", "Documents"]),
+    module("ObjectModel/APITypes", ["Primitives", "Documents"], settings: unoptimized),
+    module("ObjectModel/CEL", ["Primitives", "Documents"]),
     module(
-      "Kubernetes/APIMachinery", ["Certificates", "Descriptors", "Primitives", "Documents", "CEL"]),
-    module("Kubernetes/KindRules", ["APITypes", "Primitives", "Documents", "APIMachinery"]),
+      "ObjectModel/APIMachinery", ["Certificates", "Descriptors", "Primitives", "Documents", "CEL"]),
+    module("ObjectModel/KindRules", ["APITypes", "Primitives", "Documents", "APIMachinery"]),
     module(
-      "Kubernetes/CoreKinds",
+      "ObjectModel/CoreKinds",
       ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "Certificates", "KindRules"]),
     module(
-      "Kubernetes/WorkloadKinds",
+      "ObjectModel/WorkloadKinds",
       ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "Certificates", "KindRules"]),
     module(
-      "Kubernetes/ClusterKinds",
+      "ObjectModel/ClusterKinds",
       ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "Certificates", "KindRules"]),
     module(
-      "Kubernetes/Kinds",
+      "ObjectModel/Kinds",
       [
         "APITypes", "Primitives", "Documents", "APIMachinery", "KindRules", "CoreKinds",
         "WorkloadKinds", "ClusterKinds",
       ]),
-    module("Kubernetes/Serialization", ["Primitives", "Documents", "APIMachinery", "Kinds"]),
+    module("ObjectModel/Serialization", ["Primitives", "Documents", "APIMachinery", "Kinds"]),
+
+    // KubernetesRules: the behaviour of kube-apiserver and its controllers, without I/O.
     module(
-      "Kubernetes/Requests",
+      "KubernetesRules/Requests",
       ["Primitives", "Documents", "APIMachinery", "CEL", "Kinds", "Serialization"]),
     module(
-      "Kubernetes/FieldManager",
+      "KubernetesRules/FieldManager",
       ["Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests"]),
     module(
-      "Kubernetes/Encoding",
+      "KubernetesRules/Encoding",
       [
         "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
         "Certificates",
       ]),
     module(
-      "Kubernetes/Authorization",
+      "KubernetesRules/Authorization",
       [
         "APITypes", "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds",
         "Serialization",
         "Requests", "FieldManager", "CEL",
       ]),
     module(
-      "Kubernetes/Admission",
+      "KubernetesRules/Admission",
       [
         "APITypes", "Certificates", "Primitives", "Documents", "CEL", "APIMachinery", "Kinds",
         "Serialization",
         "Requests", "FieldManager", "Encoding", "Authorization",
       ]),
     module(
-      "Kubernetes/Registry",
+      "KubernetesRules/Registry",
       [
         "APITypes", "Primitives", "Documents", "APIMachinery", "Kinds", "Serialization", "Requests",
         "FieldManager", "Encoding", "Authorization", "Admission",
       ]),
     module(
-      "Kubernetes/Controllers",
+      "KubernetesRules/Controllers",
       [
         "APITypes", "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds",
         "Serialization",
@@ -252,52 +260,55 @@ let package = Package(
         deque,
         heap,
       ]),
+
+    // ObjectTools: manifests, recovery and the access review, without I/O.
     module(
-      "Kubernetes/ObjectClient",
+      "ObjectTools/ObjectClient",
       [
         "APIMachinery", "Admission", "Controllers", "Documents", "Kinds", "Primitives", "Registry",
         "Requests", "Serialization",
       ]),
     module(
-      "Kubernetes/ObjectPrinting",
+      "ObjectTools/ObjectPrinting",
       ["APIMachinery", "Documents", "Kinds", "ObjectClient", "Primitives", "Serialization"]),
     module(
-      "Kubernetes/ObjectRecovery",
+      "ObjectTools/ObjectRecovery",
       [
         "APIMachinery", "Documents", "Kinds", "ObjectClient", "ObjectPrinting", "Primitives",
         "Registry", "Serialization",
       ]),
     module(
-      "Kubernetes/TakeoverPreflight",
+      "ObjectTools/TakeoverPreflight",
       [
         "APIMachinery", "Certificates", "Documents", "Kinds", "Primitives", "Registry",
         "Serialization",
       ]),
     module(
-      "Kubernetes/Manifests",
+      "ObjectTools/Manifests",
       [
         "ObjectClient", "ObjectPrinting", "APITypes", "Primitives", "Documents", "APIMachinery",
         "Kinds", "Serialization", "Requests", "FieldManager", "Admission", "Registry",
         "Controllers", "Authorization", "Certificates",
       ]),
     module(
-      "Kubernetes/ObjectSources",
+      "ObjectTools/ObjectSources",
       [
         "APIMachinery", "Access", "Authorization", "Documents", "Kinds", "Manifests",
         "ObjectClient", "ObjectPrinting", "Primitives", "Registry", "Requests", "Serialization",
       ], settings: unoptimized),
     module(
-      "Kubernetes/AccessReview",
+      "ObjectTools/AccessReview",
       [
         "ObjectClient", "ObjectSources", "ObjectPrinting", "Primitives", "Access", "Documents",
         "APIMachinery", "Kinds",
         "Serialization", "Requests", "Authorization", "Manifests",
       ]),
 
-    // Wire: transports and protocol encodings, without API semantics.
-    module("Wire/Compression", ["Primitives", "CISAL"]),
+    // Network: transports and protocol encodings, without API semantics.
+    module("Network/ServiceRecords", ["CResolver"]),
+    module("Network/Compression", ["Primitives", "CISAL"]),
     module(
-      "Wire/HTTPTransport",
+      "Network/HTTPTransport",
       nio + [
         "Primitives", "Certificates", "CNGHTTP2", "CZlib",
         .product(name: "NIOHTTP1", package: "swift-nio"),
@@ -305,89 +316,124 @@ let package = Package(
         .product(name: "NIOWebSocket", package: "swift-nio"),
         .product(name: "NIOSSL", package: "swift-nio-ssl"),
       ]),
-    module("Wire/URLs", ["Primitives", "Documents", "HTTPTransport"]),
+    module("Network/URLs", ["Primitives", "Documents", "HTTPTransport"]),
     .target(
       name: "EtcdProtocol",
       dependencies: [protobuf],
-      path: "Sources/Wire/EtcdProtocol", exclude: ["proto"]),
+      path: "Sources/Network/EtcdProtocol", exclude: ["proto"]),
 
-    // Runtime: the core on real threads.
+    // Backups: their formats, and the jobs that write and check them.
     module(
-      "Runtime/Member",
-      [
-        "Primitives", "Environment", "LinuxEnvironment", "Engine", "MVCC", "Raft", "ReplicaCore",
-        "Access", "WriteAheadLog", "Storage", "Telemetry", "SnapshotFile", "CFutex", "Descriptors",
-        deque,
-      ]),
-    module(
-      "Runtime/Archive",
+      "Backups/Archive",
       [
         "Primitives", "Descriptors", "Environment", "LinuxEnvironment", "MVCC", "ReplicaCore",
         "Storage", "SnapshotFile", "Documents", "Member", "Ciphers", "CZstd",
       ]),
     module(
-      "Runtime/Jobs",
+      "Backups/Jobs",
       [
         "Primitives", "Descriptors", "Environment", "LinuxEnvironment", "MVCC", "ReplicaCore",
         "Storage", "Member", "SnapshotFile", "Telemetry", "Archive", deque,
       ]),
     module(
-      "Runtime/EtcdReplay",
+      "Backups/EtcdReplay",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member",
         "SnapshotFile", "Identity", "EtcdProtocol",
         protobuf,
       ]),
 
-    // Edges: the served APIs, and the clients of other processes.
+    // Libraries: the products that other packages import.
     module(
-      "Edges/PeerTransport",
+      "Libraries/KeelsonClient",
       nio + [
-        "Primitives", "Raft", "ReplicaCore", "Member", "HTTPTransport", "Telemetry",
-        deque,
+        "Primitives", "Descriptors", "HTTPTransport", "EtcdProtocol",
+        protobuf,
       ]),
     module(
-      "Edges/EtcdAPI",
-      nio + [
-        "Primitives", "MVCC", "ReplicaCore", "Member", "HTTPTransport", "EtcdProtocol",
-        "SnapshotFile", "Telemetry", "Access", "Identity", "CWebPage", "Environment",
-        "LinuxEnvironment", protobuf,
+      "Libraries/KeelsonClientService",
+      [
+        "KeelsonClient", .product(name: "Logging", package: "swift-log"),
+        .product(name: "CoreMetrics", package: "swift-metrics"),
+        .product(name: "Instrumentation", package: "swift-distributed-tracing"),
+        .product(name: "Tracing", package: "swift-distributed-tracing"),
+        .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
       ]),
     module(
-      "Edges/Encryption",
+      "Libraries/KubernetesConnection",
+      ["Primitives", "Descriptors", "Processes", "Documents", "HTTPTransport", "URLs"]),
+    module(
+      "Libraries/KeelsonKubernetes",
+      [
+        "Primitives", "Processes", "Documents", "APITypes", "HTTPTransport", "URLs",
+        "KubernetesConnection",
+      ]),
+
+    // Adapters: access to files and other services, for servers and commands.
+    module(
+      "Adapters/Encryption",
       nio + [
         "Primitives", "Descriptors", "Ciphers", "Documents", "CEL", "APIMachinery", "Authorization",
         "HTTPTransport",
       ]),
     module(
-      "Edges/Recovery",
+      "Adapters/S3",
+      [
+        "Primitives", "Environment", "LinuxEnvironment", "Certificates", "Documents",
+        "HTTPTransport", "Archive", "Ciphers", "COpenSSL", "CExpat", "URLs",
+      ]),
+    module(
+      "Adapters/ManifestFolders", ["Primitives", "Descriptors", "Processes", "Documents", "Manifests"]),
+    module(
+      "Adapters/Recovery",
       [
         "APIMachinery", "Archive", "Documents", "Encryption", "Environment", "EtcdProtocol",
         "LinuxEnvironment", "ObjectClient", "ObjectRecovery", "Primitives", "Serialization",
         "SnapshotFile", protobuf,
       ], settings: unoptimized),
     module(
-      "Edges/ManifestFolders", ["Primitives", "Descriptors", "Processes", "Documents", "Manifests"]),
+      "Adapters/SourceClients",
+      [
+        "APIMachinery", "Access", "Authorization", "Documents", "Encryption", "KeelsonClient",
+        "KubernetesConnection", "Manifests", "ObjectClient", "ObjectPrinting", "ObjectSources",
+        "Primitives",
+        "Recovery", "Registry", "ReplicaCore", "Serialization", "SnapshotFile", "URLs",
+      ], settings: unoptimized),
+
+    // Servers: the APIs that a member serves.
     module(
-      "Edges/Proxy",
+      "Servers/PeerTransport",
+      nio + [
+        "Primitives", "Raft", "ReplicaCore", "Member", "HTTPTransport", "Telemetry",
+        deque,
+      ]),
+    module(
+      "Servers/EtcdAPI",
+      nio + [
+        "Primitives", "MVCC", "ReplicaCore", "Member", "HTTPTransport", "EtcdProtocol",
+        "SnapshotFile", "Telemetry", "Access", "Identity", "CWebPage", "Environment",
+        "LinuxEnvironment", protobuf,
+      ]),
+    module(
+      "Servers/Proxy",
       [
         "Primitives", "Certificates", "ServiceRecords", "Documents", "APIMachinery",
         "Serialization", "Requests", "Encoding", "Authorization", "Controllers", "HTTPTransport",
       ]),
     module(
-      "Edges/KubernetesRuntime",
+      "Servers/KubernetesRuntime",
       [
         "APIMachinery", "Access", "Controllers", "Encoding", "Encryption", "Environment",
         "LinuxEnvironment", "MVCC", "Member", "Primitives", "ReplicaCore", "Serialization", deque,
       ]),
     module(
-      "Edges/KubernetesMetrics",
+      "Servers/KubernetesMetrics",
       [
         "APIMachinery", "Admission", "Environment", "HTTPTransport", "KubernetesRuntime",
         "LinuxEnvironment", "Member", "Primitives", "Requests", "Telemetry",
       ]),
     module(
-      "Edges/KubernetesCaches",
+      "Servers/KubernetesCaches",
       [
         "APIMachinery", "Admission", "Authorization", "Controllers", "Documents", "Encoding",
         "Environment", "HTTPTransport", "Kinds", "KubernetesRuntime", "LinuxEnvironment", "MVCC",
@@ -395,14 +441,14 @@ let package = Package(
         "Serialization", deque,
       ]),
     module(
-      "Edges/KubernetesWebhooks",
+      "Servers/KubernetesWebhooks",
       [
         "APIMachinery", "Admission", "Environment", "HTTPTransport", "KubernetesMetrics",
         "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member", "Primitives", "Registry",
         "Requests", "Serialization", deque,
       ]),
     module(
-      "Edges/KubernetesAuthentication",
+      "Servers/KubernetesAuthentication",
       [
         "APIMachinery", "Authorization", "Certificates", "Documents", "Encoding", "Encryption",
         "Environment", "HTTPTransport", "Identity", "KubernetesCaches", "KubernetesMetrics",
@@ -410,13 +456,13 @@ let package = Package(
         "Requests", "Serialization", "URLs",
       ]),
     module(
-      "Edges/KubernetesKeyAccess",
+      "Servers/KubernetesKeyAccess",
       [
         "APIMachinery", "Access", "Authorization", "Documents", "Encryption", "KubernetesCaches",
         "KubernetesRuntime", "Member", "Primitives", "Serialization",
       ]),
     module(
-      "Edges/KubernetesAPI",
+      "Servers/KubernetesAPI",
       [
         "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess", "KubernetesMetrics",
         "KubernetesRuntime", "KubernetesWebhooks", "ObjectClient", "ObjectPrinting", "Primitives",
@@ -428,50 +474,12 @@ let package = Package(
         "Compression", deque,
       ]),
     module(
-      "Edges/S3",
-      [
-        "Primitives", "Environment", "LinuxEnvironment", "Certificates", "Documents",
-        "HTTPTransport", "Archive", "Ciphers", "COpenSSL", "CExpat", "URLs",
-      ]),
-    module(
-      "Edges/JobObjects",
+      "Servers/JobObjects",
       [
         "KubernetesRuntime", "Primitives", "Environment", "LinuxEnvironment", "MVCC", "Documents",
         "CEL", "APIMachinery", "Kinds", "Serialization", "Controllers", "Member", "Archive", "Jobs",
         "KubernetesAPI",
       ]),
-    module(
-      "Edges/KeelsonClient",
-      nio + [
-        "Primitives", "Descriptors", "HTTPTransport", "EtcdProtocol",
-        protobuf,
-      ]),
-    module(
-      "Edges/KeelsonClientService",
-      [
-        "KeelsonClient", .product(name: "Logging", package: "swift-log"),
-        .product(name: "CoreMetrics", package: "swift-metrics"),
-        .product(name: "Instrumentation", package: "swift-distributed-tracing"),
-        .product(name: "Tracing", package: "swift-distributed-tracing"),
-        .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-      ]),
-    module(
-      "Edges/KubernetesConnection",
-      ["Primitives", "Descriptors", "Processes", "Documents", "HTTPTransport", "URLs"]),
-    module(
-      "Edges/KeelsonKubernetes",
-      [
-        "Primitives", "Processes", "Documents", "APITypes", "HTTPTransport", "URLs",
-        "KubernetesConnection",
-      ]),
-    module(
-      "Edges/SourceClients",
-      [
-        "APIMachinery", "Access", "Authorization", "Documents", "Encryption", "KeelsonClient",
-        "KubernetesConnection", "Manifests", "ObjectClient", "ObjectPrinting", "ObjectSources",
-        "Primitives",
-        "Recovery", "Registry", "ReplicaCore", "Serialization", "SnapshotFile", "URLs",
-      ], settings: unoptimized),
 
     // Programs.
     program(
@@ -554,37 +562,37 @@ let package = Package(
       "Programs/KeelsonSimulator",
       ["keelson-simulator", "Storage", "ReplicaCore", "Environment", "Primitives"]),
     tests("Base/ClientHistory", ["ClientHistory", "Primitives"]),
-    tests("Core/Access", ["Access", "Primitives"]),
-    tests("Kubernetes/CEL", ["CEL", "Primitives", "Documents"]),
-    tests("Services/Identity", ["Identity", "Access", "Environment", "Primitives", "Simulation"]),
+    tests("Store/Access", ["Access", "Primitives"]),
+    tests("ObjectModel/CEL", ["CEL", "Primitives", "Documents"]),
+    tests("Security/Identity", ["Identity", "Access", "Environment", "Primitives", "Simulation"]),
     tests(
-      "Core/Raft", ["Raft", "Primitives", "Simulation", "Environment"], exclude: ["Scenarios"]),
+      "Store/Raft", ["Raft", "Primitives", "Simulation", "Environment"], exclude: ["Scenarios"]),
     tests(
-      "Core/ReplicaCore",
+      "Store/ReplicaCore",
       [
         "ReplicaCore", "WriteAheadLog", "MVCC", "Engine", "Simulation", "Environment", "Primitives",
         "Access", "Raft",
       ]),
     tests(
-      "Runtime/Member",
+      "Store/Member",
       [
         "Member", "ReplicaCore", "Raft", "MVCC", "Engine", "Primitives", "SnapshotFile",
         "Environment", "Simulation",
       ], exclude: ["Released"]),
     tests(
-      "Runtime/Jobs",
+      "Backups/Jobs",
       [
         "Jobs", "Archive", "Environment", "Access", "Member", "MVCC", "ReplicaCore", "SnapshotFile",
         "Primitives", "Descriptors", "Engine", "Telemetry", "ProcessHarness",
       ]),
     tests(
-      "Wire/HTTPTransport",
+      "Network/HTTPTransport",
       nio + [
         "HTTPTransport", "Compression", "Primitives",
         .product(name: "NIOEmbedded", package: "swift-nio"),
       ]),
     tests(
-      "Edges/PeerTransport",
+      "Servers/PeerTransport",
       [
         "PeerTransport", "Member", "Raft", "ReplicaCore", "HTTPTransport", "Primitives",
         "ProcessHarness", "Telemetry", "TestPeers",
@@ -594,33 +602,33 @@ let package = Package(
     tests("Base/Environment", ["Environment", "LinuxEnvironment", "Simulation"]),
     tests("Base/Simulation", ["Simulation", "Environment"]),
     tests(
-      "Core/Storage",
+      "Store/Storage",
       [
         "Storage", "ReplicaCore", "Raft", "WriteAheadLog", "MVCC", "Engine", "Simulation",
         "Environment", "Primitives",
       ]),
     tests(
-      "Core/WriteAheadLog",
+      "Store/WriteAheadLog",
       ["WriteAheadLog", "Environment", "LinuxEnvironment", "Primitives", "Simulation"]),
-    tests("Core/Engine", ["Engine", "Primitives"]),
-    tests("Core/MVCC", ["MVCC", "Engine", "Primitives"]),
-    tests("Services/Certificates", ["Certificates", "Primitives"]),
-    tests("Services/SnapshotFile", ["SnapshotFile", "Primitives", "TestPeers", "ProcessHarness"]),
+    tests("Store/Engine", ["Engine", "Primitives"]),
+    tests("Store/MVCC", ["MVCC", "Engine", "Primitives"]),
+    tests("Security/Certificates", ["Certificates", "Primitives"]),
+    tests("Store/SnapshotFile", ["SnapshotFile", "Primitives", "TestPeers", "ProcessHarness"]),
     tests(
-      "Runtime/EtcdReplay",
+      "Backups/EtcdReplay",
       [
         "EtcdReplay", "EtcdProtocol", "ReplicaCore", "Access", "MVCC", "Primitives",
         protobuf,
       ]),
     tests(
-      "Edges/EtcdAPI",
+      "Servers/EtcdAPI",
       [
         "EtcdAPI", "EtcdProtocol", "HTTPTransport", "MVCC", "Primitives", "Member", "Identity",
         "Access", "Telemetry", "Simulation", "ReplicaCore",
         protobuf,
       ] + nio),
     tests(
-      "Edges/KubernetesAPI",
+      "Servers/KubernetesAPI",
       [
         "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess", "KubernetesMetrics",
         "KubernetesRuntime", "KubernetesWebhooks", "ObjectClient", "KubernetesAPI", "HTTPTransport",
@@ -629,7 +637,7 @@ let package = Package(
         "Environment", "Documents", "APIMachinery", "Serialization", "Requests", "Encoding",
         "Authorization", "Admission", "Controllers", "FieldManager", "Manifests", protobuf,
       ], exclude: ["Golden"]),
-    tests("Services/ServiceRecords", ["ServiceRecords"]),
+    tests("Network/ServiceRecords", ["ServiceRecords"]),
     tests(
       "Programs/Keelson",
       [
@@ -640,13 +648,13 @@ let package = Package(
         .product(name: "Logging", package: "swift-log"),
       ]),
     tests(
-      "Kubernetes/APIMachinery",
+      "ObjectModel/APIMachinery",
       [
         "ObjectClient", "ObjectPrinting", "Primitives", "Documents", "APIMachinery", "Kinds",
         "Serialization", "FieldManager", "Admission", "Manifests",
       ]),
     tests(
-      "Kubernetes/Manifests",
+      "ObjectTools/Manifests",
       [
         "ObjectClient", "ObjectSources", "ObjectPrinting", "APITypes", "Registry", "Primitives",
         "Documents",
@@ -658,7 +666,7 @@ let package = Package(
       "KubernetesRecordings",
       ["Primitives", "TestSupport", "Documents", "APIMachinery", "Serialization"]),
     tests(
-      "Kubernetes/Registry",
+      "KubernetesRules/Registry",
       [
         "ObjectClient", "APITypes", "Registry", "Primitives", "Certificates",
         "KubernetesRecordings", "Documents", "APIMachinery", "Kinds", "CoreKinds", "Serialization",
@@ -667,13 +675,13 @@ let package = Package(
       ]),
     support("TestPeers", ["ProcessHarness", "TestSupport"]),
     tests(
-      "Edges/KeelsonClient",
+      "Libraries/KeelsonClient",
       nio + [
         "KeelsonClient", "TestPeers", "ProcessHarness", "HTTPTransport", "EtcdProtocol",
         "Primitives",
       ]),
     tests(
-      "Edges/KeelsonClientService",
+      "Libraries/KeelsonClientService",
       [
         "KeelsonClientService", "KeelsonClient", "ProcessHarness",
         .product(name: "Logging", package: "swift-log"),
@@ -746,22 +754,22 @@ let package = Package(
       "System/Backup", ["ProcessHarness", "KeelsonClient", "Primitives", "HTTPTransport"],
       exclude: ["Released"]),
     tests(
-      "Runtime/Archive",
+      "Backups/Archive",
       [
         "Archive", "Primitives", "Environment", "ReplicaCore", "SnapshotFile", "Member",
         "ProcessHarness",
       ],
       exclude: ["Released"]),
     tests(
-      "Edges/Encryption",
+      "Adapters/Encryption",
       [
         "Encryption", "Ciphers", "KMSPluginMock", "Authorization", "Documents", "Primitives",
         "ProcessHarness",
       ]),
-    tests("Edges/Proxy", ["Proxy", "Documents", "Certificates", "Authorization"]),
-    tests("Edges/S3", ["S3", "Archive", "HTTPTransport", "Primitives"]),
+    tests("Servers/Proxy", ["Proxy", "Documents", "Certificates", "Authorization"]),
+    tests("Adapters/S3", ["S3", "Archive", "HTTPTransport", "Primitives"]),
     tests(
-      "Edges/JobObjects", ["JobObjects", "Jobs", "Archive", "Documents", "Member", "Primitives"]),
+      "Servers/JobObjects", ["JobObjects", "Jobs", "Archive", "Documents", "Member", "Primitives"]),
     tests("System/Example", ["ProcessHarness"]),
     tests(
       "System/Crash",

@@ -7,8 +7,16 @@ struct ImportDirectionTests {
   /// The folders below Sources, from the lowest. A module may import those of lower layers, and in its own layer those
   /// that Package.swift names before it.
   static let layers = [
-    "C", "Base", "Core", "Services", "Kubernetes", "Wire", "Runtime", "Edges", "Programs",
+    "C", "Base", "Store", "Security", "ObjectModel", "KubernetesRules", "ObjectTools", "Network",
+    "Backups", "Libraries", "Adapters", "Servers", "Programs",
   ]
+
+  /// The layers that work on Kubernetes objects without I/O. The rules below call them "Kubernetes".
+  static let kubernetesLayers = ["ObjectModel", "KubernetesRules", "ObjectTools"]
+
+  private static func group(of layer: String) -> String {
+    kubernetesLayers.contains(layer) ? "Kubernetes" : layer
+  }
 
   /// The modules that serve the Kubernetes API in a member.
   static let kubernetesServer = [
@@ -35,9 +43,9 @@ struct ImportDirectionTests {
     "PeerTransport": ["MVCC", "Engine", "WriteAheadLog", "EtcdProtocol", "Kubernetes"],
     "EtcdAPI": ["PeerTransport", "Engine", "WriteAheadLog", "Raft", "Kubernetes", "KeelsonClient"],
     "KubernetesAPI": ["EtcdAPI", "Engine", "WriteAheadLog", "Raft", "EtcdProtocol"],
-    "KeelsonClient": ["MVCC", "Engine", "Raft", "WriteAheadLog", "Telemetry", "SnapshotFile"],
-    "Kubernetes": ["MVCC", "Engine", "Raft", "Environment", "LinuxEnvironment"],
-    "HTTPTransport": ["MVCC", "Engine", "Raft", "EtcdProtocol", "Telemetry"],
+    "Libraries": ["Store", "Backups", "Telemetry"],
+    "Kubernetes": ["MVCC", "Engine", "Raft", "Member", "Environment", "LinuxEnvironment"],
+    "HTTPTransport": ["MVCC", "Engine", "Raft", "Member", "EtcdProtocol", "Telemetry"],
     "Simulation": ["CRocksDB"],
   ]
 
@@ -134,11 +142,11 @@ struct ImportDirectionTests {
       guard let below = modules[each.imported] else { continue }
       let own = try #require(modules[each.module])
       #expect(below < own, "\(each.file) imports \(each.imported), which does not lie below it")
-      let forbidden = Self.forbidden[each.module, default: []].union(
-        Self.forbidden[Self.kubernetesServer.contains(each.module) ? "KubernetesAPI" : each.layer]
-          ?? [])
+      let isServer = Self.kubernetesServer.contains(each.module)
+      let group = isServer ? "KubernetesAPI" : Self.group(of: each.layer)
+      let forbidden = Self.forbidden[each.module, default: []].union(Self.forbidden[group] ?? [])
       #expect(
-        forbidden.isDisjoint(with: [each.imported, Self.layers[below.layer]]),
+        forbidden.isDisjoint(with: [each.imported, Self.group(of: Self.layers[below.layer])]),
         "\(each.file) imports \(each.imported), which its module must not know")
     }
   }
@@ -155,7 +163,7 @@ struct ImportDirectionTests {
   @Test("the core does without Foundation")
   func foundation() throws {
     for each in try Self.imports.get()
-    where Self.core.contains(each.module) || each.layer == "Kubernetes" {
+    where Self.core.contains(each.module) || Self.kubernetesLayers.contains(each.layer) {
       #expect(
         each.imported != "Foundation" && each.imported != "FoundationEssentials",
         "\(each.file) imports \(each.imported)")

@@ -44,9 +44,11 @@ struct KubernetesStructureTests {
 
   private static func sources() throws -> [SourceFile] {
     let root = ImportDirectionTests.root.appending(path: "Sources")
-    let serverFolders = ImportDirectionTests.kubernetesServer.map { "Edges/\($0)/" }
+    let folders =
+      ImportDirectionTests.kubernetesLayers.map { "\($0)/" }
+      + ImportDirectionTests.kubernetesServer.map { "Servers/\($0)/" }
     return try FileManager.default.subpathsOfDirectory(atPath: root.path).sorted().filter {
-      ($0.hasPrefix("Kubernetes/") || serverFolders.contains(where: $0.hasPrefix))
+      folders.contains(where: $0.hasPrefix)
         && $0.hasSuffix(".swift") && !$0.hasSuffix("+Data.swift") && !$0.contains("/Generated/")
     }.map { path in
       let parts = path.dropLast(".swift".count).split(separator: "/").map(String.init)

@@ -17,7 +17,7 @@ struct StoredFormTests {
         Programs.packageRoot + "/Tests/Support/Scripts/storage_protobuf.py",
         try Programs.ours("keelsonctl"),
         Programs.packageRoot
-          + "/Sources/Kubernetes/APIMachinery/Schema/KubernetesSchema+Data.swift",
+          + "/Sources/ObjectModel/APIMachinery/Schema/KubernetesSchema+Data.swift",
         "\(seed)",
       ], environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 240)
     let replay = TestSettings.replay(seed: seed, filter: "StoredFormTests/independentProtobuf")

@@ -2,7 +2,7 @@ import Foundation
 import ProcessHarness
 import Testing
 
-/// `Tests/Runtime/MemberTests/Released/README.md` describes the fixture.
+/// `Tests/Store/MemberTests/Released/README.md` describes the fixture.
 @Suite(
   "data, credentials and backups of an earlier release work unchanged",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
@@ -18,7 +18,7 @@ struct ReleasedClusterTests {
 
   init() async throws {
     folder = try TemporaryDirectory()
-    let archive = Programs.packageRoot + "/Tests/Runtime/MemberTests/Released/member-2.tar.gz"
+    let archive = Programs.packageRoot + "/Tests/Store/MemberTests/Released/member-2.tar.gz"
     let unpacked = try await run("/usr/bin/env", ["tar", "-xzf", archive, "-C", folder.path])
     try #require(unpacked.code == 0, "\(unpacked.errors)")
     clock = try SteppedClock(in: folder.path)

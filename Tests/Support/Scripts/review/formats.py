@@ -12,7 +12,7 @@ from harness import Case, must_run
 from support import Cluster
 
 HISTORY = "/apis/keelson.dev/v1/history?namespace=default&resource=configmaps"
-LEVEL_5 = Path(__file__).parents[3] / "Runtime/MemberTests/Released/member-5.tar.gz"
+LEVEL_5 = Path(__file__).parents[3] / "Store/MemberTests/Released/member-5.tar.gz"
 
 
 class Formats(Case):

@@ -10,7 +10,7 @@ from typing import Any
 from harness import PROGRAMS, Case, Member, must_run, named, until
 from review.support import Cluster
 
-LEVEL_4 = Path(__file__).parents[3] / "Runtime/MemberTests/Released/member-4.tar.gz"
+LEVEL_4 = Path(__file__).parents[3] / "Store/MemberTests/Released/member-4.tar.gz"
 WEEK = 7 * 86_400
 RULES = "/apis/resource.k8s.io/v1/devicetaintrules"
 RULE = named("broken", apiVersion="resource.k8s.io/v1", kind="DeviceTaintRule", spec={"taint": {"key": "a", "effect": "NoSchedule"}})

@@ -77,7 +77,7 @@ struct GatewayTests {
   @Test("the fields that are decoded as base64 match the requests' protobuf definitions")
   func bytesFields() throws {
     let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(
-      path: "../../../Sources/Wire/EtcdProtocol/proto")
+      path: "../../../Sources/Network/EtcdProtocol/proto")
     for (file, fields) in [
       ("etcdserverpb", GatewayJSON.bytesFields(of: Etcdserverpb_PutRequest.self)),
       ("v3lockpb", GatewayJSON.bytesFields(of: V3lockpb_LockRequest.self)),

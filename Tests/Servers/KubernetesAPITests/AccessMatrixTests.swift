@@ -130,7 +130,7 @@ struct AccessMatrixTests {
   }
 
   private static func expect(_ text: String) throws {
-    let path = Programs.packageRoot + "/Tests/Edges/KubernetesAPITests/Golden/access.txt"
+    let path = Programs.packageRoot + "/Tests/Servers/KubernetesAPITests/Golden/access.txt"
     if ProcessInfo.processInfo.environment["KEELSON_REWRITE"] != nil {
       return try text.write(toFile: path, atomically: true, encoding: .utf8)
     }

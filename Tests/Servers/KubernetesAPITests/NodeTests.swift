@@ -14,7 +14,7 @@ struct NodeTests {
   /// Returns the lines of a recording: a request, followed by its response. Requests of the administrator `+` have no
   /// response; they create the objects that the others access.
   private static func recording() throws -> [[Substring]] {
-    let path = Programs.packageRoot + "/Tests/Edges/KubernetesAPITests/Golden/nodes.txt"
+    let path = Programs.packageRoot + "/Tests/Servers/KubernetesAPITests/Golden/nodes.txt"
     let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
     return lines.indices.filter { !lines[$0].hasPrefix(" ") && !lines[$0].hasPrefix("#") }.map {
       $0 + 1 < lines.count && lines[$0 + 1].hasPrefix(" ")
