@@ -25,7 +25,7 @@ QUICK_BUILD := $(QUICK_SWIFT) build -c release --scratch-path $(QUICK) --disable
 RELEASE_FLAGS := -c release --scratch-path $(RELEASE) --static-swift-stdlib \
   -Xswiftc -gline-tables-only -Xcxx -gline-tables-only -Xcc -I$(CURDIR)/$(RELEASE)/include $(call PRECOMPILED,$(RELEASE))
 # Not empty if no source has changed since the start of the last complete `make build`.
-RELEASE_IS_CURRENT = $(shell [ -e $(RELEASE)/built ] && [ -z "$$(find Makefile Package.* Sources -newer $(RELEASE)/built -print -quit)" ] && echo yes)
+RELEASE_IS_CURRENT = $(shell [ -e $(RELEASE)/built ] && [ -z "$$(find Makefile Package.* Sources web -newer $(RELEASE)/built -print -quit)" ] && echo yes)
 unexport KEELSON_PROGRAMS
 RUN_TESTS := scripts/run-tests $(QUICK)/release
 WITH_RELEASE := KEELSON_PROGRAMS=$(abspath $(RELEASE))/release

@@ -49,10 +49,8 @@ func module(
 }
 
 /// A C target, by its folder below Sources.
-func codeInC(
-  _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []
-) -> Target {
-  .target(name: name(path), dependencies: dependencies, path: "Sources/" + path, exclude: exclude)
+func codeInC(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
+  .target(name: name(path), dependencies: dependencies, path: "Sources/" + path)
 }
 
 /// A system library, by the folder of its module map below Sources.
@@ -127,8 +125,8 @@ let package = Package(
     codeInC("C/CFutex"),
     codeInC("C/CPrefetch"),
     codeInC("C/CSearch"),
-    codeInC("C/CConsole", exclude: ["web"]),
-    codeInC("C/CWebPage", exclude: ["overview.html"]),
+    codeInC("C/CConsole"),
+    codeInC("C/CWebPage"),
     systemLibrary("C/CRocksDB", "rocksdb", package: "librocksdb-dev"),
     codeInC("C/CRocksFlush", ["CRocksDB"]),
     systemLibrary("C/COpenSSL", "libcrypto", package: "libssl-dev"),

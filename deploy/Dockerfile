@@ -14,6 +14,7 @@ COPY examples/controller examples/controller
 COPY Fuzzing Fuzzing
 COPY Tests Tests
 COPY Sources Sources
+COPY web web
 COPY scripts/require-release scripts/write-commit scripts/
 # What `keelson --version` prints:  --build-arg COMMIT=$(git rev-parse --short=12 HEAD)
 ARG COMMIT

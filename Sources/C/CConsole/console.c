@@ -5,43 +5,43 @@
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
 static const uint8_t index_html[] = {
-#embed "web/index.html"
+#embed "../../../web/console/index.html"
 };
 static const uint8_t style_css[] = {
-#embed "web/style.css"
+#embed "../../../web/console/style.css"
 };
 static const uint8_t icon_svg[] = {
-#embed "web/icon.svg"
+#embed "../../../web/console/icon.svg"
 };
 static const uint8_t main_js[] = {
-#embed "web/main.js"
+#embed "../../../web/console/main.js"
 };
 static const uint8_t api_js[] = {
-#embed "web/api.js"
+#embed "../../../web/console/api.js"
 };
 static const uint8_t dom_js[] = {
-#embed "web/dom.js"
+#embed "../../../web/console/dom.js"
 };
 static const uint8_t changes_js[] = {
-#embed "web/changes.js"
+#embed "../../../web/console/changes.js"
 };
 static const uint8_t objects_js[] = {
-#embed "web/objects.js"
+#embed "../../../web/console/objects.js"
 };
 static const uint8_t access_js[] = {
-#embed "web/access.js"
+#embed "../../../web/console/access.js"
 };
 static const uint8_t health_js[] = {
-#embed "web/health.js"
+#embed "../../../web/console/health.js"
 };
 static const uint8_t diff_js[] = {
-#embed "web/diff.js"
+#embed "../../../web/console/diff.js"
 };
 static const uint8_t namespaces_js[] = {
-#embed "web/namespaces.js"
+#embed "../../../web/console/namespaces.js"
 };
 static const uint8_t storage_js[] = {
-#embed "web/storage.js"
+#embed "../../../web/console/storage.js"
 };
 
 static const struct {
