@@ -60,7 +60,7 @@ final class ObjectStorage: Sendable {
     let proxy = try ChildProcess(
       try Programs.peer("python/bin/python3"),
       [
-        Programs.packageRoot + "/Tests/Support/Scripts/s3_fault_proxy.py", "\(proxyPort)",
+        Programs.packageRoot + "/Tests/System/Python/mocks/s3_fault_proxy.py", "\(proxyPort)",
         "\(port)", Self.keyID, Self.secret,
       ],
       in: folder.path)

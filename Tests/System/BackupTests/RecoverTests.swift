@@ -14,7 +14,7 @@ struct RecoverTests {
   private func helm(_ command: String, _ cluster: ArchivingCluster) async throws -> String {
     let home = try TemporaryDirectory()
     defer { withExtendedLifetime(home) {} }
-    let chart = Programs.packageRoot + "/Tests/Support/Charts/shop"
+    let chart = Programs.packageRoot + "/Tests/System/Charts/shop"
     let change = command == "install" ? "--create-namespace" : "--set=replicas=3"
     let result = try await run(
       try Programs.peer("kubernetes/bin/helm"), [command, "front", chart, "-n", "shop", change],

@@ -27,7 +27,7 @@ struct JoiningTests {
     #expect(!new.isReady)
 
     let folder = try TemporaryDirectory()
-    let script = Programs.packageRoot + "/Tests/Support/Scripts/slow_link.py"
+    let script = Programs.packageRoot + "/Tests/System/Python/mocks/slow_link.py"
     let relay = try ChildProcess(
       "/usr/bin/python3", [script, new.host, "\(new.peerPort)", "\(port)", "0"], in: folder.path)
     defer { relay.kill() }

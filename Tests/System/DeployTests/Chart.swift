@@ -90,7 +90,7 @@ enum Chart {
     let input = try JSONSerialization.data(withJSONObject: cases)
     let response = try await run(
       try Programs.peer("python/bin/python3"),
-      [Programs.packageRoot + "/Tests/Support/Scripts/render_chart.py", path] + checks,
+      [Programs.packageRoot + "/Tests/System/Python/charts/render_chart.py", path] + checks,
       input: String(decoding: input, as: UTF8.self),
       environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 300)
     guard response.code == 0 else { throw HarnessError(response.errors) }

@@ -18,11 +18,11 @@ struct ChartUpgradeTests {
     // A member stands in for the Kubernetes cluster into which Helm installs.
     let flags = ["--listen-kube-urls", "https://127.0.0.1:\(LoopbackPorts.next())"]
     try await withServer(.keelson, flags: flags) { server in
-      let support = Programs.packageRoot + "/Tests/Support/"
+      let support = Programs.packageRoot + "/Tests/System/"
       let result = try await run(
         try Programs.peer("python/bin/python3"),
         [
-          support + "Scripts/chart_upgrade.py", cases, support + "Charts/keelson-0.3.0.tgz",
+          support + "Python/charts/chart_upgrade.py", cases, support + "Charts/keelson-0.3.0.tgz",
           Chart.path,
         ],
         environment: [

@@ -3,7 +3,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Runs the scripts in Tests/Support/Scripts/node, each on a node of its own.
+/// Runs the scripts in Tests/System/Python/node, each on a node of its own.
 @Suite(
   "a real Kubernetes node", .release, .serialized,
   .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)),
@@ -76,7 +76,7 @@ private final class NodeScript {
     folder = try TemporaryDirectory()
     process = try ChildProcess(
       try Programs.peer("python/bin/python3"),
-      ["-B", Programs.packageRoot + "/Tests/Support/Scripts/node/" + name] + arguments,
+      ["-B", Programs.packageRoot + "/Tests/System/Python/node/" + name] + arguments,
       environment: ["KEELSON_PROGRAMS": programs], in: folder.path)
   }
 }

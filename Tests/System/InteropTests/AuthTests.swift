@@ -20,7 +20,7 @@ struct AuthTests {
 
   @Test("the Python client etcd3 logs in, and prints the same")
   func python() async throws {
-    let script = Programs.packageRoot + "/Tests/Support/Scripts/etcd3_auth.py"
+    let script = Programs.packageRoot + "/Tests/System/Python/libraries/etcd3_auth.py"
     let python = try Programs.peer("python/bin/python3")
     var outputs: [[Substring]] = []
     for kind in [ServerProcess.Kind.etcd, .underTest] {

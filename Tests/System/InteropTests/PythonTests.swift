@@ -16,15 +16,15 @@ struct PythonTests {
   }
 
   @Test("etcd3 prints against Keelson what it prints against etcd")
-  func overGRPC() async throws { try await compare("etcd3_client.py", lines: 50) }
+  func overGRPC() async throws { try await compare("libraries/etcd3_client.py", lines: 50) }
 
   @Test(
     "etcd3gw, over the JSON gateway, prints against Keelson what it prints against etcd",
     .enabled(if: has("etcd3gw"), "etcd3gw is not installed: run `make test`"))
-  func overJSON() async throws { try await compare("etcd3gw_client.py", lines: 30) }
+  func overJSON() async throws { try await compare("libraries/etcd3gw_client.py", lines: 30) }
 
   private func compare(_ name: String, lines: Int) async throws {
-    let script = Programs.packageRoot + "/Tests/Support/Scripts/" + name
+    let script = Programs.packageRoot + "/Tests/System/Python/" + name
     let python = try Programs.peer("python/bin/python3")
     var outputs: [[Substring]] = []
     for kind in [ServerProcess.Kind.etcd, .underTest] {

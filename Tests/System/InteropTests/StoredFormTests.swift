@@ -14,7 +14,7 @@ struct StoredFormTests {
     let reply = try await run(
       try Programs.peer("python/bin/python3"),
       [
-        Programs.packageRoot + "/Tests/Support/Scripts/storage_protobuf.py",
+        Programs.packageRoot + "/Tests/System/Python/differential/storage_protobuf.py",
         try Programs.ours("keelsonctl"),
         Programs.packageRoot
           + "/Sources/ObjectModel/APIMachinery/Schema/KubernetesSchema+Data.swift",

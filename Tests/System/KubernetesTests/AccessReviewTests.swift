@@ -3,7 +3,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Runs the scripts in `Tests/Support/Scripts/review`, which start their own servers.
+/// Runs the scripts in `Tests/System/Python/review`, which start their own servers.
 @Suite(
   "Access review, sign-in and the console",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))

@@ -20,7 +20,7 @@ struct AdmissionDifferentialTests {
       let (member, store) = (try await KubernetesCluster(features), try await KubernetesCluster())
       let server = try await APIServer(on: store, flags: ["--allow-privileged"])
       let outcome = try await member.python(
-        "admission_differential.py",
+        "differential/admission_differential.py",
         [store.folder.path + "/kubeconfig", "\(seed)", "\(TestSettings.size(300, long: 3_000))"])
       let replay = TestSettings.replay(
         seed: seed, filter: "KubernetesTests.AdmissionDifferentialTests")

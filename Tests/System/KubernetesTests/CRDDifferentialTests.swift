@@ -22,7 +22,7 @@ struct CRDDifferentialTests {
     for seed in TestSettings.seeds(1, long: 10) {
       let (crds, expressions) = TestSettings.size((300, 150), long: (1_000, 500))
       let outcome = try await cluster.python(
-        "crd_differential.py",
+        "differential/crd_differential.py",
         [store.folder.path + "/kubeconfig", "\(seed)", "\(crds)", "\(expressions)"])
       let replay = TestSettings.replay(seed: seed, filter: "KubernetesTests.CRDDifferentialTests")
       try #require(

@@ -2,7 +2,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Runs the scripts in `Tests/Support/Scripts/commands`, which start their own servers.
+/// Runs the scripts in `Tests/System/Python/commands`, which start their own servers.
 @Suite(
   "The commands for objects, and the kubectl plugin",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))

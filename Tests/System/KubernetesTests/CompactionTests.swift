@@ -30,7 +30,7 @@ struct CompactionTests {
       return path
     }
     let client = try cluster.startPython(
-      "kubernetes_soak.py", [announce("ready"), "\(bytes)", "\(quota / 160)"] + ports)
+      "libraries/kubernetes_soak.py", [announce("ready"), "\(bytes)", "\(quota / 160)"] + ports)
     defer { client.kill() }
     var sizes: [Int] = []
     for tenth in 1...10 {

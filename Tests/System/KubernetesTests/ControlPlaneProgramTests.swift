@@ -54,7 +54,7 @@ struct ControlPlaneProgramTests {
         "--root-ca-file=\(cluster.folder.path)/m0/kube/ca.crt",
         "--controllers=*,-serviceaccount-controller")
       scheduler = try await start("kube-scheduler")
-      kubelets = try cluster.startPython("kubelets.py", nodes)
+      kubelets = try cluster.startPython("mocks/kubelets.py", nodes)
     }
 
     /// Runs a command that must succeed, and returns its output.

@@ -10,8 +10,8 @@ struct HelmTests {
   @Test("a chart is installed, upgraded, rolled back and uninstalled", .release)
   func releases() async throws {
     let cluster = try await KubernetesCluster()
-    let chart = Programs.packageRoot + "/Tests/Support/Charts/shop"
-    let outcome = try await cluster.python("helm_release.py", [chart])
+    let chart = Programs.packageRoot + "/Tests/System/Charts/shop"
+    let outcome = try await cluster.python("charts/helm_release.py", [chart])
     #expect(outcome.code == 0, "\(outcome.errors)")
   }
 }

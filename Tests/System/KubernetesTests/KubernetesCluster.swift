@@ -106,7 +106,7 @@ final class KubernetesCluster: Sendable {
   private func environment(_ member: Int) -> [String: String] {
     [
       "KUBECONFIG": nodes[member].kubeconfig, "HOME": folder.path,
-      "KUBECTL_KYAML": "false", "PYTHONDONTWRITEBYTECODE": "1",
+      "KUBECTL_KYAML": "false", "PYTHONDONTWRITEBYTECODE": "1", "PYTHONPATH": Self.scripts,
     ]
   }
 
@@ -145,7 +145,7 @@ final class KubernetesCluster: Sendable {
     return outcome
   }
 
-  private static let scripts = Programs.packageRoot + "/Tests/Support/Scripts/"
+  private static let scripts = Programs.packageRoot + "/Tests/System/Python/"
 
   /// Runs `etcdctl` or `keelsonctl` against the etcd API.
   func control(

@@ -2,7 +2,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Runs the scripts in `Tests/Support/Scripts/manifests`, which start their own servers.
+/// Runs the scripts in `Tests/System/Python/manifests`, which start their own servers.
 @Suite(
   "The workflow for manifests",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))

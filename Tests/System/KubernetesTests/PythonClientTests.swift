@@ -10,7 +10,7 @@ import Testing
 struct PythonClientTests {
   @Test(
     "objects are created, read, updated, listed in pages, watched and deleted",
-    arguments: ["kubernetes_objects.py", "kubernetes_dynamic.py"])
+    arguments: ["libraries/kubernetes_objects.py", "libraries/kubernetes_dynamic.py"])
   func objects(_ script: String) async throws {
     let cluster = try await KubernetesCluster()
     let outcome = try await cluster.python(script)
@@ -21,7 +21,7 @@ struct PythonClientTests {
     "an informer misses nothing while the server stops, crashes and compacts its history", .release)
   func informer() async throws {
     let cluster = try await KubernetesCluster()
-    let informer = try cluster.startPython("kubernetes_informer.py")
+    let informer = try cluster.startPython("libraries/kubernetes_informer.py")
     defer { informer.kill() }
     /// Waits until the program has written more.
     func goOn() async throws {

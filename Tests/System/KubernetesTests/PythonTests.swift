@@ -3,13 +3,13 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Runs a script below `Tests/Support/Scripts` that uses `replacement/harness.py`.
+/// Runs a script below `Tests/System/Python` that uses `replacement/harness.py`.
 func runPythonTests(
   _ name: String, _ arguments: [String] = [], wrapper: [String] = [],
   environment: [String: String] = [:], replay: String = ""
 ) async throws {
   let python = try Programs.peer("python/bin/python3")
-  let scripts = Programs.packageRoot + "/Tests/Support/Scripts"
+  let scripts = Programs.packageRoot + "/Tests/System/Python"
   let selection = TestSettings.pythonSelection(in: "\(scripts)/\(name).py")
   if TestSettings.selectsPythonTests, selection.isEmpty { return }
   let command = wrapper + [python, "\(scripts)/\(name).py"] + arguments + selection

@@ -2,7 +2,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Runs the scripts in `Tests/Support/Scripts/replacement`, which start their own servers.
+/// Runs the scripts in `Tests/System/Python/replacement`, which start their own servers.
 @Suite(
   "Keelson replaces a kube-apiserver",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))

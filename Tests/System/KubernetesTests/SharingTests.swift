@@ -3,7 +3,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Runs the scripts in `Tests/Support/Scripts/sharing`, which start their own servers.
+/// Runs the scripts in `Tests/System/Python/sharing`, which start their own servers.
 @Suite(
   "Teams that share a store",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))

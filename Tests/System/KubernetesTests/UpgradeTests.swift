@@ -3,7 +3,7 @@ import ProcessHarness
 import TestSupport
 import Testing
 
-/// Runs the scripts in `Tests/Support/Scripts/upgrades`, which start their own servers.
+/// Runs the scripts in `Tests/System/Python/upgrades`, which start their own servers.
 @Suite("An upgrade", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct UpgradeTests {
   private static let previous = ProcessInfo.processInfo.environment["KEELSON_PREVIOUS"] ?? ""

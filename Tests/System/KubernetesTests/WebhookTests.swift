@@ -19,7 +19,7 @@ struct WebhookTests {
     init() async throws {
       cluster = try await KubernetesCluster()
       let file = cluster.folder.path + "/webhook.pem"
-      program = try cluster.startPython("admission_webhook.py", [file])
+      program = try cluster.startPython("mocks/admission_webhook.py", [file])
       let isReady = try await program.wait(seconds: 60) { $0.output.hasSuffix("\n") }
       guard isReady else { throw HarnessError(program.errors) }
       port = String(program.output.dropLast())

@@ -37,7 +37,7 @@ extension TortureRound {
       return advertised
     }
     let (host, target) = (cluster.nodes[index].host, LoopbackPorts.next())
-    let script = Programs.packageRoot + "/Tests/Support/Scripts/slow_link.py"
+    let script = Programs.packageRoot + "/Tests/System/Python/mocks/slow_link.py"
     let command = ["/usr/bin/python3", script, host, "\(port)", "\(target)", "\(delay)"]
     let words = (cluster.network?.wrapper(index) ?? []) + command
     relays[index]?.kill()

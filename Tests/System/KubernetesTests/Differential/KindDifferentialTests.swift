@@ -43,7 +43,7 @@ struct KindDifferentialTests {
       "--token-auth-file=\(tokens)",
       "--enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement",
     ]
-    let printed = try await store.python("kind_differential.py", ["--print-feature-gates"]).output
+    let printed = try await store.python("differential/kind_differential.py", ["--print-feature-gates"]).output
     let lines = printed.split(separator: "\n").map(String.init)
     let (gates, versions) = (lines[0], lines[1])
     let member = try await KubernetesCluster(features, flags: flags + [controllers, versions])
@@ -53,7 +53,7 @@ struct KindDifferentialTests {
     for (examples, count) in [("*/*.yaml", cases.count), ("kubernetes-1.37.yaml", cases.count / 5)]
     {
       let random = try await member.python(
-        "kind_differential.py",
+        "differential/kind_differential.py",
         [
           "--reference=\(reference.port)", "--member=\(member.kubePorts[0])",
           "--examples=\(examples)",
@@ -65,7 +65,7 @@ struct KindDifferentialTests {
       for status in [200, 201, 422] { #expect(random.output.contains("responses with \(status)")) }
     }
 
-    for script in ["chain_differential.py", "request_differential.py"] {
+    for script in ["differential/chain_differential.py", "differential/request_differential.py"] {
       let outcome = try await member.python(
         script, ["\(reference.port)", "\(member.kubePorts[0])"])
       #expect(outcome.code == 0, "\(script): \(outcome.output)\(outcome.errors)")

@@ -18,7 +18,7 @@ from node import Node
 from processes import CHECKOUT, CommandError, kubectl, log_tails, note, run, until, write
 from release import BUILD_COMMAND, CHART, RECIPES, VALUES, Release
 
-RELEASED = CHECKOUT / "Tests/Support/Charts"
+RELEASED = CHECKOUT / "Tests/System/Charts"
 
 
 def setUpModule() -> None:
