@@ -66,8 +66,8 @@ build:
 	@scripts/precompile-headers $(RELEASE) -O2
 	@scripts/write-commit $(RELEASE)
 	@rm -f $(RELEASE)/built; touch $(RELEASE)/building
-	$(SWIFT_BUILD) $(RELEASE_FLAGS) --target Primitives
-	$(SWIFT_BUILD) $(RELEASE_FLAGS) --target ShippedPrograms
+	$(SWIFT_BUILD) $(RELEASE_FLAGS) --target KeelsonPrimitives
+	$(SWIFT_BUILD) $(RELEASE_FLAGS) --target KeelsonShippedPrograms
 	@mv $(RELEASE)/building $(RELEASE)/built
 
 quick-headers:
@@ -77,7 +77,7 @@ quick-headers:
 	@scripts/precompile-headers $(QUICK) -O0 $(QUICK)/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL
 
 quick-build: quick-headers
-	@$(QUICK_BUILD) --target ShippedPrograms
+	@$(QUICK_BUILD) --target KeelsonShippedPrograms
 
 # Builds nothing, since it is often run as root.
 install:

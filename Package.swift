@@ -36,7 +36,8 @@ let isQuickBuild = Context.environment["KEELSON_QUICK_BUILD"] != nil
 
 /// A frontend flag overrides the command line's `-Onone`, which a plain `-O` would not.
 func optimization(_ path: String) -> [SwiftSetting] {
-  isQuickBuild && alwaysOptimized.contains(name(path)) ? [.unsafeFlags(["-Xfrontend", "-O"])] : []
+  isQuickBuild && alwaysOptimized.contains(folder(path))
+    ? [.unsafeFlags(["-Xfrontend", "-O"])] : []
 }
 
 /// A module of ours, by its folder below Sources.
@@ -44,13 +45,13 @@ func module(
   _ path: String, _ dependencies: [Target.Dependency] = [], settings: [SwiftSetting] = shipped
 ) -> Target {
   .target(
-    name: name(path), dependencies: dependencies, path: "Sources/" + path,
+    name: name(path), dependencies: named(dependencies), path: "Sources/" + path,
     swiftSettings: settings + optimization(path))
 }
 
 /// A C target, by its folder below Sources.
 func codeInC(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
-  .target(name: name(path), dependencies: dependencies, path: "Sources/" + path)
+  .target(name: name(path), dependencies: named(dependencies), path: "Sources/" + path)
 }
 
 /// A system library, by the folder of its module map below Sources.
@@ -64,7 +65,7 @@ func program(
   _ path: String, _ dependencies: [Target.Dependency], settings: [SwiftSetting] = shipped
 ) -> Target {
   .executableTarget(
-    name: name(path), dependencies: dependencies, path: "Sources/" + path,
+    name: name(path), dependencies: named(dependencies), path: "Sources/" + path,
     swiftSettings: settings + optimization(path))
 }
 
@@ -73,19 +74,34 @@ func tests(_ path: String, _ dependencies: [Target.Dependency] = [], exclude: [S
   -> Target
 {
   .testTarget(
-    name: name(path) + "Tests", dependencies: dependencies + ["TestSupport"],
+    name: folder(path) + "Tests", dependencies: named(dependencies + ["TestSupport"]),
     path: "Tests/" + path + "Tests",
     exclude: exclude, swiftSettings: strict)
 }
 
 /// A module that several test targets share, by its folder below Tests/Support.
-func support(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
+func support(_ path: String, _ dependencies: [Target.Dependency] = []) -> Target {
   .target(
-    name: name, dependencies: dependencies, path: "Tests/Support/" + name,
+    name: name(path), dependencies: named(dependencies), path: "Tests/Support/" + path,
     swiftSettings: strict)
 }
 
-func name(_ path: String) -> String { String(path.split(separator: "/").last!) }
+func folder(_ path: String) -> String { String(path.split(separator: "/").last!) }
+
+/// Returns the name of the module in a folder: `Store/Raft` is `KeelsonRaft`. SwiftPM requires
+/// names to be unique among all packages that a program depends on.
+func name(_ path: String) -> String {
+  let folder = folder(path)
+  return folder.lowercased().contains("keelson") ? folder : "Keelson" + folder
+}
+
+/// Lets the lists below name our modules by their folders.
+func named(_ dependencies: [Target.Dependency]) -> [Target.Dependency] {
+  dependencies.map { dependency in
+    guard case .byNameItem(let folder, _) = dependency else { return dependency }
+    return .target(name: name(folder))
+  }
+}
 
 let deque = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
 let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
@@ -120,36 +136,36 @@ let package = Package(
   // Ordered by layer, lowest first. A module may import only the modules before it, which `Tests/House` checks.
   targets: [
     // C targets and system libraries.
-    codeInC("C/CBuildCommit"),
-    codeInC("C/CChecksum"),
-    codeInC("C/CFutex"),
-    codeInC("C/CPrefetch"),
-    codeInC("C/CSearch"),
-    codeInC("C/CConsole"),
-    codeInC("C/CWebPage"),
-    systemLibrary("C/CRocksDB", "rocksdb", package: "librocksdb-dev"),
-    codeInC("C/CRocksFlush", ["CRocksDB"]),
-    systemLibrary("C/COpenSSL", "libcrypto", package: "libssl-dev"),
-    codeInC("C/COpenSSLSetup", ["COpenSSL"]),
-    systemLibrary("C/CSodium", "libsodium", package: "libsodium-dev"),
-    systemLibrary("C/CCrypt", package: "libcrypt-dev"),
-    systemLibrary("C/CResolver", package: "libc6-dev"),
-    systemLibrary("C/CYAML", "yaml-0.1", package: "libyaml-dev"),
-    systemLibrary("C/CNGHTTP2", "libnghttp2", package: "libnghttp2-dev"),
-    systemLibrary("C/CZlib", "zlib", package: "zlib1g-dev"),
-    systemLibrary("C/CISAL", "libisal", package: "libisal-dev"),
-    systemLibrary("C/CZstd", "libzstd", package: "libzstd-dev"),
-    systemLibrary("C/CExpat", "expat", package: "libexpat1-dev"),
+    codeInC("C/CKeelsonBuildCommit"),
+    codeInC("C/CKeelsonChecksum"),
+    codeInC("C/CKeelsonFutex"),
+    codeInC("C/CKeelsonPrefetch"),
+    codeInC("C/CKeelsonSearch"),
+    codeInC("C/CKeelsonConsole"),
+    codeInC("C/CKeelsonWebPage"),
+    systemLibrary("C/CKeelsonRocksDB", "rocksdb", package: "librocksdb-dev"),
+    codeInC("C/CKeelsonRocksFlush", ["CKeelsonRocksDB"]),
+    systemLibrary("C/CKeelsonOpenSSL", "libcrypto", package: "libssl-dev"),
+    codeInC("C/CKeelsonOpenSSLSetup", ["CKeelsonOpenSSL"]),
+    systemLibrary("C/CKeelsonSodium", "libsodium", package: "libsodium-dev"),
+    systemLibrary("C/CKeelsonCrypt", package: "libcrypt-dev"),
+    systemLibrary("C/CKeelsonResolver", package: "libc6-dev"),
+    systemLibrary("C/CKeelsonYAML", "yaml-0.1", package: "libyaml-dev"),
+    systemLibrary("C/CKeelsonNGHTTP2", "libnghttp2", package: "libnghttp2-dev"),
+    systemLibrary("C/CKeelsonZlib", "zlib", package: "zlib1g-dev"),
+    systemLibrary("C/CKeelsonISAL", "libisal", package: "libisal-dev"),
+    systemLibrary("C/CKeelsonZstd", "libzstd", package: "libzstd-dev"),
+    systemLibrary("C/CKeelsonExpat", "expat", package: "libexpat1-dev"),
 
     // Base: utilities that every layer may use.
-    module("Base/Primitives", ["CChecksum", "CSearch"]),
+    module("Base/Primitives", ["CKeelsonChecksum", "CKeelsonSearch"]),
     module("Base/Descriptors", ["Primitives"]),
     module("Base/Environment", ["Primitives"]),
-    module("Base/LinuxEnvironment", ["Descriptors", "Environment", "Primitives"]),
+    module("Base/LinuxEnvironment", ["Descriptors", "Environment"]),
     module(
       "Base/Simulation",
       ["Primitives", "Environment", heap]),
-    module("Base/Processes", ["Primitives", "Descriptors", "Environment", "LinuxEnvironment"]),
+    module("Base/Processes", ["Descriptors", "LinuxEnvironment", "Primitives"]),
     module("Base/ClientHistory", ["Primitives"]),
     module(
       "Base/Telemetry",
@@ -159,7 +175,7 @@ let package = Package(
     module(
       "Store/Raft", ["Primitives", deque]),
     module("Store/WriteAheadLog", ["Primitives", "Environment"]),
-    module("Store/Engine", ["Primitives", "CRocksDB", "CRocksFlush"]),
+    module("Store/Engine", ["Primitives", "CKeelsonRocksDB", "CKeelsonRocksFlush"]),
     module("Store/MVCC", ["Primitives", "Engine", deque]),
     module("Store/Access", ["Primitives"]),
     module(
@@ -171,28 +187,31 @@ let package = Package(
     module(
       "Store/Storage",
       ["Primitives", "Environment", "Raft", "WriteAheadLog", "MVCC", "Engine", "ReplicaCore"]),
-    module("Store/SnapshotFile", ["Primitives", "Descriptors", "COpenSSL"]),
+    module("Store/SnapshotFile", ["Primitives", "Descriptors", "CKeelsonOpenSSL"]),
     module(
       "Store/Member",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Engine", "MVCC", "Raft", "ReplicaCore",
-        "Access", "WriteAheadLog", "Storage", "Telemetry", "SnapshotFile", "CFutex", "Descriptors",
+        "Access", "WriteAheadLog", "Storage", "Telemetry", "SnapshotFile", "CKeelsonFutex",
+        "Descriptors",
         deque,
       ]),
 
     // Security: ciphers, certificates and passwords.
-    module("Security/Ciphers", ["Primitives", "COpenSSL", "CSodium"]),
-    module("Security/Certificates", ["Primitives", "Descriptors", "COpenSSL", "COpenSSLSetup"]),
+    module("Security/Ciphers", ["Primitives", "CKeelsonOpenSSL", "CKeelsonSodium"]),
+    module(
+      "Security/Certificates",
+      ["Primitives", "Descriptors", "CKeelsonOpenSSL", "CKeelsonOpenSSLSetup"]),
     module(
       "Security/Identity",
       [
-        "Primitives", "Environment", "LinuxEnvironment", "Access", "Certificates", "CCrypt",
+        "Primitives", "Environment", "LinuxEnvironment", "Access", "Certificates", "CKeelsonCrypt",
         "Descriptors",
-        "COpenSSL",
+        "CKeelsonOpenSSL",
       ]),
 
     // ObjectModel: Kubernetes objects, their kinds and their stored form, without I/O.
-    module("ObjectModel/Documents", ["CYAML", "Primitives"]),
+    module("ObjectModel/Documents", ["CKeelsonYAML", "Primitives"]),
     // Its accessors are compiled, and optimised, in the modules that use them.
     module("ObjectModel/APITypes", ["Primitives", "Documents"], settings: unoptimized),
     module("ObjectModel/CEL", ["Primitives", "Documents"]),
@@ -204,7 +223,7 @@ let package = Package(
       ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "Certificates", "KindRules"]),
     module(
       "ObjectModel/WorkloadKinds",
-      ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "Certificates", "KindRules"]),
+      ["APIMachinery", "APITypes", "CEL", "Documents", "KindRules", "Primitives"]),
     module(
       "ObjectModel/ClusterKinds",
       ["APITypes", "Primitives", "Documents", "APIMachinery", "CEL", "Certificates", "KindRules"]),
@@ -284,9 +303,9 @@ let package = Package(
     module(
       "ObjectTools/Manifests",
       [
-        "ObjectClient", "ObjectPrinting", "APITypes", "Primitives", "Documents", "APIMachinery",
-        "Kinds", "Serialization", "Requests", "FieldManager", "Admission", "Registry",
-        "Controllers", "Authorization", "Certificates",
+        "APIMachinery", "Admission", "Authorization", "Certificates", "Documents", "FieldManager",
+        "Kinds", "ObjectClient", "ObjectPrinting", "Primitives", "Registry", "Requests",
+        "Serialization",
       ]),
     module(
       "ObjectTools/ObjectSources",
@@ -303,12 +322,12 @@ let package = Package(
       ]),
 
     // Network: transports and protocol encodings, without API semantics.
-    module("Network/ServiceRecords", ["CResolver"]),
-    module("Network/Compression", ["Primitives", "CISAL"]),
+    module("Network/ServiceRecords", ["CKeelsonResolver"]),
+    module("Network/Compression", ["Primitives", "CKeelsonISAL"]),
     module(
       "Network/HTTPTransport",
       nio + [
-        "Primitives", "Certificates", "CNGHTTP2", "CZlib",
+        "Primitives", "Certificates", "CKeelsonNGHTTP2", "CKeelsonZlib",
         .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOTLS", package: "swift-nio"),
         .product(name: "NIOWebSocket", package: "swift-nio"),
@@ -316,7 +335,7 @@ let package = Package(
       ]),
     module("Network/URLs", ["Primitives", "Documents", "HTTPTransport"]),
     .target(
-      name: "EtcdProtocol",
+      name: "KeelsonEtcdProtocol",
       dependencies: [protobuf],
       path: "Sources/Network/EtcdProtocol", exclude: ["proto"]),
 
@@ -325,7 +344,7 @@ let package = Package(
       "Backups/Archive",
       [
         "Primitives", "Descriptors", "Environment", "LinuxEnvironment", "MVCC", "ReplicaCore",
-        "Storage", "SnapshotFile", "Documents", "Member", "Ciphers", "CZstd",
+        "Storage", "SnapshotFile", "Documents", "Member", "Ciphers", "CKeelsonZstd",
       ]),
     module(
       "Backups/Jobs",
@@ -378,10 +397,11 @@ let package = Package(
       "Adapters/S3",
       [
         "Primitives", "Environment", "LinuxEnvironment", "Certificates", "Documents",
-        "HTTPTransport", "Archive", "Ciphers", "COpenSSL", "CExpat", "URLs",
+        "HTTPTransport", "Archive", "Ciphers", "CKeelsonOpenSSL", "CKeelsonExpat", "URLs",
       ]),
     module(
-      "Adapters/ManifestFolders", ["Primitives", "Descriptors", "Processes", "Documents", "Manifests"]),
+      "Adapters/ManifestFolders",
+      ["Primitives", "Descriptors", "Processes", "Documents", "Manifests"]),
     module(
       "Adapters/Recovery",
       [
@@ -409,7 +429,7 @@ let package = Package(
       "Servers/EtcdAPI",
       nio + [
         "Primitives", "MVCC", "ReplicaCore", "Member", "HTTPTransport", "EtcdProtocol",
-        "SnapshotFile", "Telemetry", "Access", "Identity", "CWebPage", "Environment",
+        "SnapshotFile", "Telemetry", "Access", "Identity", "CKeelsonWebPage", "Environment",
         "LinuxEnvironment", protobuf,
       ]),
     module(
@@ -462,14 +482,14 @@ let package = Package(
     module(
       "Servers/KubernetesAPI",
       [
+        "APIMachinery", "Access", "Admission", "Archive", "Authorization", "CKeelsonPrefetch",
+        "Certificates", "Compression", "Controllers", "Documents", "Encoding", "Encryption",
+        "Environment", "FieldManager", "HTTPTransport", "Identity", "Kinds",
         "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess", "KubernetesMetrics",
-        "KubernetesRuntime", "KubernetesWebhooks", "ObjectClient", "ObjectPrinting", "Primitives",
-        "Environment", "LinuxEnvironment", "Access", "MVCC", "ReplicaCore", "Member", "Identity",
-        "Registry", "HTTPTransport", "Telemetry", "CPrefetch", "Documents", "APIMachinery",
-        "Serialization", "Requests", "FieldManager", "Encoding", "Authorization", "Admission",
-        "Controllers", "Kinds", "Certificates", "Ciphers", "Encryption", "Manifests",
-        "ManifestFolders", "Proxy", "Archive", "ObjectRecovery", "Recovery", "SnapshotFile",
-        "Compression", deque,
+        "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC", "ManifestFolders",
+        "Manifests", "Member", "ObjectClient", "ObjectPrinting", "ObjectRecovery", "Primitives",
+        "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests", "Serialization", "SnapshotFile",
+        "Telemetry", deque,
       ]),
     module(
       "Servers/JobObjects",
@@ -483,14 +503,13 @@ let package = Package(
     program(
       "Programs/keelson",
       nio + [
-        "CBuildCommit", "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess",
-        "KubernetesMetrics",
-        "KubernetesRuntime", "Primitives", "MVCC", "Member", "EtcdAPI", "HTTPTransport",
-        "PeerTransport", "Telemetry", "Jobs", "JobObjects", "Archive", "S3", "Identity",
-        "Certificates", "ServiceRecords", "KeelsonClient", "KubernetesAPI", "Encryption", "Proxy",
-        "URLs", "Access", "Descriptors", "LinuxEnvironment", "ReplicaCore", "Documents",
-        "Authorization", "Controllers", "APIMachinery", "Admission", "Registry", "Requests",
-        "Storage", "Processes",
+        "APIMachinery", "Access", "Admission", "Archive", "Authorization", "CKeelsonBuildCommit",
+        "Certificates", "Controllers", "Descriptors", "Documents", "Encryption", "Environment",
+        "EtcdAPI", "HTTPTransport", "Identity", "JobObjects", "Jobs", "KeelsonClient",
+        "KubernetesAPI", "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess",
+        "KubernetesMetrics", "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member",
+        "PeerTransport", "Primitives", "Processes", "Proxy", "Registry", "ReplicaCore", "Requests",
+        "S3", "ServiceRecords", "Storage", "Telemetry", "URLs",
         .product(name: "Logging", package: "swift-log"),
       ], settings: unoptimized),
     module(
@@ -517,16 +536,14 @@ let package = Package(
     program(
       "Programs/keelsonctl",
       [
-        "CommandRuntime", "StoreMigration", "CARotation", "PodBootstrap", "ObjectClient",
-        "ObjectSources", "SourceClients", "Recovery",
-        "ObjectPrinting", "ObjectRecovery", "TakeoverPreflight", "AccessReview", "Access",
-        "CConsole", "KubernetesConnection", "Processes", "URLs", "MVCC", "ReplicaCore",
-        "Primitives",
-        "KeelsonClient", "EtcdProtocol", "Registry", "SnapshotFile", "Member", "Certificates",
-        "EtcdReplay", "ServiceRecords", "Descriptors", "Identity", "Jobs", "Archive", "S3",
-        "Environment", "LinuxEnvironment", "Encryption", "Ciphers", "Documents", "APIMachinery",
-        "Serialization", "Authorization", "Controllers", "Manifests", "ManifestFolders", "Requests",
-        "HTTPTransport", "Storage", protobuf,
+        "APIMachinery", "AccessReview", "Archive", "Authorization", "CARotation", "CKeelsonConsole",
+        "Certificates", "Ciphers", "CommandRuntime", "Descriptors", "Documents", "Encryption",
+        "Environment", "EtcdProtocol", "EtcdReplay", "HTTPTransport", "Identity", "Jobs",
+        "KeelsonClient", "Kinds", "KubernetesConnection", "LinuxEnvironment", "MVCC",
+        "ManifestFolders", "Manifests", "Member", "ObjectClient", "ObjectPrinting", "ObjectSources",
+        "PodBootstrap", "Primitives", "Processes", "Recovery", "Registry", "ReplicaCore",
+        "Requests", "S3", "Serialization", "ServiceRecords", "SnapshotFile", "SourceClients",
+        "Storage", "StoreMigration", "TakeoverPreflight", "URLs", protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
     program(
@@ -558,7 +575,10 @@ let package = Package(
     tests("House/House"),
     tests(
       "Programs/KeelsonSimulator",
-      ["keelson-simulator", "Storage", "ReplicaCore", "Environment", "Primitives"]),
+      [
+        "ClientHistory", "Environment", "Primitives", "Raft", "ReplicaCore", "Storage",
+        "keelson-simulator",
+      ]),
     tests("Base/ClientHistory", ["ClientHistory", "Primitives"]),
     tests("Store/Access", ["Access", "Primitives"]),
     tests("ObjectModel/CEL", ["CEL", "Primitives", "Documents"]),
@@ -574,14 +594,14 @@ let package = Package(
     tests(
       "Store/Member",
       [
-        "Member", "ReplicaCore", "Raft", "MVCC", "Engine", "Primitives", "SnapshotFile",
-        "Environment", "Simulation",
+        "Access", "Engine", "Environment", "MVCC", "Member", "Primitives", "Raft", "ReplicaCore",
+        "Simulation", "SnapshotFile",
       ], exclude: ["Released"]),
     tests(
       "Backups/Jobs",
       [
-        "Jobs", "Archive", "Environment", "Access", "Member", "MVCC", "ReplicaCore", "SnapshotFile",
-        "Primitives", "Descriptors", "Engine", "Telemetry", "ProcessHarness",
+        "Archive", "Descriptors", "Engine", "Environment", "Jobs", "MVCC", "Member", "Primitives",
+        "ProcessHarness", "ReplicaCore", "SnapshotFile", "Telemetry",
       ]),
     tests(
       "Network/HTTPTransport",
@@ -628,12 +648,12 @@ let package = Package(
     tests(
       "Servers/KubernetesAPI",
       [
-        "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess", "KubernetesMetrics",
-        "KubernetesRuntime", "KubernetesWebhooks", "ObjectClient", "KubernetesAPI", "HTTPTransport",
-        "Member", "MVCC", "Raft", "ReplicaCore", "Registry", "Identity", "Primitives",
-        "ProcessHarness", "Telemetry", "Access", "Certificates", "EtcdAPI", "EtcdProtocol",
-        "Environment", "Documents", "APIMachinery", "Serialization", "Requests", "Encoding",
-        "Authorization", "Admission", "Controllers", "FieldManager", "Manifests", protobuf,
+        "APIMachinery", "Access", "Admission", "Authorization", "Certificates", "Controllers",
+        "Documents", "Encoding", "Environment", "EtcdAPI", "EtcdProtocol", "FieldManager",
+        "HTTPTransport", "Identity", "KubernetesAPI", "KubernetesAuthentication",
+        "KubernetesCaches", "KubernetesKeyAccess", "KubernetesMetrics", "KubernetesRuntime",
+        "KubernetesWebhooks", "MVCC", "Member", "ObjectClient", "Primitives", "ProcessHarness",
+        "Raft", "Registry", "ReplicaCore", "Requests", "Serialization", "Telemetry", protobuf,
       ], exclude: ["Golden"]),
     tests("Network/ServiceRecords", ["ServiceRecords"]),
     tests(
@@ -648,16 +668,15 @@ let package = Package(
     tests(
       "ObjectModel/APIMachinery",
       [
-        "ObjectClient", "ObjectPrinting", "Primitives", "Documents", "APIMachinery", "Kinds",
-        "Serialization", "FieldManager", "Admission", "Manifests",
+        "APIMachinery", "APITypes", "Admission", "Documents", "FieldManager", "Kinds",
+        "ObjectClient", "ObjectPrinting", "Primitives", "Serialization",
       ]),
     tests(
       "ObjectTools/Manifests",
       [
-        "ObjectClient", "ObjectSources", "ObjectPrinting", "APITypes", "Registry", "Primitives",
-        "Documents",
-        "APIMachinery", "Kinds", "Serialization", "Requests", "FieldManager", "Authorization",
-        "Admission", "Manifests", "KubernetesRecordings",
+        "APIMachinery", "Admission", "Authorization", "Documents", "FieldManager", "Kinds",
+        "KubernetesRecordings", "Manifests", "ObjectClient", "ObjectPrinting", "ObjectSources",
+        "Primitives", "Registry", "Requests", "Serialization",
       ],
       exclude: ["Broken"]),
     support(
@@ -666,18 +685,14 @@ let package = Package(
     tests(
       "KubernetesRules/Registry",
       [
-        "ObjectClient", "APITypes", "Registry", "Primitives", "Certificates",
-        "KubernetesRecordings", "Documents", "APIMachinery", "Kinds", "CoreKinds", "Serialization",
-        "Requests", "FieldManager", "Encoding", "Authorization", "Admission", "Controllers",
-        "Manifests", "TakeoverPreflight",
+        "APIMachinery", "Admission", "Authorization", "Certificates", "Controllers", "CoreKinds",
+        "Documents", "Encoding", "FieldManager", "Kinds", "KubernetesRecordings", "ObjectClient",
+        "Primitives", "Registry", "Requests", "Serialization", "TakeoverPreflight",
       ]),
     support("TestPeers", ["ProcessHarness", "TestSupport"]),
     tests(
       "Libraries/KeelsonClient",
-      nio + [
-        "KeelsonClient", "TestPeers", "ProcessHarness", "HTTPTransport", "EtcdProtocol",
-        "Primitives",
-      ]),
+      nio + ["HTTPTransport", "KeelsonClient", "Primitives", "ProcessHarness", "TestPeers"]),
     tests(
       "Libraries/KeelsonClientService",
       [
@@ -706,12 +721,12 @@ let package = Package(
         protobuf, .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ]),
     .target(
-      name: "FuzzEntries",
-      dependencies: [
+      name: "KeelsonFuzzEntries",
+      dependencies: named([
         "CEL", "EtcdAPI", "EtcdProtocol", "Environment", "HTTPTransport", "MVCC", "PeerTransport",
         "Primitives", "Raft", "ReplicaCore", "Simulation", "SnapshotFile", "WriteAheadLog",
         "Documents", "Serialization", protobuf,
-      ],
+      ]),
       path: "Fuzzing/FuzzEntries", swiftSettings: strict),
     tests("House/Fuzz", ["FuzzEntries", "Primitives", "keelsonctl"]),
     support(
@@ -728,12 +743,10 @@ let package = Package(
     tests(
       "System/Kubernetes",
       nio + [
-        "KeelsonKubernetes", "ProcessHarness", "KubernetesRecordings", "EtcdProtocol", "Primitives",
-        "Documents",
-        "Encryption", "KMSPluginMock",
-        "APIMachinery", "Serialization", .product(name: "NIOHTTP1", package: "swift-nio"),
-        .product(name: "NIOSSL", package: "swift-nio-ssl"),
-        protobuf,
+        "APIMachinery", "Documents", "Encryption", "EtcdProtocol", "HTTPTransport", "KMSPluginMock",
+        "KeelsonKubernetes", "KubernetesRecordings", "Primitives", "ProcessHarness",
+        "Serialization", .product(name: "NIOHTTP1", package: "swift-nio"),
+        .product(name: "NIOSSL", package: "swift-nio-ssl"), protobuf,
       ], exclude: ["Exchanges"]),
     tests(
       "System/Security",
@@ -760,18 +773,15 @@ let package = Package(
       exclude: ["Released"]),
     tests(
       "Adapters/Encryption",
-      [
-        "Encryption", "Ciphers", "KMSPluginMock", "Authorization", "Documents", "Primitives",
-        "ProcessHarness",
-      ]),
-    tests("Servers/Proxy", ["Proxy", "Documents", "Certificates", "Authorization"]),
-    tests("Adapters/S3", ["S3", "Archive", "HTTPTransport", "Primitives"]),
+      ["Authorization", "Documents", "Encryption", "KMSPluginMock", "Primitives", "ProcessHarness"]),
+    tests("Servers/Proxy", ["Authorization", "Certificates", "Documents", "Primitives", "Proxy"]),
+    tests("Adapters/S3", ["Archive", "HTTPTransport", "Primitives", "S3", "URLs"]),
     tests(
       "Servers/JobObjects", ["JobObjects", "Jobs", "Archive", "Documents", "Member", "Primitives"]),
     tests("System/Example", ["ProcessHarness"]),
     tests(
       "System/Crash",
-      ["ProcessHarness", "HTTPTransport", "EtcdProtocol", "Primitives", protobuf]),
+      ["EtcdProtocol", "HTTPTransport", "ProcessHarness", protobuf]),
   ],
   swiftLanguageModes: [.v6],
   cxxLanguageStandard: .cxx17
@@ -781,6 +791,6 @@ let package = Package(
 if Context.environment["KEELSON_FUZZING"] != nil {
   package.targets.append(
     .executableTarget(
-      name: "keelson-fuzz", dependencies: ["FuzzEntries"], path: "Fuzzing/keelson-fuzz",
+      name: "keelson-fuzz", dependencies: ["KeelsonFuzzEntries"], path: "Fuzzing/keelson-fuzz",
       swiftSettings: strict + [.unsafeFlags(["-parse-as-library"])]))
 }

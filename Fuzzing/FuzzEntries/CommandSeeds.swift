@@ -1,6 +1,6 @@
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 /// One command of every kind.
 enum CommandSeeds {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Expressions with most of the grammar and of the functions, and regular expressions.
 enum ExpressionSeeds {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The bytes of whole connections, with frames built by hand from RFC 9113 and RFC 7541.
 enum FrameSeeds {

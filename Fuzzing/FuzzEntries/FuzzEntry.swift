@@ -1,12 +1,12 @@
-internal import CEL
-internal import Documents
-internal import EtcdAPI
-internal import HTTPTransport
-public import Primitives
-internal import ReplicaCore
-internal import Serialization
-internal import SnapshotFile
-internal import WriteAheadLog
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonEtcdAPI
+internal import KeelsonHTTPTransport
+public import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonSerialization
+internal import KeelsonSnapshotFile
+internal import KeelsonWriteAheadLog
 
 /// A parser of untrusted or on-disk bytes, as a plain function that takes any bytes.
 ///

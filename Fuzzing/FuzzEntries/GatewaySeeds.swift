@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Bodies as the gateway's clients send them.
 enum GatewaySeeds {

@@ -1,7 +1,7 @@
-internal import Environment
-internal import Primitives
-internal import Simulation
-internal import WriteAheadLog
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonSimulation
+internal import KeelsonWriteAheadLog
 
 /// The segments of a small log with entries, hard states, a truncation and a recycled file.
 enum LogSeeds {

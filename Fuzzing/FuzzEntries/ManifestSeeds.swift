@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Manifests in the styles that people write.
 enum ManifestSeeds {

@@ -1,6 +1,6 @@
-internal import Documents
-internal import Primitives
-internal import Serialization
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Objects of several kinds, with most forms of fields, as kube-apiserver stores them.
 enum ObjectSeeds {

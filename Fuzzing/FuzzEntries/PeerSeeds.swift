@@ -1,8 +1,8 @@
-internal import Member
-internal import PeerTransport
-internal import Primitives
-internal import Raft
-internal import ReplicaCore
+internal import KeelsonMember
+internal import KeelsonPeerTransport
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
 
 /// Peer protocol messages: frames, and snapshot chunks.
 enum PeerSeeds {

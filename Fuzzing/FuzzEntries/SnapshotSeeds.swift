@@ -1,5 +1,5 @@
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 /// Snapshot files: empty, small, and with a tree of two levels.
 enum SnapshotSeeds {

@@ -1,5 +1,5 @@
-import FuzzEntries
 import Glibc
+import KeelsonFuzzEntries
 
 // The entry is chosen by the environment, because libFuzzer owns the command line.
 

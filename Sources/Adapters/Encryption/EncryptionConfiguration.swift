@@ -1,6 +1,6 @@
-internal import CEL
-internal import Documents
-internal import Primitives
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A parsed `apiserver.config.k8s.io/v1` EncryptionConfiguration.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Why a value cannot be encrypted or decrypted, or a configuration cannot be used.
 public struct EncryptionError: Error, Hashable, Sendable, ByteStringConvertible {

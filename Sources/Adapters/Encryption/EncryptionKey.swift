@@ -1,5 +1,5 @@
-internal import Ciphers
-internal import Primitives
+internal import KeelsonCiphers
+internal import KeelsonPrimitives
 
 /// One key of a provider, and the stored format of its values.
 struct EncryptionKey: Sendable {

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Descriptors
-internal import Documents
 internal import Glibc
-public import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDescriptors
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The keys of one EncryptionConfiguration, by resource. Values have kube-apiserver's formats.
 public final class EncryptionKeys: Sendable {

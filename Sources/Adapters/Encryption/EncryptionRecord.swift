@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// What the cluster encrypts, and with which keys, as kept in the store. It holds no key.
 ///

@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Authorization
-public import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+public import KeelsonPrimitives
 
 /// A resource as an EncryptionConfiguration names it: `secrets`, `widgets.example.com`, `*.apps`, `*.` or `*.*`.
 public struct ResourcePattern: Hashable, Sendable, ByteStringConvertible {

@@ -1,5 +1,5 @@
-internal import APIMachinery
-package import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonPrimitives
 
 /// The `--etcd-prefix` of a kube-apiserver, which replaces `/registry/` in the keys of objects.
 package struct StoragePrefix: Sendable {

@@ -1,7 +1,7 @@
-internal import Descriptors
-internal import Documents
 internal import Glibc
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Finds the manifest files in a folder. Hidden files and folders are skipped.
 package struct ManifestSearch: Sendable {

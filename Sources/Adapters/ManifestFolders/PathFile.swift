@@ -1,7 +1,7 @@
-package import Documents
 internal import Glibc
-internal import Manifests
-package import Primitives
+package import KeelsonDocuments
+internal import KeelsonManifests
+package import KeelsonPrimitives
 
 /// A file that is opened each time it is read.
 package struct PathFile: ManifestFile {

@@ -1,6 +1,6 @@
-internal import Documents
-internal import Manifests
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonPrimitives
 
 /// The output of kustomize, with the means to trace its positions back to the source files.
 struct RenderedFile {

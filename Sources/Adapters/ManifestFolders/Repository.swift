@@ -1,6 +1,6 @@
-internal import Documents
-package import Manifests
-internal import Primitives
+internal import KeelsonDocuments
+package import KeelsonManifests
+internal import KeelsonPrimitives
 
 /// Sorts the files of a Git repository for validation: kustomizations are rendered, and the files
 /// of other tools are left out.

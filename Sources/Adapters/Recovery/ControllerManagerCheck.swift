@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Documents
-internal import Environment
-internal import LinuxEnvironment
-internal import ObjectClient
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Finds out whether a running kube-controller-manager would delete recovered objects again.
 ///

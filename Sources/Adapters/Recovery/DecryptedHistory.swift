@@ -1,7 +1,7 @@
-package import Encryption
-package import ObjectClient
-package import Primitives
-package import Serialization
+package import KeelsonEncryption
+package import KeelsonObjectClient
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// A history with its values decrypted, and its objects under `/registry/`.
 package struct DecryptedHistory: RecordHistory {

@@ -1,8 +1,8 @@
-internal import Archive
-internal import Environment
-internal import ObjectClient
-internal import ObjectRecovery
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonObjectClient
+internal import KeelsonObjectRecovery
+internal import KeelsonPrimitives
 
 extension StoreRecovery {
   func fill(_ search: inout RecoverySearch, from archive: Archive, own: TimelineID?) async throws

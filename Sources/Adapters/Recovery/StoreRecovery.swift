@@ -1,12 +1,12 @@
-internal import APIMachinery
-package import Archive
-package import Encryption
-internal import Environment
-internal import LinuxEnvironment
-package import ObjectClient
-package import ObjectRecovery
-package import Primitives
-package import Serialization
+internal import KeelsonAPIMachinery
+package import KeelsonArchive
+package import KeelsonEncryption
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+package import KeelsonObjectClient
+package import KeelsonObjectRecovery
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// Brings deleted objects back. keelsonctl runs it on the etcd API, and a member on its own store.
 package struct StoreRecovery {

@@ -1,11 +1,11 @@
-internal import Archive
 internal import Dispatch
-internal import Environment
-internal import HTTPTransport
-internal import LinuxEnvironment
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonHTTPTransport
+internal import KeelsonLinuxEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonURLs
 internal import Synchronization
-internal import URLs
 
 /// Sends HTTP requests from threads that may block.
 final class BlockingHTTPClient: Sendable {

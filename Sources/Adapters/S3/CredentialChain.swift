@@ -1,10 +1,10 @@
-internal import Archive
-internal import Documents
 internal import Glibc
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonURLs
 internal import Synchronization
-internal import URLs
 
 struct Credentials: Hashable, Sendable {
   var keyID: String

@@ -1,9 +1,9 @@
-internal import Archive
-internal import Documents
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonURLs
 internal import Synchronization
-internal import URLs
 
 /// A backup target below a prefix of an S3 bucket.
 final class S3Target: BackupTarget {

@@ -1,6 +1,6 @@
-internal import Archive
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// Writes one object: with a single request if it is small, and otherwise as a multipart upload.
 final class S3Upload: TargetUpload {

@@ -1,11 +1,11 @@
-internal import Ciphers
-internal import Archive
-internal import COpenSSL
-internal import Certificates
-internal import Documents
-internal import HTTPTransport
-internal import Primitives
-internal import URLs
+internal import CKeelsonOpenSSL
+internal import KeelsonArchive
+internal import KeelsonCertificates
+internal import KeelsonCiphers
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonURLs
 
 /// Signs requests with AWS Signature Version 4.
 ///

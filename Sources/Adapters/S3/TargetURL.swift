@@ -1,5 +1,5 @@
-public import Archive
-internal import URLs
+public import KeelsonArchive
+internal import KeelsonURLs
 
 /// A backup target as a user names it: `file:///PATH`, or `s3://BUCKET/PREFIX` with options in the query.
 public struct TargetURL: Hashable, Sendable {

@@ -1,5 +1,5 @@
-internal import CExpat
-internal import Primitives
+internal import CKeelsonExpat
+internal import KeelsonPrimitives
 
 /// An element of an XML response, without its attributes.
 struct XMLElement {

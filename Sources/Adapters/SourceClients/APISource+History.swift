@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Documents
-package import ObjectClient
-package import ObjectSources
-internal import Primitives
-internal import Recovery
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonObjectClient
+package import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
 
 extension APISource {
   package func versions(

@@ -1,12 +1,12 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import KubernetesConnection
-package import Manifests
-internal import ObjectClient
-package import ObjectSources
-internal import Primitives
-package import Recovery
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKubernetesConnection
+package import KeelsonManifests
+internal import KeelsonObjectClient
+package import KeelsonObjectSources
+internal import KeelsonPrimitives
+package import KeelsonRecovery
 
 extension APISource {
   /// How often a request is sent while the member's queue is full, once a second.

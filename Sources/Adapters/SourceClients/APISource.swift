@@ -1,13 +1,13 @@
-internal import APIMachinery
-package import Access
-internal import Authorization
-internal import Documents
-package import KubernetesConnection
-package import ObjectClient
-package import ObjectSources
-package import Primitives
-internal import Recovery
-internal import URLs
+internal import KeelsonAPIMachinery
+package import KeelsonAccess
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+package import KeelsonKubernetesConnection
+package import KeelsonObjectClient
+package import KeelsonObjectSources
+package import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonURLs
 
 /// The objects that a user may read through the Kubernetes API, of Keelson or of a kube-apiserver.
 package final class APISource: ObjectSource {

@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Encryption
+internal import KeelsonAPIMachinery
 internal import KeelsonClient
-package import ObjectClient
-internal import ObjectPrinting
-package import Primitives
-package import Serialization
+internal import KeelsonEncryption
+package import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// The history of a running store since its last compaction, through the etcd API.
 package struct EtcdHistory: RecordHistory {

@@ -1,11 +1,11 @@
-package import APIMachinery
-package import Encryption
+package import KeelsonAPIMachinery
 package import KeelsonClient
-package import ObjectClient
-package import Primitives
-internal import Recovery
-package import Registry
-package import Serialization
+package import KeelsonEncryption
+package import KeelsonObjectClient
+package import KeelsonPrimitives
+internal import KeelsonRecovery
+package import KeelsonRegistry
+package import KeelsonSerialization
 
 /// Adapts a `StoreClient` to the object store protocols. It decrypts what it reads, and encrypts what it writes.
 /// Callers see objects under `/registry/`, whatever `--etcd-prefix` is.

@@ -1,15 +1,15 @@
-internal import APIMachinery
-internal import Access
-internal import Authorization
-package import Encryption
+internal import KeelsonAPIMachinery
+internal import KeelsonAccess
+internal import KeelsonAuthorization
 internal import KeelsonClient
-package import ObjectClient
-package import ObjectSources
-package import Primitives
-package import Recovery
-internal import ReplicaCore
-internal import Serialization
-internal import SnapshotFile
+package import KeelsonEncryption
+package import KeelsonObjectClient
+package import KeelsonObjectSources
+package import KeelsonPrimitives
+package import KeelsonRecovery
+internal import KeelsonReplicaCore
+internal import KeelsonSerialization
+internal import KeelsonSnapshotFile
 
 extension StoreSource {
   /// Opens a running store through the etcd API.

@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Authorization
-package import Encryption
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
 internal import KeelsonClient
-package import Primitives
-package import Serialization
+package import KeelsonEncryption
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// Encrypts what a command writes, after checking that the members would use the same key.
 ///

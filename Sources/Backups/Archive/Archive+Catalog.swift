@@ -1,5 +1,5 @@
-internal import Environment
-public import Primitives
+internal import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// The part of a timeline that a catalog describes.
 public enum CatalogScope: Hashable, Sendable {

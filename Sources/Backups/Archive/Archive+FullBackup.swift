@@ -1,7 +1,7 @@
-public import Environment
-public import Primitives
-internal import ReplicaCore
-public import SnapshotFile
+public import KeelsonEnvironment
+public import KeelsonPrimitives
+internal import KeelsonReplicaCore
+public import KeelsonSnapshotFile
 
 extension Archive {
   /// Uploads a full backup, reads it back, and only then writes its manifest. Memory: a frame and an upload part.

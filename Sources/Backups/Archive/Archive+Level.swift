@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 extension Archive {
   /// Returns the feature level that the store had at a revision of a plan, or nil if no object tells it.

@@ -1,7 +1,7 @@
-package import Environment
-package import Primitives
-internal import ReplicaCore
-package import SnapshotFile
+package import KeelsonEnvironment
+package import KeelsonPrimitives
+internal import KeelsonReplicaCore
+package import KeelsonSnapshotFile
 
 extension Archive {
   /// The uncompressed size after which a merged segment takes no further source.

@@ -1,5 +1,5 @@
-public import Environment
-public import Primitives
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// The objects of one timeline that are to be deleted.
 public struct PrunePlan: Sendable {

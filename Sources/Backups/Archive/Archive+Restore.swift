@@ -1,10 +1,10 @@
-public import Environment
-internal import LinuxEnvironment
-internal import MVCC
-public import Member
-public import Primitives
-internal import SnapshotFile
-internal import Storage
+public import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
+public import KeelsonMember
+public import KeelsonPrimitives
+internal import KeelsonSnapshotFile
+internal import KeelsonStorage
 
 extension ArchiveReader {
   /// Creates a data directory from the records. If that fails, it removes what it has created.

@@ -1,5 +1,5 @@
-package import Member
-package import Primitives
+package import KeelsonMember
+package import KeelsonPrimitives
 
 /// The latest voters of a timeline: the object `TIMELINE/voters/NUMBER-RANDOM` with the highest number.
 ///

@@ -1,6 +1,6 @@
-internal import Environment
-internal import Member
-public import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonMember
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// The backups in a target: for each timeline, full backups and the segments of changes between them (ADR 19).

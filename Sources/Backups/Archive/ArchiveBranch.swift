@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The timeline under which a store is archived.
 ///

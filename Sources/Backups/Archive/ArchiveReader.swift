@@ -1,7 +1,7 @@
-public import Environment
-public import Primitives
-internal import ReplicaCore
-public import SnapshotFile
+public import KeelsonEnvironment
+public import KeelsonPrimitives
+internal import KeelsonReplicaCore
+public import KeelsonSnapshotFile
 
 /// Reads the records of a restore plan in revision order, up to its point, and checks that none is missing.
 public final class ArchiveReader {

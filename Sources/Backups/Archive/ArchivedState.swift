@@ -1,7 +1,7 @@
-internal import Member
-internal import Primitives
-internal import ReplicaCore
-internal import SnapshotFile
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonSnapshotFile
 
 /// The leases, users and roles at a position of an archive.
 ///

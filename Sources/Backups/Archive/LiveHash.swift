@@ -1,6 +1,6 @@
-internal import MVCC
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 /// The sum of the CRC-32C of each live key's record. Unlike etcd's HashKV, it does not depend on compaction.
 struct LiveHash {

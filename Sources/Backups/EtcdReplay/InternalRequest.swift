@@ -1,9 +1,9 @@
-internal import Access
-internal import EtcdProtocol
 internal import Foundation
-internal import MVCC
-public import Primitives
-public import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonEtcdProtocol
+internal import KeelsonMVCC
+public import KeelsonPrimitives
+public import KeelsonReplicaCore
 internal import SwiftProtobuf
 
 /// An entry of etcd's log (`etcdserverpb.InternalRaftRequest`), reduced to its effect on keys, leases, alarms, users

@@ -1,7 +1,7 @@
-internal import EtcdProtocol
 internal import Foundation
-internal import MVCC
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 // Converts the protobuf requests in etcd's log to store operations.
 

@@ -1,9 +1,9 @@
-internal import Environment
-internal import Identity
-internal import LinuxEnvironment
-public import Member
-internal import Primitives
-public import SnapshotFile
+internal import KeelsonEnvironment
+internal import KeelsonIdentity
+internal import KeelsonLinuxEnvironment
+public import KeelsonMember
+internal import KeelsonPrimitives
+public import KeelsonSnapshotFile
 
 extension RestoreSource {
   /// Reads all acknowledged writes from an etcd data directory: the database, followed by the log entries that etcd

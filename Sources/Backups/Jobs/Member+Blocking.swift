@@ -1,6 +1,6 @@
 internal import Dispatch
-internal import Member
-internal import ReplicaCore
+internal import KeelsonMember
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 extension Member {

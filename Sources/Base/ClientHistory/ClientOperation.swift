@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// One client request and its outcome.
 public struct ClientOperation: Hashable, Sendable {

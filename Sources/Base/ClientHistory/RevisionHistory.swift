@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The changes of each revision of a store, which must be the same on every member.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Checks that a watch client receives every event exactly once and in order, and that no progress notification runs
 /// ahead of the events, even across reconnections to different members.

@@ -1,5 +1,5 @@
 internal import Glibc
-public import Primitives
+public import KeelsonPrimitives
 
 /// Reading and writing a small file, a pipe or a terminal.
 public enum Descriptor {

@@ -1,5 +1,5 @@
 internal import Glibc
-package import Primitives
+package import KeelsonPrimitives
 
 /// A file that gets its final name only when it is complete and durable. It is removed if it is released before that.
 package final class PartialFile<Failure: Error> {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// How a write of any offset and length is split into aligned direct-I/O writes, called pieces.
 public struct DirectIOLayout: Hashable, Sendable {

@@ -1,5 +1,5 @@
-public import Environment
 internal import Glibc
+public import KeelsonEnvironment
 
 public final class LinuxClock: Clock {
   public init() {}

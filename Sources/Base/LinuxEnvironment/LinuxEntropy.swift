@@ -1,5 +1,5 @@
-public import Environment
 internal import Glibc
+public import KeelsonEnvironment
 internal import Synchronization
 
 /// Cryptographically secure random numbers from the kernel.

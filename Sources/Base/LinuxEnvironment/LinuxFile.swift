@@ -1,5 +1,5 @@
-internal import Environment
 internal import Glibc
+internal import KeelsonEnvironment
 internal import Synchronization
 
 /// A file descriptor that is closed on deinit.

@@ -1,6 +1,6 @@
-internal import Descriptors
-public import Environment
 internal import Glibc
+internal import KeelsonDescriptors
+public import KeelsonEnvironment
 
 /// The real file system.
 ///

@@ -1,5 +1,5 @@
-internal import Descriptors
 internal import Glibc
+internal import KeelsonDescriptors
 
 extension ResourceLimits {
   /// The resident set size of the process in bytes, or 0 if unknown. Cost: reads one small file.

@@ -1,5 +1,5 @@
-internal import Descriptors
 internal import Glibc
+internal import KeelsonDescriptors
 
 /// The CPU and memory limits of the process, including those of its container. Thread counts and memory budgets are
 /// derived from them.

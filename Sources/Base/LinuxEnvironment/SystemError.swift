@@ -1,5 +1,5 @@
-internal import Environment
 internal import Glibc
+internal import KeelsonEnvironment
 
 func fileError(_ attempt: FileAttempt, _ number: Int32) -> FileError {
   switch number {

@@ -1,4 +1,4 @@
-internal import CChecksum
+internal import CKeelsonChecksum
 
 /// The checksum of every record that Keelson writes: CRC-32C (Castagnoli), as in RFC 3720, appendix B.4.
 public enum CRC32C {

@@ -1,4 +1,4 @@
-internal import CSearch
+internal import CKeelsonSearch
 
 /// Validates JSON (RFC 8259) and locates its values, without decoding them.
 public struct JSONScanner {

@@ -1,7 +1,7 @@
-internal import Descriptors
 internal import Glibc
-internal import LinuxEnvironment
-package import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonLinuxEnvironment
+package import KeelsonPrimitives
 internal import Synchronization
 
 package enum Subprocess {

@@ -1,4 +1,4 @@
-internal import Environment
+internal import KeelsonEnvironment
 
 /// A fault to inject into a call of a simulated disk.
 public struct DiskFault: Hashable, Sendable {

@@ -1,5 +1,5 @@
-public import Environment
 internal import HeapModule
+public import KeelsonEnvironment
 
 /// A simulation's scheduled events in time order. Events with equal times keep their scheduling order.
 ///

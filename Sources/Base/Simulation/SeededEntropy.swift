@@ -1,5 +1,5 @@
-public import Environment
-internal import Primitives
+public import KeelsonEnvironment
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// A thread-safe seeded pseudorandom generator. Not cryptographically secure.

@@ -1,4 +1,4 @@
-public import Environment
+public import KeelsonEnvironment
 internal import Synchronization
 
 /// A clock that advances only manually.

@@ -1,4 +1,4 @@
-public import Environment
+public import KeelsonEnvironment
 internal import Synchronization
 
 /// An in-memory disk with fault injection, deterministic for a given seed.

@@ -1,4 +1,4 @@
-internal import Environment
+internal import KeelsonEnvironment
 
 final class SimulatedFile: File {
   let path: String

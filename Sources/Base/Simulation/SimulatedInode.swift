@@ -1,4 +1,4 @@
-internal import Environment
+internal import KeelsonEnvironment
 
 /// A file of a simulated disk, with its durable and its cached contents.
 struct SimulatedInode {

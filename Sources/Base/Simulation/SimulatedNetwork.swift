@@ -1,5 +1,5 @@
-public import Environment
-public import Primitives
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// A network that drops, delays, duplicates and reorders messages, and whose links can fail in one direction. It only
 /// decides whether and when a message arrives; the simulation holds the messages.

@@ -1,7 +1,7 @@
-internal import Descriptors
 internal import Glibc
+internal import KeelsonDescriptors
+internal import KeelsonPrimitives
 public import Logging
-internal import Primitives
 
 public enum LogFormat: String, Sendable {
   /// One JSON object per line, with `level`, `ts`, `caller`, `msg` and the metadata fields.

@@ -1,5 +1,5 @@
-internal import Descriptors
 internal import Glibc
+internal import KeelsonDescriptors
 internal import Synchronization
 
 /// When a log file is rotated, and how long rotated files are kept.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// The metrics of a process, and their exposition in Prometheus' text format, version 0.0.4.

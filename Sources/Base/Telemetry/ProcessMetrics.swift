@@ -1,5 +1,5 @@
-internal import Descriptors
 internal import Glibc
+internal import KeelsonDescriptors
 
 /// The standard Prometheus process metrics, read from /proc. See proc(5).
 public enum ProcessMetrics {

@@ -1,6 +1,6 @@
-package import APITypes
-package import Documents
-package import Primitives
+package import KeelsonAPITypes
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 extension ListView<ByteString> {
   /// The elements that are strings. Others would read as "", which often grants more: the core group.

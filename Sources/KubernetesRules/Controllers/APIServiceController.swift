@@ -1,10 +1,10 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Keeps a local APIService for each served group version, and reports the availability of the others.
 struct APIServiceController: ObjectController {

@@ -1,10 +1,10 @@
-internal import Authorization
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Accepts the names of CRDs and establishes them, and deletes the custom resources of terminating CRDs.
 struct CRDController: ObjectController {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Tracks the accepted names of CRDs. Resource names and kind names must each be unique within an API group.
 struct CRDNames: Sendable {

@@ -1,12 +1,12 @@
-internal import APITypes
-public import Primitives
-internal import APIMachinery
-internal import Authorization
-internal import Certificates
-internal import Documents
-internal import Kinds
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Records a new PEM certificate. Returns false if it must not be handed out, because it could not be recorded.
 public typealias CertificateAudit = @Sendable (_ certificate: Bytes) -> Bool

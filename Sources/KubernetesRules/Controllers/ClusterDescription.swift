@@ -1,7 +1,7 @@
-package import Authorization
-public import Primitives
-public import Registry
-public import Certificates
+package import KeelsonAuthorization
+public import KeelsonCertificates
+public import KeelsonPrimitives
+public import KeelsonRegistry
 
 /// The cluster settings that controllers need and that are not in the store.
 public struct ClusterDescription: Hashable, Sendable {

@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Deletes all objects of some types in bounded steps. It repeats its sweep (one listing of every type) until no object
 /// is left.

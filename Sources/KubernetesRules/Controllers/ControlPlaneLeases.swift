@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-public import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// Detects a kube-apiserver or kube-controller-manager on the same store by its Lease.
 ///

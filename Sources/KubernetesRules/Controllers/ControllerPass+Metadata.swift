@@ -1,9 +1,9 @@
-internal import Authorization
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 extension ControllerPass {
   /// Removes a finalizer from a terminating object, if present.

@@ -1,13 +1,13 @@
-internal import Authorization
-internal import APITypes
-internal import APIMachinery
-internal import Admission
-internal import Documents
-internal import FieldManager
-internal import Primitives
-internal import Registry
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAdmission
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Collects the writes of one bounded run of a controller.
 struct ControllerPass: ReadBudget {

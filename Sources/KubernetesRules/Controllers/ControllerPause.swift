@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Pauses the built-in controllers of the whole cluster while a client copies objects into the store.
 ///

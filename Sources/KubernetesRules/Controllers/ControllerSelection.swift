@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The enabled controllers, in the syntax of kube-controller-manager's `--controllers` flag.
 public struct ControllerSelection: Hashable, Sendable {

@@ -1,10 +1,10 @@
-internal import APITypes
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Creates the default RBAC roles and bindings, and restores their missing permissions and subjects.
 ///

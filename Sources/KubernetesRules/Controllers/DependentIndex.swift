@@ -1,5 +1,5 @@
-internal import Primitives
-internal import Serialization
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// The garbage collector's graph of owners and dependents. It takes about 400 bytes per dependent.
 struct DependentIndex: Sendable {

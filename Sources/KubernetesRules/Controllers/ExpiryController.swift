@@ -1,9 +1,9 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Deletes the objects of one kind when they expire.
 protocol ExpiryController: ObjectController {

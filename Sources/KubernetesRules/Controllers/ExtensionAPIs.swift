@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// What the controllers know about extension API servers, whose objects are not in the store.
 ///

@@ -1,5 +1,5 @@
-internal import Primitives
-internal import Serialization
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Delays the work on an object until the controllers have observed every change up to the object's revision.
 ///

@@ -1,11 +1,11 @@
-internal import APITypes
-internal import Registry
-internal import Authorization
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-public import Primitives
-public import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonRegistry
+public import KeelsonSerialization
 
 /// The system objects that every cluster has, even if no API server has created them yet. Direct writers assume them,
 /// so that pods can be imported into a store without an API server.

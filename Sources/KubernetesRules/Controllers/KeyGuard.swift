@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// Surrounds the work on each key, so that a server can skip a key that makes it crash.
 package protocol KeyGuard: Sendable {

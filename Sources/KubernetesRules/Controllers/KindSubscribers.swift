@@ -1,5 +1,5 @@
-internal import APIMachinery
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
 
 /// Maps a storage key to its built-in kind and to the controllers that watch that kind. Every change in the store is looked up
 /// here.

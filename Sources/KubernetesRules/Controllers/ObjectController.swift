@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// A background reconciler of stored objects.
 ///

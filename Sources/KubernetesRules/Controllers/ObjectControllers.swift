@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Primitives
-public import Registry
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonPrimitives
+public import KeelsonRegistry
+public import KeelsonSerialization
 
 /// Runs the built-in controllers, which do background work of kube-controller-manager and kube-apiserver.
 ///

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Admission
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Recomputes the usage in the status of ResourceQuotas.
 ///

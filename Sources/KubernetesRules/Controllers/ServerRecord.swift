@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The address of a member's Kubernetes API. The member keeps it in the store, under a lease, while it is ready.
 public struct ServerRecord: Hashable, Sendable {

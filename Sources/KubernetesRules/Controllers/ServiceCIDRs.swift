@@ -1,11 +1,11 @@
-internal import Authorization
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Registry
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 
 /// Creates the ServiceCIDR `kubernetes`, and extends it when the flags add a second IP family.
 struct DefaultServiceCIDR: ObjectController {

@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Lists the stored objects one page at a time: all of them at first, and later those of a kind whose CRD has appeared
 /// or disappeared.

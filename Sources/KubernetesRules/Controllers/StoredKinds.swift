@@ -1,9 +1,9 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// The kinds that can have objects in the store, whether or not the API serves them.
 ///

@@ -1,10 +1,10 @@
-internal import APITypes
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-public import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Signs JSON claims. Returns nil if no signing key is available yet.
 public typealias TokenSigner = @Sendable (_ claims: Bytes) -> ByteString?

@@ -1,10 +1,10 @@
-internal import APITypes
-internal import APIMachinery
-internal import Authorization
-internal import Certificates
-internal import Documents
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 extension SystemObjects {
   private static let authenticationName = "extension-apiserver-authentication"

@@ -1,9 +1,9 @@
-internal import APITypes
-internal import Registry
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 
 /// Creates the objects that every cluster has, and recreates them if they are deleted.
 struct SystemObjects: ObjectController {

@@ -1,6 +1,6 @@
 internal import DequeModule
 internal import HeapModule
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A deduplicating queue of keys to reconcile, with delays and exponential backoff.
 struct WorkQueue: Sendable {

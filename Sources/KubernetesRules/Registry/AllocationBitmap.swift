@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The allocated offsets of a range. kube-apiserver stores them in a RangeAllocation as a big-endian integer.
 struct AllocationBitmap: Sendable {

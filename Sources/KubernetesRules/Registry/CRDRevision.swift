@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The revision of the CRD with which a request decodes, prunes and validates custom resources.
 ///

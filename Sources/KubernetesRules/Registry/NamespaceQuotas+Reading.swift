@@ -1,8 +1,8 @@
-public import APIMachinery
-public import Admission
-internal import Documents
-internal import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+public import KeelsonSerialization
 
 extension NamespaceQuotas {
   /// The maximum number of objects that one request decodes for a quota recount. In a larger namespace, a new quota

@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Admission
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Computes the store transaction and the response for creating an object.
 struct ObjectCreation: Sendable {

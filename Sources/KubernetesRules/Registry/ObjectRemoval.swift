@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Plans the deletion of an object, or marks it as terminating if it has finalizers or a grace period.
 struct ObjectRemoval: Sendable {

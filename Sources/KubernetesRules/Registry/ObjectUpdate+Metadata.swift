@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Admission
-internal import Documents
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 extension ObjectUpdate {
   /// Plans a controller's change of metadata fields. A null in `change` removes the field.

@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Admission
-internal import Documents
-internal import FieldManager
-internal import Kinds
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Computes the store transaction and the response for updating an object or one of its subresources.
 struct ObjectUpdate: Sendable {

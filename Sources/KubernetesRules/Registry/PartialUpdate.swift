@@ -1,11 +1,11 @@
-package import APIMachinery
-internal import Admission
-internal import Documents
-internal import FieldManager
-internal import Kinds
-package import Primitives
-internal import Requests
-package import Serialization
+package import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonKinds
+package import KeelsonPrimitives
+internal import KeelsonRequests
+package import KeelsonSerialization
 
 /// An update or a deletion that decodes only a part of the stored object, and reuses the bytes of the rest.
 ///

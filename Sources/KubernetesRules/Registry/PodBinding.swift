@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Plans the `binding` subresource, which assigns a pod to a node.
 struct PodBinding: Sendable {

@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Plans the `eviction` subresource, which deletes a pod if its PodDisruptionBudget allows it.
 ///

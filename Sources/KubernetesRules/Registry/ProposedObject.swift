@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Documents
-internal import Encoding
-internal import FieldManager
-internal import Kinds
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonEncoding
+internal import KeelsonFieldManager
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// The object or subresource that a request proposes, after any patch has been applied.
 struct ProposedObject: Sendable {

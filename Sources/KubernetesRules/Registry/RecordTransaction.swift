@@ -1,5 +1,5 @@
-public import Primitives
-public import Serialization
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// The store transaction for a write plan. It applies atomically.
 public struct RecordTransaction: Sendable {

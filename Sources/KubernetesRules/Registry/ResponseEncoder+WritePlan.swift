@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Encoding
-public import Primitives
-internal import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonEncoding
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 extension ResponseEncoder {
   /// Encodes the response to a committed write. `revision` is ignored if nothing changed.

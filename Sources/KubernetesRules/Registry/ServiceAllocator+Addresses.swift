@@ -1,8 +1,8 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
-internal import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
+public import KeelsonSerialization
 
 /// kube-apiserver allocates a ClusterIP by creating an IPAddress object, so a Service is written together with the
 /// IPAddress objects of its ClusterIPs.

@@ -1,7 +1,7 @@
-internal import APIMachinery
-public import Documents
-public import Primitives
-public import Serialization
+internal import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// The ClusterIPs and NodePorts of a Service.
 public struct ServiceAllocations: Hashable, Sendable {

@@ -1,8 +1,8 @@
-package import APIMachinery
-package import Documents
-internal import Primitives
-internal import Requests
-package import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+package import KeelsonSerialization
 
 extension ServiceAllocator {
   /// Repeats the allocations of a write that was planned with an older allocator. Values that the

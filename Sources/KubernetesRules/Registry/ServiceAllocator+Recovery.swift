@@ -1,8 +1,8 @@
-public import APIMachinery
-public import Documents
-internal import Primitives
-internal import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+public import KeelsonSerialization
 
 extension ServiceAllocator {
   /// Allocates the ClusterIPs and NodePorts of a Service that is written back as it was.

@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import APITypes
-internal import Documents
-internal import Kinds
-public import Primitives
-internal import Requests
-public import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonRequests
+public import KeelsonSerialization
 
 /// Allocates ClusterIPs and NodePorts for Services.
 ///

@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Documents
-public import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// The ranges from which Services get their ClusterIPs and NodePorts.
 public struct ServiceRanges: Hashable, Sendable {

@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Admission
-internal import Authorization
-internal import Documents
-internal import FieldManager
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// Remembers the server-side applies that have changed nothing. GitOps tools repeat them for all their objects.

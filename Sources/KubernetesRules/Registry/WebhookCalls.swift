@@ -1,5 +1,5 @@
-public import Admission
-public import Requests
+public import KeelsonAdmission
+public import KeelsonRequests
 
 /// The webhook calls that a plan waits for.
 public enum WebhookCalls: Sendable {

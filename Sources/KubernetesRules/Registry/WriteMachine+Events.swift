@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Admission
-public import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonAdmission
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 extension WriteMachine {
   public enum Effect: Sendable {

@@ -1,9 +1,9 @@
-public import APIMachinery
-internal import Admission
-internal import Documents
-internal import Primitives
-internal import Requests
-internal import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Takes one write from its first read to its commit, with optimistic concurrency.
 ///

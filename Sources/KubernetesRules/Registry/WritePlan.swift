@@ -1,9 +1,9 @@
-internal import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
-internal import Requests
-public import Serialization
+internal import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonRequests
+public import KeelsonSerialization
 
 /// The outcome of planning a write: the change to the store, and the response.
 public struct WritePlan: Sendable {

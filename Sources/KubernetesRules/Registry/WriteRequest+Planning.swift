@@ -1,12 +1,12 @@
-public import APIMachinery
-internal import Admission
-internal import Authorization
-internal import Documents
-internal import FieldManager
-internal import Kinds
-public import Primitives
-internal import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonRequests
+public import KeelsonSerialization
 
 /// Computes what a request changes, from the records that it needs.
 extension WriteRequest {

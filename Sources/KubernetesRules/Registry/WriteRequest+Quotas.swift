@@ -1,8 +1,8 @@
-public import APIMachinery
-internal import Admission
-internal import FieldManager
-public import Primitives
-internal import Requests
+public import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonFieldManager
+public import KeelsonPrimitives
+internal import KeelsonRequests
 
 extension WriteRequest {
   public var type: ResourceType { target.type }

@@ -1,12 +1,12 @@
-public import APIMachinery
-public import Admission
-public import Authorization
-public import Documents
-public import FieldManager
-internal import Kinds
-public import Primitives
-public import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonAdmission
+public import KeelsonAuthorization
+public import KeelsonDocuments
+public import KeelsonFieldManager
+internal import KeelsonKinds
+public import KeelsonPrimitives
+public import KeelsonRequests
+public import KeelsonSerialization
 
 /// A request that creates, updates or deletes an object.
 ///

@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Admission
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 extension WriteTarget {
   /// Applies the feature gates that are off in a release to an object of a built-in kind.

@@ -1,9 +1,9 @@
-internal import Serialization
-internal import APIMachinery
-internal import Documents
-internal import FieldManager
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 extension WriteTarget {
   /// Updates `managedFields`. This must run before the server adds fields that no manager owns. `old` is nil on create.

@@ -1,5 +1,5 @@
-internal import EtcdProtocol
-public import Primitives
+internal import KeelsonEtcdProtocol
+public import KeelsonPrimitives
 
 extension StoreClient {
   /// Returns the record of one key, or nil if the key does not exist.

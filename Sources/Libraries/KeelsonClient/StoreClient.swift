@@ -1,6 +1,6 @@
-internal import EtcdProtocol
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import SwiftProtobuf
 
 /// A client of a Keelson or etcd cluster.

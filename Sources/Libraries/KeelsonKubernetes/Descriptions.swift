@@ -1,5 +1,5 @@
-public import Documents
-internal import Primitives
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 // Without these, `print` shows the internal structure of a `Value`.
 
@@ -13,5 +13,5 @@ extension ListView: CustomStringConvertible {
 }
 
 extension MapView: CustomStringConvertible {
-  public var description: String { Documents.Value.object(object).description }
+  public var description: String { KeelsonDocuments.Value.object(object).description }
 }

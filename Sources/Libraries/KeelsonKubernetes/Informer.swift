@@ -1,6 +1,6 @@
-internal import APITypes
-internal import Documents
-public import Primitives
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// The changes of some objects, and a cache of them.

@@ -1,7 +1,7 @@
-internal import Documents
-internal import KubernetesConnection
-public import Primitives
-internal import Processes
+internal import KeelsonDocuments
+internal import KeelsonKubernetesConnection
+public import KeelsonPrimitives
+internal import KeelsonProcesses
 
 /// A client of the Kubernetes API of Keelson or kube-apiserver. Copies share their connections.
 public struct KubernetesClient: Sendable {

@@ -1,7 +1,7 @@
-public import APITypes
-internal import Documents
 internal import FoundationEssentials
-public import Primitives
+public import KeelsonAPITypes
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A kind that the API serves. The built-in kinds conform, and so can a `Codable` type for a custom
 /// resource. It needs no properties for `apiVersion` and `kind`. A `Date` is coded as RFC 3339 text.

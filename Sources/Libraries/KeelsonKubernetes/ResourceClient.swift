@@ -1,7 +1,7 @@
-internal import APITypes
-public import Documents
-public import Primitives
-internal import URLs
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonURLs
 
 /// The objects of one kind. A write goes to the object's own namespace, if it has one.
 ///

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension Value {
   /// Returns this edited object with the fields that its type has dropped.

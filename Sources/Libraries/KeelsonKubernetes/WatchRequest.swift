@@ -1,8 +1,8 @@
-internal import APITypes
-internal import Documents
-internal import HTTPTransport
-internal import KubernetesConnection
-internal import Primitives
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesConnection
+internal import KeelsonPrimitives
 
 /// One request of a watch. Releasing it closes the connection.
 final class WatchRequest {

@@ -1,7 +1,7 @@
-package import Documents
-package import HTTPTransport
-package import Primitives
-internal import URLs
+package import KeelsonDocuments
+package import KeelsonHTTPTransport
+package import KeelsonPrimitives
+internal import KeelsonURLs
 
 /// A client of the Kubernetes API, in JSON.
 package actor APIClient {

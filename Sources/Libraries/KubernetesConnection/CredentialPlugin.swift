@@ -1,7 +1,7 @@
-internal import Documents
 internal import Glibc
-internal import Primitives
-internal import Processes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
 
 /// The `exec` entry of a kubeconfig's user: a program that prints credentials.
 ///

@@ -1,8 +1,8 @@
-internal import Descriptors
-internal import Documents
 internal import Glibc
-internal import Primitives
-internal import Processes
+internal import KeelsonDescriptors
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
 
 /// One kubeconfig, or the merged files of `KUBECONFIG`. The first file that has a name or a value wins.
 package struct KubeconfigFiles {

@@ -1,5 +1,5 @@
-package import Documents
-internal import Primitives
+package import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Which kubeconfig to read, and what kubectl's flags override in it.
 package struct KubeconfigSelection: Sendable {

@@ -1,9 +1,9 @@
-internal import Descriptors
-internal import Documents
-package import HTTPTransport
-package import Primitives
-internal import Processes
-package import URLs
+internal import KeelsonDescriptors
+internal import KeelsonDocuments
+package import KeelsonHTTPTransport
+package import KeelsonPrimitives
+internal import KeelsonProcesses
+package import KeelsonURLs
 
 /// How to reach an API server, and as which user.
 package struct KubernetesAccess: Sendable {

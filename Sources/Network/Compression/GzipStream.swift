@@ -1,5 +1,5 @@
-internal import CISAL
-package import Primitives
+internal import CKeelsonISAL
+package import KeelsonPrimitives
 
 /// Compresses a streamed body with gzip (RFC 1952). The receiver can decompress each chunk on arrival.
 ///

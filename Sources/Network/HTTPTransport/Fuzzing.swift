@@ -1,5 +1,5 @@
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// Feeds arbitrary bytes to the server's end of an HTTP/2 connection that serves an echo method.
 ///

@@ -1,4 +1,4 @@
-internal import CResolver
+internal import CKeelsonResolver
 internal import Glibc
 
 /// DNS lookups through the C library's resolver, as configured in `/etc/resolv.conf`.

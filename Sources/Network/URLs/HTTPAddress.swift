@@ -1,6 +1,6 @@
-internal import Documents
-package import HTTPTransport
-internal import Primitives
+internal import KeelsonDocuments
+package import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// An `http` or `https` URL.
 package struct HTTPAddress: Hashable, Sendable {

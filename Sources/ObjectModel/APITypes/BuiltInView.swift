@@ -1,5 +1,5 @@
-public import Documents
-internal import Primitives
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A view of one of Kubernetes' own types, such as `ObjectMeta` or `PodSpec`. It can be printed, and can be a property
 /// of a `Codable` custom resource.

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// An object of any kind, with the fields that all kinds have by convention.
 public struct GenericObject: KindFields, MetadataFields {

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 extension ByteString: Codable {
   public init(from decoder: any Decoder) throws { self.init(try String(from: decoder)) }

@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A compiled expression of the Common Expression Language (CEL), which can be evaluated many times.
 ///

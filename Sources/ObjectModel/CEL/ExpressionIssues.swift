@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct ExpressionIssues: Error, Hashable, Sendable {
   public struct Issue: Hashable, Sendable {

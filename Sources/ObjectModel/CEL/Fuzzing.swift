@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A fuzzing entry point: runs any input as a CEL expression and as a regular expression. It must never trap or hang.
 public func fuzzExpression(_ bytes: [UInt8]) {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A syntax tree with the types that the type checker inferred, for static analysis.
 struct TypedSyntax {

@@ -1,4 +1,4 @@
-@_exported public import KindRules
+@_exported public import KeelsonKindRules
 
 /// The kinds of all other groups, whose names end with `.k8s.io`.
 package enum ClusterStrategies {

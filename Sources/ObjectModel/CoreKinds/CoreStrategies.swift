@@ -1,4 +1,4 @@
-@_exported public import KindRules
+@_exported public import KeelsonKindRules
 
 /// The kinds of the core group, and of the storage and node groups, which embed its volumes and resources.
 package enum CoreStrategies {

@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// Formats durations as kubectl prints ages.
 package enum Age {

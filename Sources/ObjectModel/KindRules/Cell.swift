@@ -1,6 +1,6 @@
-package import APITypes
-public import Documents
-public import Primitives
+package import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Computes the content of one table column for an object.
 public typealias CellOf<Object> = @Sendable (_ object: Object, _ context: CellContext) -> ByteString

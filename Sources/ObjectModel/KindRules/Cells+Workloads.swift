@@ -1,6 +1,6 @@
-package import APITypes
-package import Documents
-package import Primitives
+package import KeelsonAPITypes
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 extension Cells {
   /// Adds the columns that describe a workload's pod template, unless `own` has them.

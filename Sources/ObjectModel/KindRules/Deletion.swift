@@ -1,6 +1,6 @@
-internal import APITypes
-public import Documents
-public import Primitives
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The effect of a DELETE request on an object.
 public enum Deletion: Sendable {

@@ -1,6 +1,6 @@
-package import APIMachinery
-package import Documents
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// Names a field in an error: a key path of a view, or text where kube-apiserver's error names no real field.
 package protocol FieldName {

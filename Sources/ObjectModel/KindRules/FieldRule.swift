@@ -1,6 +1,6 @@
-internal import APIMachinery
-package import Documents
-public import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A constraint on the value of a single field.
 public indirect enum FieldRule: Hashable, Sendable {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import APITypes
-public import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A constant that admission injects into every pod: a default toleration or the service account token volume. It is
 /// validated and encoded once instead of once for each pod.

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Objects that are looked up by one of their fields. A short list is searched, which avoids hashing and allocation.
 @usableFromInline

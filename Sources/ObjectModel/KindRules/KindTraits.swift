@@ -1,5 +1,5 @@
-package import APIMachinery
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonPrimitives
 
 /// The constant properties of a kind.
 package struct KindTraits: Sendable {

@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-package import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonPrimitives
 
 extension ObjectView {
   /// Returns the paths of fields, as errors show them.

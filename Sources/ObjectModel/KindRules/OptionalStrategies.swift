@@ -1,6 +1,6 @@
-package import APIMachinery
-internal import Documents
-package import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// A kind with columns besides the name and the age.
 package protocol TableStrategy<Object>: ResourceStrategy {

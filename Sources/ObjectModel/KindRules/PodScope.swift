@@ -1,5 +1,5 @@
-package import APITypes
-internal import Documents
+package import KeelsonAPITypes
+internal import KeelsonDocuments
 
 /// The context that the validation of containers needs from the enclosing pod spec.
 package struct PodScope {

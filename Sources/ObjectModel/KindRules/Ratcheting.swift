@@ -1,5 +1,5 @@
-public import APIMachinery
-internal import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonPrimitives
 
 extension [FieldError] {
   /// Drops the errors of an update that the stored object has too, so that an object which was stored under laxer rules

@@ -1,6 +1,6 @@
-package import APIMachinery
-package import Documents
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// How the objects of one kind are created and updated. Every requirement has a default.
 ///

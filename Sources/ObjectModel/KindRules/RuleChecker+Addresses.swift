@@ -1,7 +1,7 @@
-internal import APIMachinery
-package import APITypes
-package import Documents
-package import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonAPITypes
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 extension IPAddress {
   /// Parses the forms that Kubernetes no longer accepts too: with leading zeros, or IPv4 mapped to IPv6.

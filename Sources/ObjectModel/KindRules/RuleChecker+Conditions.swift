@@ -1,7 +1,7 @@
-internal import APIMachinery
-package import APITypes
-package import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonAPITypes
+package import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension RuleChecker {
   /// Validates a list of `meta.v1.Condition`, which is the member `field` of `owner`.

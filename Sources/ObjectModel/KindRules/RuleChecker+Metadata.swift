@@ -1,7 +1,7 @@
-package import APIMachinery
-package import APITypes
-package import Documents
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonAPITypes
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 extension RuleChecker {
 

@@ -1,7 +1,7 @@
-package import APITypes
-internal import APIMachinery
-package import Documents
-package import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonAPITypes
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 // The rules that a ReplicationController shares with the workloads of the apps group.
 extension RuleChecker {

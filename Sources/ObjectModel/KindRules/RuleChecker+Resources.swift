@@ -1,6 +1,6 @@
-internal import APIMachinery
-package import Documents
-package import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 extension RuleChecker {
   /// The standard container resources, whose names have no domain prefix.

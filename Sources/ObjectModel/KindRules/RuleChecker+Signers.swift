@@ -1,6 +1,6 @@
-internal import APIMachinery
-package import Documents
-package import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 // The rules that certificate requests, trust bundles and their projections share.
 extension RuleChecker {

@@ -1,7 +1,7 @@
-package import APIMachinery
-internal import APITypes
-package import Documents
-internal import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+package import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension RuleChecker {
   private static let podSpecType = PodSpec.schemaType.builtInIndex

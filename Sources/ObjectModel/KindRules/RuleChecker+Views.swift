@@ -1,7 +1,7 @@
-package import APIMachinery
-internal import APITypes
-public import Documents
-public import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 // Rules for a field of `owner`. Errors name it by its key path, relative to the current field path.
 // Those that frequent writes run are thin `@inlinable` wrappers, so that they are specialised.

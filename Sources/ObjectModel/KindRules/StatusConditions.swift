@@ -1,6 +1,6 @@
-internal import APITypes
-public import Documents
-public import Primitives
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Edits `status.conditions`. A condition's `lastTransitionTime` changes only when its status does.
 public struct StatusConditions {

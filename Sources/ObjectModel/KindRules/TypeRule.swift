@@ -1,6 +1,6 @@
-internal import APIMachinery
-public import Documents
-public import Primitives
+internal import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Defaults or validation for a schema type, wherever it occurs. `also` lists other types with the same fields.
 @usableFromInline package struct TypeRule: Sendable {

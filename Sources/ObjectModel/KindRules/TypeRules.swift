@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import APITypes
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The validation rules of one schema type. It is a class so that traversing an object copies no rules.
 package final class TypeRules: Sendable {

@@ -1,7 +1,7 @@
-package import APIMachinery
-internal import APITypes
-package import Documents
-package import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// Calls a kind's strategy with the untyped objects of generic code. The strategy protocols document its members.
 package final class AnyStrategy: Sendable {

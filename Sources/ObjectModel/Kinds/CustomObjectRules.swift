@@ -1,6 +1,6 @@
-public import APIMachinery
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Validates custom resources against their CRD, with kube-apiserver's messages.
 public struct CustomObjectRules {

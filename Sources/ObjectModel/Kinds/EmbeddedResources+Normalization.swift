@@ -1,6 +1,6 @@
-public import APIMachinery
-public import Documents
-internal import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension EmbeddedResources {
   /// Reduces each embedded resource's metadata to the well-formed fields of `ObjectMeta`, and drops an `apiVersion` or

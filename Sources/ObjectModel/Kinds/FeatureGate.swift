@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-public import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A minor release of Kubernetes whose default feature gates Keelson can apply.
 public enum KubernetesRelease: Int, CaseIterable, Comparable, Sendable, CustomStringConvertible {

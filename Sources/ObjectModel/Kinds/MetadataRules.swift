@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import APITypes
-public import Documents
-internal import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Validates that an update does not change immutable metadata.
 public enum MetadataRules {

@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import APITypes
-public import Documents
-internal import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Defaults and normalizes an object as kube-apiserver does before storing it: it drops nulls and omittable zero
 /// values, and writes Quantities and timestamps in canonical form.

@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import APITypes
-public import Documents
-internal import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The validation that kube-apiserver applies to objects beyond their schema. Every writer of objects uses it.
 public enum ObjectRules {

@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import APITypes
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The `Warning` headers of a write.
 public enum ObjectWarnings {

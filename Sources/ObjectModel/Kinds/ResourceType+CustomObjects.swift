@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import APITypes
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 // A custom resource is pruned and defaulted by the current schema of its stored version whenever it is read. A
 // conversion then prunes it by the schema of the other version, but applies no more defaults.

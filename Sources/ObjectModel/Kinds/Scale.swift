@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import APITypes
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The `scale` subresource: an object's desired and current replica counts.
 public enum Scale {

@@ -1,6 +1,6 @@
-public import APIMachinery
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Converts built-in objects between API versions.
 ///

@@ -1,12 +1,12 @@
 // Other modules import only this one. Its parts are separate so that they compile in parallel.
-@_exported public import ClusterKinds
-@_exported public import KindRules
-@_exported public import CoreKinds
-@_exported public import WorkloadKinds
-package import APIMachinery
-internal import APITypes
-internal import Documents
-internal import Primitives
+@_exported public import KeelsonClusterKinds
+@_exported public import KeelsonKindRules
+@_exported public import KeelsonCoreKinds
+@_exported public import KeelsonWorkloadKinds
+package import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 enum Strategies {
   static let all: [any ResourceStrategy] =

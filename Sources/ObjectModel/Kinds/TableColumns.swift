@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import APITypes
-internal import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The columns and cells of a resource's `Table` response.
 public enum TableColumns {

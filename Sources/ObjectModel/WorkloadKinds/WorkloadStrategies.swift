@@ -1,4 +1,4 @@
-@_exported public import KindRules
+@_exported public import KeelsonKindRules
 
 /// The kinds of the groups without a domain: apps, autoscaling, batch and policy.
 package enum WorkloadStrategies {

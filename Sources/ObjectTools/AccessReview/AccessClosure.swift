@@ -1,5 +1,5 @@
-internal import Authorization
-internal import Primitives
+internal import KeelsonAuthorization
+internal import KeelsonPrimitives
 
 /// The steps by which a subject obtains a capability, in the order in which it takes them.
 struct Chain {

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import ObjectPrinting
-package import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
 
 extension AuditedUsage {
   /// Returns the smallest roles and bindings that allow the logged requests.

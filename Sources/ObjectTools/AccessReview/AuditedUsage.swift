@@ -1,8 +1,8 @@
-internal import APIMachinery
-package import Authorization
-package import Documents
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+package import KeelsonAuthorization
+package import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// The rights that one subject has used, according to audit logs.
 package struct AuditedUsage {

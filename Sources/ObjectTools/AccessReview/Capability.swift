@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Access
-internal import Authorization
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAccess
+internal import KeelsonAuthorization
+internal import KeelsonPrimitives
 
 /// Something that a subject holds, or can obtain. An empty namespace stands for the whole cluster.
 indirect enum Capability: Hashable {

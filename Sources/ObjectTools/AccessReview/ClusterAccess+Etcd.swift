@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Access
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAccess
+internal import KeelsonPrimitives
 
 /// The users of the etcd API who can reach the keys of objects.
 extension ClusterAccess {

@@ -1,8 +1,8 @@
-package import APIMachinery
-internal import Authorization
-package import Documents
-internal import ObjectPrinting
-package import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+package import KeelsonDocuments
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
 
 extension ClusterAccess {
   /// Returns a matrix with a row for each resource that the user's roles name, by namespace.

@@ -1,9 +1,9 @@
-package import APIMachinery
-internal import Access
-package import Authorization
-internal import Documents
-internal import ObjectSources
-internal import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonAccess
+package import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
 
 extension ClusterAccess {
   /// Lists every subject that may make a request, at either API.

@@ -1,10 +1,10 @@
-package import APIMachinery
-package import Access
-package import Authorization
-internal import Documents
-internal import Kinds
-package import ObjectSources
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonAccess
+package import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+package import KeelsonObjectSources
+package import KeelsonPrimitives
 
 /// The roles and bindings of a cluster in the server's own authorizer, and etcd's users.
 package struct ClusterAccess {

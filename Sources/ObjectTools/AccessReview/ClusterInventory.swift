@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Kinds
-internal import ObjectSources
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
 
 /// The objects on which the steps of a chain depend, besides roles and bindings.
 struct ClusterInventory {

@@ -1,9 +1,9 @@
-internal import APIMachinery
-package import Documents
-internal import Manifests
-internal import ObjectPrinting
-internal import ObjectClient
-package import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
 
 /// Something in a cluster's RBAC that an administrator should look at.
 package struct Finding {

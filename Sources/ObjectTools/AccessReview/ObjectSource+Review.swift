@@ -1,9 +1,9 @@
-package import APIMachinery
-internal import Documents
-internal import ObjectClient
-package import ObjectSources
-package import Primitives
-internal import Serialization
+package import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+package import KeelsonObjectSources
+package import KeelsonPrimitives
+internal import KeelsonSerialization
 
 extension ObjectSource {
   /// Calls `body` for each object that the user may read, and returns why others are missing, if so.

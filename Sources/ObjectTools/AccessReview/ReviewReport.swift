@@ -1,6 +1,6 @@
-package import Documents
-internal import ObjectPrinting
-package import Primitives
+package import KeelsonDocuments
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
 
 /// The result of a review, for people and for programs.
 package struct ReviewReport: Sendable {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-package import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// One verb on one resource or path. Any part may be a wildcard, as in the rule that it comes from.
 package struct Right: Hashable {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Authorization
-internal import Kinds
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonKinds
+internal import KeelsonPrimitives
 
 /// The rows that obtain the identity of another subject, directly or through pods and Secrets.
 extension StepTable {

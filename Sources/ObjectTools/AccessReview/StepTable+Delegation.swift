@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Authorization
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonPrimitives
 
 /// The rows that move rights between the identities which a subject controls. An identity may put
 /// the rights that it holds into any role or binding that it can write, including that right itself.

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Access
-internal import Authorization
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAccess
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The ways to obtain each capability. Each call of `add` is a row: a step with its preconditions.
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 // Literals are byte strings in this module, unless the context asks for another type.
 typealias StringLiteralType = ByteString

@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Registry
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// Finds the revisions of CRDs on which the writes of custom resources are conditional.

@@ -1,10 +1,10 @@
-public import APIMachinery
-internal import Admission
-internal import Documents
-public import Primitives
-internal import Registry
-package import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRegistry
+package import KeelsonRequests
+public import KeelsonSerialization
 internal import Synchronization
 
 public enum DeletionOutcome: Hashable, Sendable {

@@ -1,5 +1,5 @@
-package import APIMachinery
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonPrimitives
 
 /// An object's identity, and the API version in which it is written.
 package struct ObjectReference: Hashable, Sendable {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-package import Primitives
-package import Registry
-package import Serialization
+internal import KeelsonAPIMachinery
+package import KeelsonPrimitives
+package import KeelsonRegistry
+package import KeelsonSerialization
 
 /// Drives a `WriteMachine` on an asynchronous store: the etcd API, or a `StagedStore`.
 package struct ObjectWriter: Sendable {

@@ -1,6 +1,6 @@
-package import Documents
-package import Primitives
-public import Serialization
+package import KeelsonDocuments
+package import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// The versions of a store's records: in a running store, a snapshot or a backup.
 ///

@@ -1,6 +1,6 @@
-internal import Primitives
-internal import Registry
-internal import Serialization
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 
 /// The ClusterIP and NodePort allocator of one client's concurrent writes.
 ///

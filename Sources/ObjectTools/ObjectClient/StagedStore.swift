@@ -1,8 +1,8 @@
-package import APIMachinery
-internal import Documents
-package import Primitives
-package import Registry
-package import Serialization
+package import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+package import KeelsonRegistry
+package import KeelsonSerialization
 internal import Synchronization
 
 /// A view of a store that keeps all writes in memory, and shows them to later reads.

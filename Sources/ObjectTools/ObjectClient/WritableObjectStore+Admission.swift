@@ -1,10 +1,10 @@
-internal import APIMachinery
-package import Admission
-internal import Controllers
-package import Documents
-package import Primitives
-package import Registry
-package import Serialization
+internal import KeelsonAPIMachinery
+package import KeelsonAdmission
+internal import KeelsonControllers
+package import KeelsonDocuments
+package import KeelsonPrimitives
+package import KeelsonRegistry
+package import KeelsonSerialization
 
 extension WritableObjectStore {
   /// Reads the records at `requiredKeys`, and adds the implied system objects that are missing.

@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Primitives
-public import Registry
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonPrimitives
+public import KeelsonRegistry
+public import KeelsonSerialization
 
 public protocol WritableObjectStore: ObjectStore {
   /// The size of the largest transaction that the store's own API server can commit.

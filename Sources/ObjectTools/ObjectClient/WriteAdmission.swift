@@ -1,11 +1,11 @@
-package import APIMachinery
-package import Admission
-package import Documents
-package import Kinds
-package import Primitives
-package import Registry
-internal import Requests
-package import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonAdmission
+package import KeelsonDocuments
+package import KeelsonKinds
+package import KeelsonPrimitives
+package import KeelsonRegistry
+internal import KeelsonRequests
+package import KeelsonSerialization
 
 /// A write that is about to be admitted.
 package struct ObjectWrite: Sendable {

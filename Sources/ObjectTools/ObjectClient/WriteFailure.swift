@@ -1,7 +1,7 @@
-package import APIMachinery
-internal import Documents
-package import Primitives
-package import Serialization
+package import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 package enum WriteFailure: Error {
   /// The write is invalid or denied, with the error that an API server would return.

@@ -1,6 +1,6 @@
-internal import APIMachinery
-public import Documents
-public import Primitives
+internal import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// kubectl's `custom-columns` output format, such as `NAME:.metadata.name,IMAGE:.spec.containers[*].image`.
 public struct CustomColumns: Hashable, Sendable {

@@ -1,6 +1,6 @@
-internal import Documents
-internal import Kinds
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
 
 /// Aligns cells in columns like Go's `tabwriter`: a column spans the consecutive lines that have a cell in it.
 struct DescriptionText {

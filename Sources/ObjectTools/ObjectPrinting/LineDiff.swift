@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Computes line-based diffs in the unified format.
 public enum LineDiff {

@@ -1,6 +1,6 @@
-package import APIMachinery
-package import Documents
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// One write to an object, as the history API and the console show it.
 package struct ObjectChange {

@@ -1,6 +1,6 @@
-internal import Documents
-internal import Kinds
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
 
 extension ObjectDescription {
   mutating func describePod(_ pod: Value) {

@@ -1,9 +1,9 @@
-internal import APIMachinery
-public import Documents
-internal import Kinds
-public import ObjectClient
-public import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonObjectClient
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Renders an object in the format of `kubectl describe`.
 public struct ObjectDescription {

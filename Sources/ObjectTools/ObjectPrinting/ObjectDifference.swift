@@ -1,7 +1,7 @@
-internal import APIMachinery
-package import Documents
-package import ObjectClient
-package import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonObjectClient
+package import KeelsonPrimitives
 
 /// Renders the changes of an apply as a unified diff of YAML.
 package enum ObjectDifference {

@@ -1,7 +1,7 @@
-public import Documents
-public import ObjectClient
-public import Primitives
-internal import Serialization
+public import KeelsonDocuments
+public import KeelsonObjectClient
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Sorts objects by a field like kubectl's `--sort-by`: numbers and quantities by value, and other strings by their
 /// bytes. Objects without the field come first.

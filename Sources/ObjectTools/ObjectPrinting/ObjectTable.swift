@@ -1,9 +1,9 @@
-public import APIMachinery
-internal import Documents
-internal import Kinds
-public import ObjectClient
-public import Primitives
-internal import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonObjectClient
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 public struct TableStyle: Sendable {
   /// The reference time for ages, in seconds since 1970.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Lays out rows like kubectl: three spaces between columns, a minimum width of six, and no padding after the last
 /// cell. Columns never shrink, so that rows printed later stay aligned.

@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-public import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Makes untrusted strings from files and from the store safe to print on a terminal.
 public enum TerminalText {

@@ -1,8 +1,8 @@
-public import APIMachinery
-public import ObjectClient
-internal import Primitives
-internal import Registry
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+public import KeelsonSerialization
 
 extension RecoveryPlan {
   /// The size of one transaction, below the defaults of `--max-txn-ops` and `--max-request-bytes`.

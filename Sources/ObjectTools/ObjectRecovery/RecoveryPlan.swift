@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Documents
-public import ObjectClient
-internal import ObjectPrinting
-public import Primitives
-internal import Registry
-public import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+public import KeelsonPrimitives
+internal import KeelsonRegistry
+public import KeelsonSerialization
 
 /// What recovering past objects would do to the live store.
 public struct RecoveryPlan: Sendable {

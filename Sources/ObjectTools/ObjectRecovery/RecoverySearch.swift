@@ -1,9 +1,9 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-package import ObjectClient
-public import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+package import KeelsonObjectClient
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// An object as it was.
 public struct PastObject: Sendable {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Kinds
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// The objects at one revision that some roots may contain or own.
 ///

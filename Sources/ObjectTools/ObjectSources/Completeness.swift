@@ -1,5 +1,5 @@
-internal import ObjectClient
-package import Primitives
+internal import KeelsonObjectClient
+package import KeelsonPrimitives
 
 /// Whether a source has returned all that was selected.
 ///

@@ -1,5 +1,5 @@
-package import APIMachinery
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonPrimitives
 
 /// Selects a part of a source's history. A source may return more, so callers apply `matches`.
 package struct HistoryQuery {

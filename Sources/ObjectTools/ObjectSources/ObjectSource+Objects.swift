@@ -1,8 +1,8 @@
-package import APIMachinery
-package import Documents
-package import ObjectClient
-package import Primitives
-internal import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonObjectClient
+package import KeelsonPrimitives
+internal import KeelsonSerialization
 
 extension ObjectSource {
   /// Calls `body` for each object, as an API server would serve it.

@@ -1,11 +1,11 @@
-package import APIMachinery
-package import Access
-package import Documents
-internal import Kinds
-package import Manifests
-package import ObjectClient
-package import Primitives
-package import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonAccess
+package import KeelsonDocuments
+internal import KeelsonKinds
+package import KeelsonManifests
+package import KeelsonObjectClient
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// Where a command finds objects: the Kubernetes API, the etcd API, a snapshot, a backup, or manifests.
 ///

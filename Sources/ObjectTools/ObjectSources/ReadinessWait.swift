@@ -1,9 +1,9 @@
-package import APIMachinery
-internal import Documents
-package import Manifests
-package import ObjectClient
-package import Primitives
-internal import Serialization
+package import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonManifests
+package import KeelsonObjectClient
+package import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Follows applied objects until all are ready, or one has failed.
 package struct ReadinessWait {

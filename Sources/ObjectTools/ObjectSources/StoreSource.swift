@@ -1,14 +1,14 @@
-internal import APIMachinery
-package import Access
-internal import Authorization
-internal import Documents
-package import Manifests
-package import ObjectClient
-internal import ObjectPrinting
-package import Primitives
-internal import Registry
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+package import KeelsonAccess
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+package import KeelsonManifests
+package import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// The objects in the records of a store: a running one, or one that was read into memory.
 package final class StoreSource: ObjectSource {

@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Certificates
-internal import Documents
-internal import Kinds
-public import Primitives
-internal import Registry
-public import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonRegistry
+public import KeelsonSerialization
 
 /// Finds what a cluster relies on that Keelson's Kubernetes API lacks, and the flags that a takeover needs.
 public struct Preflight: Sendable {

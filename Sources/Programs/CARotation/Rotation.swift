@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Authorization
-internal import Certificates
-internal import CommandRuntime
-internal import Documents
-package import Primitives
-package import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonCommandRuntime
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// What a rotation needs from a cluster.
 package protocol RotatedCluster {

@@ -1,6 +1,6 @@
 internal import Glibc
 internal import KeelsonClient
-internal import KubernetesConnection
+internal import KeelsonKubernetesConnection
 
 /// The exit codes, which are the same as etcdctl's.
 package enum ExitStatus: Int32, Sendable {

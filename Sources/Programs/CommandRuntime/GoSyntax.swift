@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// Parses and formats numbers, durations and quoted strings as Go does. Users of etcdctl, and scripts that read its
 /// output, rely on that syntax.

@@ -1,6 +1,6 @@
-internal import Descriptors
 internal import Glibc
-package import Primitives
+internal import KeelsonDescriptors
+package import KeelsonPrimitives
 
 /// Unbuffered writes to standard output and standard error.
 package enum Output {

@@ -1,8 +1,8 @@
-internal import CommandRuntime
-internal import Descriptors
-internal import Documents
-internal import KubernetesConnection
-internal import Primitives
+internal import KeelsonCommandRuntime
+internal import KeelsonDescriptors
+internal import KeelsonDocuments
+internal import KeelsonKubernetesConnection
+internal import KeelsonPrimitives
 
 extension BootstrapRecord {
   /// Where the chart mounts the pod's token, and the CA of the Kubernetes cluster that runs it.

@@ -1,4 +1,4 @@
-internal import CommandRuntime
+internal import KeelsonCommandRuntime
 
 /// Decides which volumes may bootstrap a release's cluster (ADR 23). It is kept outside of them.
 ///

@@ -1,4 +1,4 @@
-package import CommandRuntime
+package import KeelsonCommandRuntime
 
 /// What the Helm chart tells a pod about its release, as lines of the form `name=value`.
 package struct PodSettings: Sendable {

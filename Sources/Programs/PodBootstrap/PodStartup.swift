@@ -1,7 +1,7 @@
-internal import CommandRuntime
 package import KeelsonClient
-internal import Primitives
-internal import Processes
+internal import KeelsonCommandRuntime
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
 
 /// One attempt to prepare a pod's member: it has data, joins, bootstraps, or must wait.
 package struct PodStartup: Sendable {

@@ -1,9 +1,9 @@
-internal import CommandRuntime
-internal import Descriptors
-internal import Environment
-internal import LinuxEnvironment
-internal import Primitives
-internal import Storage
+internal import KeelsonCommandRuntime
+internal import KeelsonDescriptors
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonStorage
 
 /// A pod's volume: the data directory, and the small files beside it.
 struct PodVolume {

@@ -1,5 +1,5 @@
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Consecutive source revisions that are applied to the destination in one transaction.
 struct ChangeBatch {

@@ -1,6 +1,6 @@
-internal import CommandRuntime
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonCommandRuntime
+internal import KeelsonPrimitives
 
 package struct MigrationVerdict {
   struct Side {
@@ -148,7 +148,7 @@ extension Migration {
     while left != nil || right != nil {
       let order =
         switch (left, right) {
-        case (let left?, let right?): Primitives.compare(left.key, right.key)
+        case (let left?, let right?): KeelsonPrimitives.compare(left.key, right.key)
         case (nil, _): 1
         default: -1
         }

@@ -1,6 +1,6 @@
-internal import Controllers
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonControllers
+internal import KeelsonPrimitives
 
 extension Migration {
   /// The TTL of the lease that pauses the destination's Kubernetes controllers, so that they resume if the command is

@@ -1,5 +1,5 @@
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension Migration {
   /// Copies roles with their permissions, and users with their roles. Removes nothing from the destination, and does

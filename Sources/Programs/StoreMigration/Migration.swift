@@ -1,6 +1,6 @@
-internal import CommandRuntime
 package import KeelsonClient
-package import Primitives
+internal import KeelsonCommandRuntime
+package import KeelsonPrimitives
 
 /// Migrates the contents of a running store to another store.
 ///

@@ -1,7 +1,7 @@
-internal import CommandRuntime
 internal import Glibc
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonCommandRuntime
+internal import KeelsonPrimitives
 
 /// Reports a migration's progress on standard error: as one updating line on a terminal, otherwise every ten seconds.
 final class MigrationProgress {

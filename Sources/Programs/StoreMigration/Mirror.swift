@@ -1,7 +1,7 @@
-internal import Authorization
-internal import CommandRuntime
+internal import KeelsonAuthorization
 package import KeelsonClient
-package import Primitives
+internal import KeelsonCommandRuntime
+package import KeelsonPrimitives
 package import Synchronization
 
 /// Copies keys from one store to another, and then replicates their changes. Waits while the destination is

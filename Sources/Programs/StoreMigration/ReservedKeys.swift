@@ -1,7 +1,7 @@
-internal import Encryption
-internal import Authorization
+internal import KeelsonAuthorization
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonEncryption
+internal import KeelsonPrimitives
 
 /// The keys under `/keelson/` that a copy between two stores neither writes, deletes nor compares.
 ///

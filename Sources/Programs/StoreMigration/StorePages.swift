@@ -1,5 +1,5 @@
 package import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 package struct StorePage {
   /// The records, sorted by key.

@@ -1,9 +1,9 @@
-internal import Descriptors
 internal import Glibc
-internal import HTTPTransport
+internal import KeelsonDescriptors
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOPosix
-internal import Primitives
 
 /// The state that all workloads share: the server programs, the measurement durations, and the report.
 final class Bench {

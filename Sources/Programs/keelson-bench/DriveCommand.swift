@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOPosix
-internal import Primitives
 
 /// Sends a fixed number of requests to a running server, for external profiling such as instruction counts.
 struct DriveCommand: AsyncParsableCommand {

@@ -1,5 +1,5 @@
 import Glibc
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 
 /// Whether SIGINT has requested a stop after the current seed.

@@ -1,5 +1,5 @@
-import Primitives
-import ReplicaCore
+import KeelsonPrimitives
+import KeelsonReplicaCore
 
 /// A command-line error. The text is empty for `--help`.
 struct UsageError: Error {

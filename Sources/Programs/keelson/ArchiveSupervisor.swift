@@ -1,9 +1,9 @@
-internal import EtcdAPI
-internal import Jobs
+internal import KeelsonEtcdAPI
+internal import KeelsonJobs
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Logging
-internal import Member
-internal import Primitives
-internal import ReplicaCore
 
 /// Reports a member that lacks the key of its backups, and hands its leadership to one that has it.
 struct ArchiveSupervisor {

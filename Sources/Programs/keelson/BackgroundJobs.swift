@@ -1,8 +1,8 @@
-internal import JobObjects
-internal import Jobs
-internal import Member
-internal import Primitives
-internal import Telemetry
+internal import KeelsonJobObjects
+internal import KeelsonJobs
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 
 /// The backup jobs of a member, and the controller that shows them as objects.
 struct BackgroundJobs: Sendable {

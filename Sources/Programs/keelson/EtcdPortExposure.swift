@@ -1,11 +1,11 @@
-internal import EtcdAPI
 internal import Glibc
-internal import HTTPTransport
+internal import KeelsonEtcdAPI
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import Logging
-internal import Member
-internal import ReplicaCore
 internal import Synchronization
-internal import Telemetry
 
 /// Reports when clients without credentials can read the Kubernetes API's CA key and tokens through the etcd API.
 final class EtcdPortExposure: Sendable {

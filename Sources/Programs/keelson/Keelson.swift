@@ -1,15 +1,15 @@
-internal import Descriptors
-internal import EtcdAPI
 internal import Glibc
-internal import HTTPTransport
-internal import LinuxEnvironment
+internal import KeelsonDescriptors
+internal import KeelsonEtcdAPI
+internal import KeelsonHTTPTransport
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
+internal import KeelsonTelemetry
 internal import Logging
-internal import Member
 internal import NIOCore
-internal import Primitives
-internal import Processes
 internal import Synchronization
-internal import Telemetry
 
 /// The server's entry point: parses the flags, and runs a member until a signal stops it.
 @main

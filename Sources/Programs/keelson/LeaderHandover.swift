@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Decides when a leader that cannot run the controllers or the backups hands over, and to whom.
 ///

@@ -1,6 +1,6 @@
 internal import Glibc
+internal import KeelsonTelemetry
 internal import Logging
-internal import Telemetry
 
 /// Creates the logger from the `--log-…` flags.
 enum LogSetup {

@@ -1,9 +1,9 @@
-internal import Controllers
+internal import KeelsonControllers
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Logging
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
 
 extension Member {
   /// The other members that could lead now.

@@ -1,10 +1,10 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPeerTransport
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Logging
-internal import Member
-internal import PeerTransport
-internal import Primitives
 internal import Synchronization
-internal import Telemetry
 
 /// The peer transport and its listeners. The member creates the transport once it has its ID, and the server then opens
 /// the listeners.

@@ -1,5 +1,5 @@
-internal import Descriptors
 internal import Glibc
+internal import KeelsonDescriptors
 internal import Synchronization
 
 /// Runs the program again in this process, with the same arguments.

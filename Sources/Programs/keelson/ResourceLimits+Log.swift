@@ -1,4 +1,4 @@
-internal import LinuxEnvironment
+internal import KeelsonLinuxEnvironment
 internal import Logging
 
 extension ResourceLimits {

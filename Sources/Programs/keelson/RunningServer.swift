@@ -1,17 +1,17 @@
-internal import EtcdAPI
 internal import Glibc
-internal import HTTPTransport
-internal import Identity
-internal import KubernetesAPI
-internal import KubernetesAuthentication
-internal import KubernetesKeyAccess
-internal import LinuxEnvironment
+internal import KeelsonEtcdAPI
+internal import KeelsonHTTPTransport
+internal import KeelsonIdentity
+internal import KeelsonKubernetesAPI
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesKeyAccess
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import Logging
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
-internal import Telemetry
 
 struct RunningServer: Sendable {
   private let member: Member

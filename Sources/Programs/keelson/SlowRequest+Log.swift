@@ -1,4 +1,4 @@
-internal import EtcdAPI
+internal import KeelsonEtcdAPI
 internal import Logging
 
 extension SlowRequest {

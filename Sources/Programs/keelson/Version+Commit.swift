@@ -1,5 +1,5 @@
-internal import CBuildCommit
-internal import Primitives
+internal import CKeelsonBuildCommit
+internal import KeelsonPrimitives
 
 extension Version {
   /// The commit that `make build` has built, or `unknown`.

@@ -1,5 +1,5 @@
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 // Arguments and files are `String`s, and the Kubernetes modules return `ByteString`s. Both get printed.
 

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 func detachThread(_ body: @escaping @Sendable () -> Void) {
   final class Box {

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Every command sets `commandName`: deriving it from the type costs each start a search of all conformances.
 struct Keelsonctl: AsyncParsableCommand {

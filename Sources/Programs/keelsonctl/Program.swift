@@ -1,8 +1,8 @@
 // Every command needs failures and output.
-@_exported public import CommandRuntime
+@_exported public import KeelsonCommandRuntime
 internal import ArgumentParser
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The entry point: runs the command that the arguments select, and maps its outcome to an exit status.
 @main

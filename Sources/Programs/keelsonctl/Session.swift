@@ -1,6 +1,6 @@
 internal import Glibc
 internal import KeelsonClient
-internal import Processes
+internal import KeelsonProcesses
 
 /// The settings, client and output format of a command.
 struct Session {

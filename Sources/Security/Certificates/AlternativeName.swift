@@ -1,6 +1,6 @@
-internal import COpenSSL
+internal import CKeelsonOpenSSL
 internal import Glibc
-package import Primitives
+package import KeelsonPrimitives
 
 /// A subject alternative name (SAN) of a certificate or a CSR (RFC 5280, section 4.2.1.6).
 public struct AlternativeName: Hashable, Sendable {

@@ -1,5 +1,5 @@
-internal import COpenSSL
-package import Primitives
+internal import CKeelsonOpenSSL
+package import KeelsonPrimitives
 
 extension CABundle {
   /// Splits a PEM bundle into its certificates.

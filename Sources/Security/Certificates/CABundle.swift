@@ -1,5 +1,5 @@
-internal import COpenSSL
-public import Primitives
+internal import CKeelsonOpenSSL
+public import KeelsonPrimitives
 
 /// The CAs of a server that issues its own certificates and those of its clients. Everything is PEM.
 public struct CABundle: Hashable, Sendable {

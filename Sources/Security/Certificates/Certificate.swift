@@ -1,6 +1,6 @@
-internal import COpenSSL
+internal import CKeelsonOpenSSL
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Wraps a libcrypto `X509`.
 @safe

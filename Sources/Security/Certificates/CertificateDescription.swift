@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The template for a new certificate.
 public struct CertificateDescription: Sendable, Hashable {

@@ -1,6 +1,6 @@
-internal import COpenSSL
+internal import CKeelsonOpenSSL
 internal import Glibc
-public import Primitives
+public import KeelsonPrimitives
 
 /// The fields of a certificate, for log and error messages.
 public struct CertificateDetails: Hashable, Sendable {

@@ -1,6 +1,6 @@
-internal import Descriptors
 internal import Glibc
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonPrimitives
 
 public struct CertificateDirectory: Sendable {
   public let path: String

@@ -1,6 +1,6 @@
-internal import COpenSSL
+internal import CKeelsonOpenSSL
 internal import Glibc
-public import Primitives
+public import KeelsonPrimitives
 
 /// Issues certificates with new keys (ECDSA on P-256, RFC 5280).
 ///

@@ -1,5 +1,5 @@
-internal import COpenSSL
-public import Primitives
+internal import CKeelsonOpenSSL
+public import KeelsonPrimitives
 
 /// A certificate signing request (CSR; PKCS #10, RFC 2986) whose self-signature has been verified.
 @safe

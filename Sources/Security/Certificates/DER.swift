@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// Encodes DER (ITU-T X.690), directly or through libcrypto.
 package enum DER {

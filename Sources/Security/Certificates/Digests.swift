@@ -1,5 +1,5 @@
-internal import COpenSSL
-package import Primitives
+internal import CKeelsonOpenSSL
+package import KeelsonPrimitives
 
 /// Returns the SHA-256 digest (FIPS 180-4) of `bytes`.
 package func sha256(_ bytes: Bytes) -> Bytes { unsafe digest(of: bytes, EVP_sha256()) }

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Checks the subject alternative names (SANs) of a certificate.
 public enum HostNames {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A PEM block (RFC 7468), parsed by the same rules as Go's `encoding/pem`.
 ///

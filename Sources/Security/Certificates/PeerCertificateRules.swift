@@ -1,5 +1,5 @@
-internal import COpenSSL
-public import Primitives
+internal import CKeelsonOpenSSL
+public import KeelsonPrimitives
 
 /// The requirements for a TLS peer's certificate: signed by a trusted CA, not revoked, and with an allowed name.
 public struct PeerCertificateRules: Sendable, Hashable {

@@ -1,7 +1,7 @@
-internal import COpenSSL
-internal import Descriptors
+internal import CKeelsonOpenSSL
 internal import Glibc
-package import Primitives
+internal import KeelsonDescriptors
+package import KeelsonPrimitives
 
 /// Wraps a libcrypto `EVP_PKEY`.
 @safe

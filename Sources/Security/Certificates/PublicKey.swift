@@ -1,5 +1,5 @@
-internal import COpenSSL
-internal import Primitives
+internal import CKeelsonOpenSSL
+internal import KeelsonPrimitives
 
 /// The public key of a certificate or a request. Two are equal if they are the same key.
 public struct PublicKey: Hashable, Sendable {

@@ -1,5 +1,5 @@
-internal import COpenSSL
-package import Primitives
+internal import CKeelsonOpenSSL
+package import KeelsonPrimitives
 
 /// AES-CBC with PKCS #7 padding. It does not authenticate: a wrong key yields garbage about once in 256 times.
 package struct AESCBC: Sendable {

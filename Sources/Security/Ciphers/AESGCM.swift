@@ -1,5 +1,5 @@
-internal import COpenSSL
-package import Primitives
+internal import CKeelsonOpenSSL
+package import KeelsonPrimitives
 
 /// AES-GCM (NIST SP 800-38D) with 12-byte nonces.
 package struct AESGCM: Sendable {

@@ -1,5 +1,5 @@
-internal import COpenSSL
-internal import Primitives
+internal import CKeelsonOpenSSL
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Wraps a libcrypto `EVP_CIPHER_CTX`. `@unchecked Sendable`: a `Pool` lends it to one thread at a time.

@@ -1,6 +1,6 @@
-internal import CSodium
-internal import COpenSSL
-package import Primitives
+internal import CKeelsonOpenSSL
+internal import CKeelsonSodium
+package import KeelsonPrimitives
 
 /// Returns the HMAC-SHA256 of a message (RFC 2104). libcrypto's `HMAC` would look up its algorithms in each call, which
 /// costs more than hashing a short message.

@@ -1,5 +1,5 @@
-internal import CSodium
-package import Primitives
+internal import CKeelsonSodium
+package import KeelsonPrimitives
 
 /// NaCl's secretbox: XSalsa20 and Poly1305.
 package struct SecretBox: Sendable {

@@ -1,8 +1,8 @@
-public import Access
-public import Environment
 internal import Glibc
-public import LinuxEnvironment
-public import Primitives
+public import KeelsonAccess
+public import KeelsonEnvironment
+public import KeelsonLinuxEnvironment
+public import KeelsonPrimitives
 
 public struct AuthenticatorConfiguration: Sendable {
   public enum Tokens: Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The validity period of an X.509 certificate (RFC 5280, section 4.1.2.5). A connection can outlive the certificate
 /// that it was opened with.

@@ -1,5 +1,5 @@
-internal import Certificates
-public import Primitives
+internal import KeelsonCertificates
+public import KeelsonPrimitives
 
 /// The DNS names and IP addresses among the subject alternative names of an X.509 certificate (RFC 5280, section
 /// 4.2.1.6).

@@ -1,5 +1,5 @@
-public import Access
-public import Primitives
+public import KeelsonAccess
+public import KeelsonPrimitives
 
 /// Extracts the user from the subject of an X.509 certificate (RFC 5280, section 4.1).
 public enum CertificateSubject {

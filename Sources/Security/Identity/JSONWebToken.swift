@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A JWT in compact serialization (RFC 7515, section 7.1). Its contents are untrusted until the signature is verified.
 public struct JSONWebToken: Sendable {

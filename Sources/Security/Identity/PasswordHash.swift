@@ -1,5 +1,5 @@
-internal import CCrypt
-public import Primitives
+internal import CKeelsonCrypt
+public import KeelsonPrimitives
 
 /// bcrypt, as etcd stores passwords: `$2a$`, the cost, the salt and the hash, 60 characters.
 ///

@@ -1,7 +1,7 @@
-public import Access
 internal import Dispatch
 internal import Glibc
-internal import Primitives
+public import KeelsonAccess
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The fairness key of a hashing request. Requests are served round-robin by address, and within an address by user.

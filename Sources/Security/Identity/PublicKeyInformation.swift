@@ -1,6 +1,6 @@
-internal import COpenSSL
-internal import Certificates
-internal import Primitives
+internal import CKeelsonOpenSSL
+internal import KeelsonCertificates
+internal import KeelsonPrimitives
 
 /// Encodes and decodes public keys as a DER `SubjectPublicKeyInfo` (RFC 5280, section 4.1.2.7).
 enum PublicKeyInformation {

@@ -1,6 +1,6 @@
-internal import Access
-internal import Environment
-internal import Primitives
+internal import KeelsonAccess
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
 
 /// How tokens are signed and checked (`--auth-token jwt,…`).
 public struct SignedTokenConfiguration: Sendable {

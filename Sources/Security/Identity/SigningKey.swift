@@ -1,8 +1,8 @@
-internal import COpenSSL
-internal import Certificates
-internal import Descriptors
+internal import CKeelsonOpenSSL
 internal import Glibc
-internal import Primitives
+internal import KeelsonCertificates
+internal import KeelsonDescriptors
+internal import KeelsonPrimitives
 
 /// A key that verifies tokens, and signs them if it is private.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A JWT signing algorithm (RFC 7518, section 3; RFC 8037).
 public struct SigningMethod: Hashable, Sendable {

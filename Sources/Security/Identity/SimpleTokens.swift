@@ -1,6 +1,6 @@
-public import Access
-public import Environment
-public import Primitives
+public import KeelsonAccess
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// This member's simple tokens. Each use of a token resets its TTL.

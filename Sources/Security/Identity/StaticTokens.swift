@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The static bearer tokens of `--token-auth-file`, in kube-apiserver's format.
 ///

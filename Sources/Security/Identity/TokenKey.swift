@@ -1,5 +1,5 @@
-internal import Certificates
-public import Primitives
+internal import KeelsonCertificates
+public import KeelsonPrimitives
 
 /// A token issuer's key (JWK, RFC 7517). It verifies tokens, and signs them if it is private.
 public struct TokenKey: Sendable {

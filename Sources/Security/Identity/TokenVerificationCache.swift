@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// A cache of token verification results. Verifying a signature takes tens of microseconds, and clients reuse their

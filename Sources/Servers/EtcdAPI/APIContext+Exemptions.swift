@@ -1,9 +1,9 @@
-internal import Access
-internal import HTTPTransport
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 /// Writes that pass although the store, or a group of its keys, is full.
 extension APIContext {

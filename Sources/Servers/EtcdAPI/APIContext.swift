@@ -1,13 +1,13 @@
-public import Access
-internal import HTTPTransport
-internal import Identity
-internal import MVCC
-internal import Member
+public import KeelsonAccess
+internal import KeelsonHTTPTransport
+internal import KeelsonIdentity
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import NIOCore
-internal import Primitives
-internal import ReplicaCore
 internal import Synchronization
-internal import Telemetry
 
 public struct APIConfiguration: Sendable {
   /// The size limit of a request. A larger one fails with InvalidArgument, "request is too large".

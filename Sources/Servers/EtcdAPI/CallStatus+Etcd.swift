@@ -1,8 +1,8 @@
-internal import Access
-internal import HTTPTransport
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 // Maps all errors of the etcd API to gRPC statuses. Clients compare the messages, so they must not change.
 

@@ -1,9 +1,9 @@
-public import Access
-public import HTTPTransport
-public import Identity
-public import Member
-internal import Primitives
-public import Telemetry
+public import KeelsonAccess
+public import KeelsonHTTPTransport
+public import KeelsonIdentity
+public import KeelsonMember
+internal import KeelsonPrimitives
+public import KeelsonTelemetry
 
 /// The etcd v3 API of a member: its gRPC methods and its HTTP endpoints.
 public struct EtcdServices: Sendable {

@@ -1,6 +1,6 @@
-internal import CWebPage
-internal import HTTPTransport
-internal import Primitives
+internal import CKeelsonWebPage
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// The web page at `/` of the client port, which shows the health of the member and its cluster.
 ///

@@ -1,9 +1,9 @@
-internal import HTTPTransport
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
-internal import Telemetry
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 
 /// The HTTP endpoints of etcd's client port: /health, /livez, /readyz, /version, /metrics and /debug/vars.
 /// /metrics/recent feeds the web page at `/`.

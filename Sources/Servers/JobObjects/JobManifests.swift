@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The CRDs of the group `keelson.dev`, and the ClusterRoles for them.
 ///

@@ -1,10 +1,10 @@
-internal import Archive
-internal import Controllers
-public import Jobs
-public import KubernetesAPI
-internal import MVCC
-public import Member
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonControllers
+public import KeelsonJobs
+public import KeelsonKubernetesAPI
+internal import KeelsonMVCC
+public import KeelsonMember
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Shows the backup and compaction jobs as objects, and passes requests for backups and drills on. It runs on the leader.

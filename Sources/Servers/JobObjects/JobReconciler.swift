@@ -1,16 +1,16 @@
-internal import APIMachinery
-internal import Archive
-internal import Documents
-internal import Environment
-internal import Jobs
-internal import Kinds
-internal import KubernetesAPI
-internal import KubernetesRuntime
-internal import LinuxEnvironment
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonArchive
+internal import KeelsonDocuments
+internal import KeelsonEnvironment
+internal import KeelsonJobs
+internal import KeelsonKinds
+internal import KeelsonKubernetesAPI
+internal import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// One pass that makes the objects agree with the jobs. The target is the truth.
 ///

@@ -1,15 +1,15 @@
-internal import APIMachinery
-internal import KubernetesAPI
-public import KubernetesRuntime
-internal import MVCC
-public import Archive
-internal import CEL
-internal import Documents
-public import Jobs
-internal import Kinds
-public import Member
-public import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+public import KeelsonArchive
+internal import KeelsonCEL
+internal import KeelsonDocuments
+public import KeelsonJobs
+internal import KeelsonKinds
+internal import KeelsonKubernetesAPI
+public import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+public import KeelsonMember
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// The schedule and the retention that the flags give, and that a BackupSchedule may override.
 public struct ScheduleDefaults: Sendable {

@@ -1,10 +1,10 @@
 internal import Dispatch
-public import Encryption
-internal import KubernetesRuntime
-internal import MVCC
-public import Member
-package import Primitives
-internal import ReplicaCore
+public import KeelsonEncryption
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+public import KeelsonMember
+package import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Keeps a member's encryption in step with its configuration file, its KMS plugins, and the other members.

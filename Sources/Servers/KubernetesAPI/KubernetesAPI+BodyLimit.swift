@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Encoding
-package import HTTPTransport
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonEncoding
+package import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 extension KubernetesAPI {
   private static let applyBodyLimit: ServerConfiguration.BodyLimit = {

@@ -1,14 +1,14 @@
-public import APIMachinery
 internal import Dispatch
-public import Documents
-internal import FieldManager
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import Member
-public import Primitives
-internal import Registry
-internal import Requests
-internal import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMember
+public import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 internal import Synchronization
 
 extension KubernetesAPI {

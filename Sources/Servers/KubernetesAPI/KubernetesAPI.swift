@@ -1,19 +1,19 @@
-public import Certificates
-public import Encryption
-internal import APIMachinery
-public import Controllers
-internal import Encoding
-public import HTTPTransport
-public import KubernetesAuthentication
-public import KubernetesKeyAccess
-public import KubernetesMetrics
-public import KubernetesRuntime
-internal import KubernetesCaches
-internal import MVCC
-public import Member
-public import Primitives
-internal import Proxy
-internal import Requests
+internal import KeelsonAPIMachinery
+public import KeelsonCertificates
+public import KeelsonControllers
+internal import KeelsonEncoding
+public import KeelsonEncryption
+public import KeelsonHTTPTransport
+public import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesCaches
+public import KeelsonKubernetesKeyAccess
+public import KeelsonKubernetesMetrics
+public import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+public import KeelsonMember
+public import KeelsonPrimitives
+internal import KeelsonProxy
+internal import KeelsonRequests
 
 /// The Kubernetes API of a member: typed objects over HTTP, for kubectl and other Kubernetes clients.
 ///

@@ -1,18 +1,18 @@
-internal import Encryption
-internal import APIMachinery
-internal import Authorization
-internal import Encoding
-internal import HTTPTransport
-internal import KubernetesAuthentication
-internal import KubernetesCaches
-internal import KubernetesMetrics
-internal import KubernetesRuntime
-internal import MVCC
-internal import Manifests
-internal import Member
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonEncoding
+internal import KeelsonEncryption
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesMetrics
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonManifests
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Runs a request through its stages, from authentication to the audit log.
 ///

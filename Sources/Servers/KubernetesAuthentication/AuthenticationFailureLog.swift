@@ -1,5 +1,5 @@
-internal import Member
-internal import Primitives
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 /// Logs why credentials were rejected, with a rate limit. It never logs the credentials themselves.
 final class AuthenticationFailureLog: Sendable {

@@ -1,7 +1,7 @@
-package import APIMachinery
-public import Authorization
-public import Identity
-public import Primitives
+package import KeelsonAPIMachinery
+public import KeelsonAuthorization
+public import KeelsonIdentity
+public import KeelsonPrimitives
 internal import Synchronization
 
 public struct AuthenticationOptions: Sendable {

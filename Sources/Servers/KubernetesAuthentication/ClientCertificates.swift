@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Authorization
-internal import Identity
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonIdentity
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonPrimitives
 
 /// Checks whether a client certificate has expired or was revoked since the TLS handshake.
 ///

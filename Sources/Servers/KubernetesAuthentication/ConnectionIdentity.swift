@@ -1,11 +1,11 @@
-package import APIMachinery
-internal import Authorization
-package import Encoding
-package import HTTPTransport
-internal import Identity
-internal import KubernetesRuntime
-package import Primitives
-internal import Requests
+package import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+package import KeelsonEncoding
+package import KeelsonHTTPTransport
+internal import KeelsonIdentity
+internal import KeelsonKubernetesRuntime
+package import KeelsonPrimitives
+internal import KeelsonRequests
 internal import Synchronization
 
 /// Caches the parsed client certificate and request headers of a connection.

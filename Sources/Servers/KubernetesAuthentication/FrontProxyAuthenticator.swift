@@ -1,10 +1,10 @@
-package import APIMachinery
-package import Authorization
-package import Certificates
-internal import Documents
 internal import Glibc
-package import HTTPTransport
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonAuthorization
+package import KeelsonCertificates
+internal import KeelsonDocuments
+package import KeelsonHTTPTransport
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// Authenticates the users that a front proxy names in request headers.

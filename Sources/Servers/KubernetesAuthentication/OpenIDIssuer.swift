@@ -1,15 +1,15 @@
-internal import APIMachinery
-public import Authorization
-internal import Documents
-internal import Environment
-public import HTTPTransport
-internal import Identity
-internal import KubernetesRuntime
-internal import LinuxEnvironment
-internal import Member
-public import Primitives
+internal import KeelsonAPIMachinery
+public import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonEnvironment
+public import KeelsonHTTPTransport
+internal import KeelsonIdentity
+internal import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMember
+public import KeelsonPrimitives
+internal import KeelsonURLs
 internal import Synchronization
-internal import URLs
 
 public struct OpenIDConfiguration: Sendable {
   /// Maps a token's claims to a user.

@@ -1,7 +1,7 @@
-internal import Authorization
-internal import Documents
-internal import Member
-internal import Primitives
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonMember
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The trusted OIDC issuers, which a reload of `--authentication-config` replaces.

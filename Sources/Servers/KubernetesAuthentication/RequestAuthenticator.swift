@@ -1,15 +1,15 @@
-package import APIMachinery
-package import Authorization
-internal import Documents
 internal import Glibc
-package import HTTPTransport
-internal import Identity
-package import KubernetesMetrics
-package import KubernetesRuntime
-internal import MVCC
-package import Member
-package import Primitives
-internal import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonAuthorization
+internal import KeelsonDocuments
+package import KeelsonHTTPTransport
+internal import KeelsonIdentity
+package import KeelsonKubernetesMetrics
+package import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+package import KeelsonMember
+package import KeelsonPrimitives
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// Authenticates requests by a client certificate from the cluster's CA, or by any kind of bearer token.

@@ -1,12 +1,12 @@
-package import APIMachinery
-internal import Certificates
 internal import Dispatch
-package import Documents
-package import HTTPTransport
-package import KubernetesMetrics
-internal import KubernetesRuntime
-package import Member
-package import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonCertificates
+package import KeelsonDocuments
+package import KeelsonHTTPTransport
+package import KeelsonKubernetesMetrics
+internal import KeelsonKubernetesRuntime
+package import KeelsonMember
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// How to reach a token or authorization webhook, and how long its responses are cached.

@@ -1,11 +1,11 @@
-internal import Encryption
-internal import Authorization
-internal import Identity
-internal import KubernetesCaches
-internal import KubernetesRuntime
-public import MVCC
-public import Primitives
-internal import Serialization
+internal import KeelsonAuthorization
+internal import KeelsonEncryption
+internal import KeelsonIdentity
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+public import KeelsonMVCC
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// What `keelsonctl kube revoke` has revoked, as of the last write that this member has applied.
 ///

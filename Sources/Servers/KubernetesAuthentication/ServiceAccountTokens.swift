@@ -1,14 +1,14 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Environment
-internal import Identity
-internal import KubernetesMetrics
-internal import KubernetesRuntime
-internal import LinuxEnvironment
-internal import MVCC
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonEnvironment
+internal import KeelsonIdentity
+internal import KeelsonKubernetesMetrics
+internal import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Authenticates service account tokens. The signature is verified once, and every request checks that the bound
 /// objects still exist.

@@ -1,12 +1,12 @@
-package import APIMachinery
-internal import Authorization
-package import Identity
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-package import Primitives
-internal import ReplicaCore
+package import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+package import KeelsonIdentity
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+package import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// The signing keys of service account tokens. They are in the store, so all members share them, or in files.

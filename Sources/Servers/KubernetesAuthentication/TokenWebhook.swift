@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import KubernetesRuntime
-internal import Member
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 /// Authenticates the bearer tokens that no other authenticator accepts.
 struct TokenWebhook: Sendable {

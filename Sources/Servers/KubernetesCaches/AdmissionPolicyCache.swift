@@ -1,7 +1,7 @@
-package import APIMachinery
-package import Admission
-package import KubernetesRuntime
-internal import Member
+package import KeelsonAPIMachinery
+package import KeelsonAdmission
+package import KeelsonKubernetesRuntime
+internal import KeelsonMember
 
 /// Caches the admission policies and webhook configurations, which rarely change and which every write needs.
 package typealias AdmissionPolicyCache = PrefixCache<AdmissionPolicies>

@@ -1,8 +1,8 @@
-internal import APIMachinery
-package import KubernetesRuntime
-internal import MVCC
-package import Primitives
-package import Serialization
+internal import KeelsonAPIMachinery
+package import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// Caches the records that admission reads: namespaces, LimitRanges, service accounts and classes. Most writes need the
 /// same few, which rarely change.

@@ -1,8 +1,8 @@
-package import APIMachinery
-internal import KubernetesRuntime
-package import MVCC
-internal import Primitives
-internal import Registry
+package import KeelsonAPIMachinery
+internal import KeelsonKubernetesRuntime
+package import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
 
 extension CRDRevision {
   /// Throws `crdChanged` if the CRD has been changed or deleted. Cheap enough for an event loop.

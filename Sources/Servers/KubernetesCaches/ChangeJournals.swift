@@ -1,6 +1,6 @@
-internal import KubernetesRuntime
-package import MVCC
-package import Primitives
+internal import KeelsonKubernetesRuntime
+package import KeelsonMVCC
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// Remembers at which revisions each partition of a resource changed, so that a resumed watch reads only those.

@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Admission
-public import KubernetesRuntime
-public import MVCC
-internal import Member
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+public import KeelsonKubernetesRuntime
+public import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 extension DecryptingStore {
   /// Returns the storage budget in a stored ResourceQuota, if it has one. It does not block.

@@ -1,12 +1,12 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-package import KubernetesRuntime
-package import MVCC
-package import Member
-package import Primitives
-internal import ReplicaCore
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+package import KeelsonKubernetesRuntime
+package import KeelsonMVCC
+package import KeelsonMember
+package import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonSerialization
 
 extension DecryptingStore {
   /// The most that a step of a deletion changes the size of an object: a timestamp, a grace period

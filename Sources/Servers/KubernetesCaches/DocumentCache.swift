@@ -1,11 +1,11 @@
-package import APIMachinery
-internal import Authorization
-internal import Compression
-package import Encoding
-internal import HTTPTransport
-internal import KubernetesRuntime
-package import Primitives
-package import Requests
+package import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonCompression
+package import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesRuntime
+package import KeelsonPrimitives
+package import KeelsonRequests
 internal import Synchronization
 
 /// Caches discovery or OpenAPI documents until CRDs change. The largest takes more than a second to build.

@@ -1,8 +1,8 @@
-package import APIMachinery
 internal import DequeModule
-package import Encoding
-package import Primitives
-package import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonEncoding
+package import KeelsonPrimitives
+package import KeelsonSerialization
 internal import Synchronization
 
 /// Caches recently encoded watch events, so that the watches of a resource encode each event only once.

@@ -1,8 +1,8 @@
-package import APIMachinery
-package import KubernetesRuntime
-internal import MVCC
-package import Primitives
-package import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// The view of a member's store that controllers and quota admission use. Reads may block on disk I/O.
 ///

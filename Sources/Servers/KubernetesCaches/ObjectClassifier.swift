@@ -1,8 +1,8 @@
-package import KubernetesRuntime
-internal import MVCC
-internal import Primitives
-package import Requests
-internal import Serialization
+package import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+package import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Partitions the objects of a resource by what watches select.
 package struct ObjectClassifier: RecordClassifier {

@@ -1,8 +1,8 @@
-package import APIMachinery
-package import KubernetesRuntime
-package import MVCC
-package import Primitives
-package import Registry
+package import KeelsonAPIMachinery
+package import KeelsonKubernetesRuntime
+package import KeelsonMVCC
+package import KeelsonPrimitives
+package import KeelsonRegistry
 internal import Synchronization
 
 /// Determines which writes are subject to a ResourceQuota, and serializes them per namespace, because concurrent ones

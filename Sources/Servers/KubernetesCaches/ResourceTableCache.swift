@@ -1,13 +1,13 @@
-package import APIMachinery
-internal import Controllers
-internal import Documents
-internal import Kinds
-package import KubernetesRuntime
-internal import MVCC
-internal import Member
-package import Primitives
-package import Registry
-package import Serialization
+package import KeelsonAPIMachinery
+internal import KeelsonControllers
+internal import KeelsonDocuments
+internal import KeelsonKinds
+package import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+package import KeelsonPrimitives
+package import KeelsonRegistry
+package import KeelsonSerialization
 internal import Synchronization
 
 /// Caches the table of served resources: the built-in ones, and those of the stored CRDs.

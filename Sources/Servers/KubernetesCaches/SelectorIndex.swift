@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import KubernetesRuntime
-internal import MVCC
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// The keys below a prefix, grouped by the value of one label or field.
 struct SelectorIndex: Sendable {

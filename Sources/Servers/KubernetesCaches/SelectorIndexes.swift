@@ -1,8 +1,8 @@
-package import KubernetesRuntime
-internal import LinuxEnvironment
-package import Member
-package import Primitives
-package import Requests
+package import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
+package import KeelsonMember
+package import KeelsonPrimitives
+package import KeelsonRequests
 internal import Synchronization
 
 /// Builds an index when a list first selects by a label or field, and keeps it while it is used.

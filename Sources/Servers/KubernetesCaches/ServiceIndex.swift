@@ -1,10 +1,10 @@
-public import KubernetesRuntime
-public import Registry
-public import APIMachinery
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+public import KeelsonRegistry
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// Tracks the ClusterIPs and NodePorts that Services have allocated.

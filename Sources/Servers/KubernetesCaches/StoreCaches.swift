@@ -1,8 +1,8 @@
-package import APIMachinery
-package import KubernetesRuntime
-internal import MVCC
-package import Primitives
-package import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+package import KeelsonPrimitives
+package import KeelsonSerialization
 internal import Synchronization
 
 /// Caches a value that is derived from the keys with certain prefixes. Any change to one of those keys invalidates it.

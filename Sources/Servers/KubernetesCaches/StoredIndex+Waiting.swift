@@ -1,8 +1,8 @@
-package import APIMachinery
-internal import Environment
-internal import KubernetesRuntime
-package import Member
-package import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonEnvironment
+internal import KeelsonKubernetesRuntime
+package import KeelsonMember
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// The threads that load a `StoredIndex` and serve the requests that wait for it.

@@ -1,11 +1,11 @@
-package import APIMachinery
-package import Authorization
-internal import Encoding
-internal import Environment
-package import KubernetesRuntime
-package import MVCC
-internal import Member
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonAuthorization
+internal import KeelsonEncoding
+internal import KeelsonEnvironment
+package import KeelsonKubernetesRuntime
+package import KeelsonMVCC
+internal import KeelsonMember
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// An in-memory index of the stored objects that authorization depends on.

@@ -1,9 +1,9 @@
-package import APIMachinery
-package import Access
-package import Authorization
-internal import Documents
-package import Primitives
-internal import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonAccess
+package import KeelsonAuthorization
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Translates etcd operations on `/registry/` keys into RBAC attributes.
 ///

@@ -1,10 +1,10 @@
-public import Encryption
-internal import APIMachinery
-public import Access
-package import KubernetesCaches
-internal import KubernetesRuntime
-public import Member
-public import Primitives
+internal import KeelsonAPIMachinery
+public import KeelsonAccess
+public import KeelsonEncryption
+package import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+public import KeelsonMember
+public import KeelsonPrimitives
 
 /// Applies Kubernetes RBAC to etcd clients that access the `/registry/` keys directly.
 public final class RegistryKeyAuthorizer: KeyAuthorizerSource {

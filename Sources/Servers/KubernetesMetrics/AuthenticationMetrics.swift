@@ -1,6 +1,6 @@
-internal import Primitives
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// kube-apiserver's authentication metrics.
 package final class AuthenticationMetrics: Sendable {

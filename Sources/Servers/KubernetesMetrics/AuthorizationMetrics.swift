@@ -1,6 +1,6 @@
-package import Primitives
+package import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// kube-apiserver's metrics of a chain of authorizers with webhooks. The member's configuration
 /// names all authorizers, which bounds the number of series.

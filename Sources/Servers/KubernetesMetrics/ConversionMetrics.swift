@@ -1,7 +1,7 @@
-internal import Primitives
-package import Requests
+internal import KeelsonPrimitives
+package import KeelsonRequests
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// kube-apiserver's metrics of conversion webhooks.
 ///

@@ -1,7 +1,7 @@
-internal import APIMachinery
-package import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// Counts the requests that failed because a stored value cannot be decoded.
 ///

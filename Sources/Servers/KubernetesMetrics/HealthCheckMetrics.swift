@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import KubernetesRuntime
-package import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonKubernetesRuntime
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// The results of the health checks, which `/metrics/slis` serves under kube-apiserver's metric names.

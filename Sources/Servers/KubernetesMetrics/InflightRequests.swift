@@ -1,6 +1,6 @@
-package import Primitives
+package import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// kube-apiserver's gauge of in-flight requests.
 package final class InflightRequests: Sendable {

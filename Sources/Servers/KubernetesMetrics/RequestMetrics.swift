@@ -1,12 +1,12 @@
-package import APIMachinery
-package import Environment
-package import HTTPTransport
-package import KubernetesRuntime
-internal import LinuxEnvironment
-package import Primitives
-package import Requests
+package import KeelsonAPIMachinery
+package import KeelsonEnvironment
+package import KeelsonHTTPTransport
+package import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
+package import KeelsonPrimitives
+package import KeelsonRequests
+public import KeelsonTelemetry
 package import Synchronization
-public import Telemetry
 
 /// Counts requests and their durations under kube-apiserver's metric names, so that its dashboards and alerts work.
 public final class RequestMetrics: Sendable {

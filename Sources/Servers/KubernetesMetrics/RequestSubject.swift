@@ -1,5 +1,5 @@
-package import Primitives
-package import Requests
+package import KeelsonPrimitives
+package import KeelsonRequests
 
 /// The parts of a resource request that metrics and logs need. It is cheaper to copy than an `ObjectPath`.
 package struct RequestSubject {

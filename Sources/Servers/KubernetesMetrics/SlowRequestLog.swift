@@ -1,6 +1,6 @@
-package import KubernetesRuntime
-package import Member
-package import Primitives
+package import KeelsonKubernetesRuntime
+package import KeelsonMember
+package import KeelsonPrimitives
 
 /// Logs requests that exceed a latency threshold, with a breakdown of their time. Rate-limited.
 package final class SlowRequestLog: Sendable {

@@ -1,7 +1,7 @@
-package import Admission
-internal import Primitives
+package import KeelsonAdmission
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// kube-apiserver's metrics of admission webhooks.
 ///

@@ -1,9 +1,9 @@
-package import APIMachinery
-internal import Encoding
-package import MVCC
-package import Member
-package import Primitives
-package import ReplicaCore
+package import KeelsonAPIMachinery
+internal import KeelsonEncoding
+package import KeelsonMVCC
+package import KeelsonMember
+package import KeelsonPrimitives
+package import KeelsonReplicaCore
 
 extension APIError {
   /// Returns a 503 for a temporary failure.

@@ -1,7 +1,7 @@
-package import APIMachinery
-internal import Controllers
-package import Member
-package import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonControllers
+package import KeelsonMember
+package import KeelsonPrimitives
 
 extension CrashGuard: KeyGuard {
   /// Runs work without which a request cannot be decided, or throws if the key is skipped.

@@ -1,8 +1,8 @@
-public import APIMachinery
-public import Encryption
-public import MVCC
-package import Primitives
-package import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonEncryption
+public import KeelsonMVCC
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// Reads a member's store, and decrypts the values that are encrypted at rest.
 ///

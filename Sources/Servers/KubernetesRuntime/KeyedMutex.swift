@@ -1,6 +1,6 @@
 internal import DequeModule
-internal import Member
-package import Primitives
+internal import KeelsonMember
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// An asynchronous FIFO mutex for each name.

@@ -1,5 +1,5 @@
-package import APIMachinery
-internal import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Tracks the open watches and streamed lists, so that they can be ended when the member stops or is cut off.

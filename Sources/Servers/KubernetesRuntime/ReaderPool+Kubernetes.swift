@@ -1,4 +1,4 @@
-package import Member
+package import KeelsonMember
 
 extension ReaderPool {
   /// Queues a read of the Kubernetes API. Returns false if the queue is full.

@@ -1,5 +1,5 @@
-internal import APIMachinery
-package import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// The audit ID, which identifies a request in its response header and in the audit log.

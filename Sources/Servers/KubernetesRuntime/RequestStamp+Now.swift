@@ -1,8 +1,8 @@
-package import APIMachinery
-package import Encoding
-internal import Environment
-internal import LinuxEnvironment
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonEncoding
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+package import KeelsonPrimitives
 
 extension RequestStamp {
   /// The current time, in seconds since 1970. `time` would not do: it lags by up to a kernel tick,

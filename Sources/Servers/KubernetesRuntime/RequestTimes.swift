@@ -1,6 +1,6 @@
-package import Environment
-internal import LinuxEnvironment
-package import Member
+package import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+package import KeelsonMember
 
 /// The time that a request has spent waiting, by cause.
 ///

@@ -1,9 +1,9 @@
-internal import Access
-package import MVCC
-internal import Member
-package import Primitives
-package import ReplicaCore
-internal import Serialization
+internal import KeelsonAccess
+package import KeelsonMVCC
+internal import KeelsonMember
+package import KeelsonPrimitives
+package import KeelsonReplicaCore
+internal import KeelsonSerialization
 
 extension Store {
   /// Returns the number of keys with a prefix, or nil if the store cannot be read.

@@ -1,8 +1,8 @@
-internal import APIMachinery
 internal import DequeModule
-internal import KubernetesRuntime
-package import MVCC
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonKubernetesRuntime
+package import KeelsonMVCC
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Caches recently converted records, so that the watches of a resource call the conversion webhook only once for each.

@@ -1,9 +1,9 @@
-package import APIMachinery
-internal import KubernetesRuntime
-package import MVCC
-package import Member
-package import Primitives
-package import Requests
+package import KeelsonAPIMachinery
+internal import KeelsonKubernetesRuntime
+package import KeelsonMVCC
+package import KeelsonMember
+package import KeelsonPrimitives
+package import KeelsonRequests
 
 /// Converts stored custom resources to the API version that a client reads, through the CRD's conversion webhook.
 ///

@@ -1,15 +1,15 @@
-internal import APIMachinery
-internal import Admission
-internal import Environment
-internal import HTTPTransport
-package import KubernetesMetrics
-package import KubernetesRuntime
-internal import LinuxEnvironment
-internal import MVCC
-package import Member
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonEnvironment
+internal import KeelsonHTTPTransport
+package import KeelsonKubernetesMetrics
+package import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
+package import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// Calls the admission and conversion webhooks that stored configurations name.

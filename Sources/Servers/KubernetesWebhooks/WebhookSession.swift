@@ -1,6 +1,6 @@
-package import APIMachinery
-internal import KubernetesRuntime
-package import Registry
+package import KeelsonAPIMachinery
+internal import KeelsonKubernetesRuntime
+package import KeelsonRegistry
 
 /// The webhook calls of one write, which share a deadline and a memory reservation.
 package struct WebhookSession: Sendable {

@@ -1,7 +1,7 @@
-public import HTTPTransport
-internal import Member
+public import KeelsonHTTPTransport
+internal import KeelsonMember
+public import KeelsonPrimitives
 internal import NIOCore
-public import Primitives
 
 /// Queries a peer for the cluster's membership, before this member has a member ID.
 public enum ClusterProbe {

@@ -1,10 +1,10 @@
-internal import HTTPTransport
-internal import Member
-internal import Primitives
-internal import Raft
-internal import ReplicaCore
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// An inbound stream of frames from a peer. Messages go to the peer handler, and responses to calls are batched into
 /// frames.

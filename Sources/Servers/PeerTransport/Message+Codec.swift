@@ -1,5 +1,5 @@
-internal import Primitives
-internal import Raft
+internal import KeelsonPrimitives
+internal import KeelsonRaft
 
 /// The wire tag of each Raft message type.
 private enum ContentTag: UInt8 {

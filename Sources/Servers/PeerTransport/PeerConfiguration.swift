@@ -1,7 +1,7 @@
-public import HTTPTransport
-public import Member
-public import Primitives
-public import Raft
+public import KeelsonHTTPTransport
+public import KeelsonMember
+public import KeelsonPrimitives
+public import KeelsonRaft
 
 /// A member's identity and options in the peer transport.
 public struct PeerConfiguration: Sendable {

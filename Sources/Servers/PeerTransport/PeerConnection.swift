@@ -1,11 +1,11 @@
-internal import HTTPTransport
-internal import Member
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import NIOCore
-internal import Primitives
-internal import Raft
-internal import ReplicaCore
 internal import Synchronization
-internal import Telemetry
 
 /// One of the two outbound connections to a peer. It carries a stream of frames out and responses back, and reconnects
 /// automatically.

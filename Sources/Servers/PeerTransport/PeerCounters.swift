@@ -1,6 +1,6 @@
-internal import Primitives
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 final class PeerCounters: Sendable {
   let sentBytes = Counter()

@@ -1,9 +1,9 @@
-internal import HTTPTransport
-internal import Member
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import NIOCore
 internal import NIOPosix
-internal import Primitives
-internal import ReplicaCore
 internal import Synchronization
 
 /// Connects to peers, and performs the handshake.

@@ -1,6 +1,6 @@
-public import Member
-public import Primitives
-public import Raft
+public import KeelsonMember
+public import KeelsonPrimitives
+public import KeelsonRaft
 
 /// One item on a stream between two members.
 public enum PeerItem: Hashable, Sendable {

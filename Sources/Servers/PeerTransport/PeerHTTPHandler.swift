@@ -1,7 +1,7 @@
-internal import HTTPTransport
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 /// Serves `/version` and `/members` on the peer port, as etcd's tools expect.
 struct PeerHTTPHandler: HTTPHandler {

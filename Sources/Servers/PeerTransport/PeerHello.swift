@@ -1,7 +1,7 @@
-internal import Member
-public import Primitives
-internal import Raft
-public import ReplicaCore
+internal import KeelsonMember
+public import KeelsonPrimitives
+internal import KeelsonRaft
+public import KeelsonReplicaCore
 
 enum PeerProtocol {
   static let supported: ClosedRange<UInt32> = 1...4

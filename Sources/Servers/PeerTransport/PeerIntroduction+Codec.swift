@@ -1,7 +1,7 @@
-internal import Member
-internal import Primitives
-internal import Raft
-internal import ReplicaCore
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
 
 extension ByteWriter {
   /// Appends a member's handshake data, without the member ID, which the connection implies.

@@ -1,7 +1,7 @@
 internal import DequeModule
-internal import Member
-internal import Primitives
-internal import Raft
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRaft
 
 /// The send queue of a peer connection, and its pending calls. Not thread-safe: the connection's lock guards it.
 struct PeerSendQueue: Sendable {

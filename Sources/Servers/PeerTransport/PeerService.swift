@@ -1,8 +1,8 @@
-internal import HTTPTransport
-internal import Member
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import NIOPosix
-internal import Primitives
-internal import ReplicaCore
 internal import Synchronization
 
 /// The gRPC service of the peer port: the handshake, and the streams of accepted peers.

@@ -1,7 +1,7 @@
-internal import Member
-internal import Primitives
+internal import KeelsonMember
+internal import KeelsonPrimitives
+public import KeelsonTelemetry
 internal import Synchronization
-public import Telemetry
 
 extension PeerTransport {
   /// Registers the peer traffic metrics under etcd's names.

@@ -1,12 +1,12 @@
-public import HTTPTransport
-public import Member
+public import KeelsonHTTPTransport
+public import KeelsonMember
+public import KeelsonPrimitives
+public import KeelsonRaft
+public import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import NIOCore
 public import NIOPosix
-public import Primitives
-public import Raft
-public import ReplicaCore
 internal import Synchronization
-internal import Telemetry
 
 /// The transport between members. It sends over its own outbound connections, and receives through the gRPC methods of
 /// the server on the peer URLs.

@@ -1,12 +1,12 @@
-internal import HTTPTransport
-internal import Member
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import NIOCore
 internal import NIOPosix
-internal import Primitives
-internal import Raft
-internal import ReplicaCore
 internal import Synchronization
-internal import Telemetry
 
 /// Receives snapshots from peers, one at a time, on its own thread.
 ///

@@ -1,11 +1,11 @@
-internal import HTTPTransport
-internal import Member
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import NIOCore
 internal import NIOPosix
-internal import Primitives
-internal import Raft
-internal import ReplicaCore
-internal import Telemetry
 
 /// Streams one snapshot to one peer over a dedicated connection, and resumes on a new one if it breaks.
 ///

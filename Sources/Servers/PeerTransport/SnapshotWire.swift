@@ -1,7 +1,7 @@
-internal import Member
-public import Primitives
-public import Raft
-public import ReplicaCore
+internal import KeelsonMember
+public import KeelsonPrimitives
+public import KeelsonRaft
+public import KeelsonReplicaCore
 
 public enum SnapshotRequest: Hashable, Sendable {
   /// Starts a transfer, or resumes it on a new connection. A sender never reuses a transfer number.

@@ -1,5 +1,5 @@
-package import Authorization
-package import Primitives
+package import KeelsonAuthorization
+package import KeelsonPrimitives
 
 package struct ProxyOptions: Sendable {
   package var isEnabled = true

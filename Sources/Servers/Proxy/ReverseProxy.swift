@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// What all of a member's requests to kubelets, pods and extension API servers share.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A change to users or roles, or to whether authentication is enabled.
 public enum AccessChange: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The name of a user or role: UTF-8, compared byte by byte.
 ///

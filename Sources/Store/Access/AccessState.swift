@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Users, roles and the permissions derived from them. Deterministic: the same changes in the same order produce the
 /// same state on every member.

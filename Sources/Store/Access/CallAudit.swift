@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// An etcd API call as the audit log records it. It never includes values, passwords or tokens.
 public struct AuditedCall: Sendable {

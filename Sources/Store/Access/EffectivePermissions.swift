@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A user's permissions, merged from all of the user's roles. They are recomputed when roles change, so that a check is
 /// an allocation-free search in sorted intervals.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// An operation on keys. etcd permissions distinguish only reads and writes; an external authorizer needs more detail.
 public enum KeyUse: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A set of key ranges. Overlapping and adjacent ranges are merged, so a lookup is a binary search.
 public struct KeySet: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Maintenance operations that root can delegate to other roles.
 ///

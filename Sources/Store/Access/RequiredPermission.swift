@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A client that has authenticated with a password, a token or a certificate.
 public struct Caller: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A role's permission on a key range.
 public struct KeyPermission: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The keys that store the Kubernetes API's CA and token signing keys. Access to them allows impersonating any
 /// Kubernetes user.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A caller with a snapshot of its permissions, so that checks need no lock.
 public struct Subject: Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct User: Hashable, Sendable {
   public let name: AccessName

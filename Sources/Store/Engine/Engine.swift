@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A partition of the engine's key space. The raw value is the first byte of its keys on disk.
 public enum Table: UInt8, CaseIterable, Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// An in-memory engine for tests, simulation and temporary stores.

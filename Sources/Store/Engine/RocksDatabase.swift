@@ -1,6 +1,6 @@
-internal import CRocksDB
-internal import CRocksFlush
-internal import Primitives
+internal import CKeelsonRocksDB
+internal import CKeelsonRocksFlush
+internal import KeelsonPrimitives
 
 enum RocksOpenMode {
   /// Opens the database for writing, and creates it if it is missing.

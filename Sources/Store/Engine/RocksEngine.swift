@@ -1,6 +1,6 @@
-internal import CRocksDB
+internal import CKeelsonRocksDB
 internal import Glibc
-public import Primitives
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// The RocksDB engine. RocksDB's write-ahead log is disabled, because the caller's log is already durable.

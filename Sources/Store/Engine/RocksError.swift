@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Classifies RocksDB errors. The C API reports them only as strings, which start with the status code.
 enum RocksError {

@@ -1,6 +1,6 @@
-internal import CRocksDB
+internal import CKeelsonRocksDB
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Owns an open RocksDB database, and ensures that nothing is in use when it closes or is used afterwards.

@@ -1,6 +1,6 @@
-internal import CRocksDB
+internal import CKeelsonRocksDB
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Reads from an open database with fixed read options. Valid only inside `RocksHandle.use`.
 @unsafe

@@ -1,6 +1,6 @@
-internal import CRocksDB
+internal import CKeelsonRocksDB
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// RocksDB options, tuned for records that are written once and in order, by a caller that has its own log.
 @safe

@@ -1,6 +1,6 @@
-internal import CRocksDB
+internal import CKeelsonRocksDB
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// A point-in-time view of a RocksDB database. It becomes invalid when the database closes.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A sorted map, stored in chunks of bounded length. Copies are cheap, because each chunk is copy-on-write.
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A large deletion that has taken effect, but whose tombstones are still being written.
 ///

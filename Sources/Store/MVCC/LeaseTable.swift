@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The leases and their attached keys.
 struct LeaseTable: Sendable {

@@ -1,5 +1,5 @@
 internal import DequeModule
-package import Primitives
+package import KeelsonPrimitives
 
 /// Waiting work, which is served round-robin by user, and in order for each user.
 package struct FairQueue: Sendable {

@@ -1,5 +1,5 @@
-internal import Environment
-internal import LinuxEnvironment
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
 internal import Synchronization
 
 /// A rate limiter for log lines, so that clients cannot flood the log. It counts the suppressed lines.

@@ -1,6 +1,6 @@
-public import Access
-public import Primitives
-internal import ReplicaCore
+public import KeelsonAccess
+public import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// A change that the authenticator's cache of tokens must process.

@@ -1,6 +1,6 @@
-internal import LinuxEnvironment
-public import Primitives
-public import ReplicaCore
+internal import KeelsonLinuxEnvironment
+public import KeelsonPrimitives
+public import KeelsonReplicaCore
 internal import Synchronization
 
 extension Member {

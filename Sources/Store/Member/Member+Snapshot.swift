@@ -1,9 +1,9 @@
-internal import Access
-internal import Engine
-public import MVCC
-public import Primitives
-internal import ReplicaCore
-public import SnapshotFile
+internal import KeelsonAccess
+internal import KeelsonEngine
+public import KeelsonMVCC
+public import KeelsonPrimitives
+internal import KeelsonReplicaCore
+public import KeelsonSnapshotFile
 
 /// A point-in-time view of the store, with a writer that encodes it as an etcd snapshot file.
 public struct PinnedSnapshot {

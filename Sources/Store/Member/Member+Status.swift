@@ -1,10 +1,10 @@
-internal import Engine
-public import Environment
-internal import MVCC
-public import Primitives
-public import ReplicaCore
+internal import KeelsonEngine
+public import KeelsonEnvironment
+internal import KeelsonMVCC
+public import KeelsonPrimitives
+public import KeelsonReplicaCore
+public import KeelsonTelemetry
 internal import Synchronization
-public import Telemetry
 
 extension Member {
   /// The member's current role and progress. Cost: some locks, and no I/O except for the sizes of the engine's files.

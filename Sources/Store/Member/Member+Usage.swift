@@ -1,7 +1,7 @@
-internal import Environment
-internal import MVCC
-internal import Primitives
-package import ReplicaCore
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+package import KeelsonReplicaCore
 internal import Synchronization
 
 /// Remembers the store's usage of five to ten minutes ago, from which growth is measured.

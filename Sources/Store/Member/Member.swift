@@ -1,11 +1,11 @@
-internal import Engine
-internal import Environment
 internal import Glibc
-internal import LinuxEnvironment
-public import MVCC
-public import Primitives
-public import ReplicaCore
-internal import Storage
+internal import KeelsonEngine
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+public import KeelsonMVCC
+public import KeelsonPrimitives
+public import KeelsonReplicaCore
+internal import KeelsonStorage
 internal import Synchronization
 
 /// A running member: the replica with its threads, and its data directory.

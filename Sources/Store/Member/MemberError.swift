@@ -1,5 +1,5 @@
-public import Primitives
-internal import ReplicaCore
+public import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 /// Why a member could not start, or a data directory could not be created.
 public enum MemberError: Error, Hashable, Sendable {

@@ -1,5 +1,5 @@
-public import Primitives
-public import ReplicaCore
+public import KeelsonPrimitives
+public import KeelsonReplicaCore
 
 /// A point-in-time view of a member's role and progress.
 public struct MemberStatus: Sendable {

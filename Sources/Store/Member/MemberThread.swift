@@ -1,4 +1,4 @@
-internal import CFutex
+internal import CKeelsonFutex
 internal import Glibc
 internal import Synchronization
 

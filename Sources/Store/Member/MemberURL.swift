@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A listen or advertise URL: `http://HOST:PORT`, `https://HOST:PORT`, or a Unix domain socket as `unix://PATH` or,
 /// with TLS, `unixs://PATH`.

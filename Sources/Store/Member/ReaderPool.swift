@@ -1,6 +1,6 @@
 internal import Glibc
-internal import LinuxEnvironment
-internal import Primitives
+internal import KeelsonLinuxEnvironment
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The thread pool for reads that may block or be slow, so that they delay neither the event loops nor the apply path.

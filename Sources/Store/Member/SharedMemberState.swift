@@ -1,11 +1,11 @@
-internal import Access
-internal import Environment
-internal import MVCC
-internal import Primitives
-internal import Raft
-internal import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// A follower's replication progress, as tracked by the leader.
 struct FollowerProgress: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The voters and learners of a Raft group: the "cluster configuration" of section 6 of the Raft paper.
 public struct Configuration: Hashable, Sendable {

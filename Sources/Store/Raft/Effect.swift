@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// An input to a Raft node.
 public enum Event: Sendable {

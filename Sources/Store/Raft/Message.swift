@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A message between members. A candidate also sends its own vote to itself, once the vote is durable.
 public struct Message: Hashable, Sendable {

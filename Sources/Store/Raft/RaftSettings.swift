@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 public struct RaftSettings: Hashable, Sendable {
   /// The minimum election timeout. The actual timeout is random in `electionTicks..<2 * electionTicks`. A member that

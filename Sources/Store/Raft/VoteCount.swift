@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The votes that a candidate or pre-candidate has received.
 struct VoteCount: Sendable {

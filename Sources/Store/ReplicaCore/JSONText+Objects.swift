@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 extension JSONText {
   /// Returns an object with the fields that have a value. Each value must be JSON already.

@@ -1,6 +1,6 @@
-internal import Primitives
-internal import Raft
-internal import WriteAheadLog
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonWriteAheadLog
 
 extension WriteAheadLog {
   /// The terms of all entries, in Raft's representation. Cost: one in-memory lookup per entry.

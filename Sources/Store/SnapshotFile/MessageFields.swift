@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Iterates over the fields of a protobuf message, which may be a range of a larger buffer.
 struct MessageFields {

@@ -1,5 +1,5 @@
 internal import Glibc
-public import Primitives
+public import KeelsonPrimitives
 
 /// Random read access to a file or to memory.
 public protocol RandomAccess {

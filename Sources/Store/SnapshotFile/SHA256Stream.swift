@@ -1,5 +1,5 @@
-internal import COpenSSL
-package import Primitives
+internal import CKeelsonOpenSSL
+package import KeelsonPrimitives
 
 /// An incremental SHA-256 (FIPS 180-4). Cost: about 0.6 ns per byte with SHA instructions, 3 ns without.
 @safe

@@ -1,8 +1,8 @@
-public import Engine
-internal import MVCC
-public import Primitives
-internal import Raft
-public import ReplicaCore
+public import KeelsonEngine
+internal import KeelsonMVCC
+public import KeelsonPrimitives
+internal import KeelsonRaft
+public import KeelsonReplicaCore
 
 extension DataDirectory {
   /// Bootstraps a new cluster. Each initial member creates the same state independently.

@@ -1,8 +1,8 @@
-internal import Engine
-internal import Environment
-package import Primitives
-internal import Raft
-public import ReplicaCore
+internal import KeelsonEngine
+internal import KeelsonEnvironment
+package import KeelsonPrimitives
+internal import KeelsonRaft
+public import KeelsonReplicaCore
 
 /// Recovering from a corrupt log or engine when other members have the data.
 ///

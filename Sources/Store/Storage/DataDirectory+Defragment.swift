@@ -1,6 +1,6 @@
-internal import Engine
-internal import Environment
-internal import MVCC
+internal import KeelsonEngine
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
 
 extension DataDirectory {
   /// Defragments the engine of a stopped member, rewriting its files without overwritten or deleted data.

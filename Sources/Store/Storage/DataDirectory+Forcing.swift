@@ -1,5 +1,5 @@
-internal import Environment
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
 
 /// The empty file `forced`, which shows that `--force-new-cluster` is spent.
 ///

@@ -1,10 +1,10 @@
-package import Engine
-internal import Environment
-internal import MVCC
-package import Primitives
-internal import Raft
-package import ReplicaCore
-internal import WriteAheadLog
+package import KeelsonEngine
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+package import KeelsonPrimitives
+internal import KeelsonRaft
+package import KeelsonReplicaCore
+internal import KeelsonWriteAheadLog
 
 /// Gives restored data the members of its new cluster, at its first start (ADR 15).
 ///

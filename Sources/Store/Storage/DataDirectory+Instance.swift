@@ -1,7 +1,7 @@
-internal import Environment
-internal import Primitives
-public import Raft
-internal import ReplicaCore
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+public import KeelsonRaft
+internal import KeelsonReplicaCore
 
 /// The file `member/instance`, with the random ID by which other members recognise this data directory (ADR 15).
 extension DataDirectory {

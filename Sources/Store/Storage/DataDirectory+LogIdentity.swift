@@ -1,7 +1,7 @@
-internal import Environment
-internal import Primitives
-internal import Raft
-internal import WriteAheadLog
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonWriteAheadLog
 
 /// Ties a separate log to its engine, so that no start replays the log of other data.
 ///

@@ -1,6 +1,6 @@
-internal import Environment
-internal import ReplicaCore
-internal import WriteAheadLog
+internal import KeelsonEnvironment
+internal import KeelsonReplicaCore
+internal import KeelsonWriteAheadLog
 
 /// Distinguishes a wrong `--wal-dir` from a lost log.
 ///

@@ -1,9 +1,9 @@
-public import Engine
-public import Environment
-public import Primitives
-public import Raft
-internal import ReplicaCore
-public import WriteAheadLog
+public import KeelsonEngine
+public import KeelsonEnvironment
+public import KeelsonPrimitives
+public import KeelsonRaft
+internal import KeelsonReplicaCore
+public import KeelsonWriteAheadLog
 
 /// A member's data directory, with `member/log`, `member/engine` and `member/version`.
 ///

@@ -1,5 +1,5 @@
-internal import Environment
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
 
 /// Tracks which of a member's engine directories is in use.
 ///

@@ -1,4 +1,4 @@
-public import Engine
+public import KeelsonEngine
 
 /// Creates and opens engines in directories of the data directory's file system.
 ///

@@ -1,5 +1,5 @@
-public import Environment
-public import Primitives
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 extension FileSystem {
   /// Replaces a file's contents atomically and durably.

@@ -1,9 +1,9 @@
-public import Engine
-public import Environment
-internal import MVCC
-public import Primitives
-public import Raft
-public import ReplicaCore
+public import KeelsonEngine
+public import KeelsonEnvironment
+internal import KeelsonMVCC
+public import KeelsonPrimitives
+public import KeelsonRaft
+public import KeelsonReplicaCore
 internal import Synchronization
 
 /// A snapshot being received from another member, built next to the engine in use.

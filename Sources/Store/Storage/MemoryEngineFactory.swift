@@ -1,6 +1,6 @@
-public import Engine
-public import Environment
-internal import Primitives
+public import KeelsonEngine
+public import KeelsonEnvironment
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// In-memory engines that are tied to directories of a file system, for tests, simulation and temporary stores.

@@ -1,6 +1,6 @@
-public import Engine
-public import MVCC
-public import WriteAheadLog
+public import KeelsonEngine
+public import KeelsonMVCC
+public import KeelsonWriteAheadLog
 
 /// Why a data directory could not be created, read or opened.
 public enum StorageError: Error, Hashable, Sendable {

@@ -1,10 +1,10 @@
-public import Engine
-public import Environment
-public import MVCC
-public import Primitives
-public import Raft
-package import ReplicaCore
-public import WriteAheadLog
+public import KeelsonEngine
+public import KeelsonEnvironment
+public import KeelsonMVCC
+public import KeelsonPrimitives
+public import KeelsonRaft
+package import KeelsonReplicaCore
+public import KeelsonWriteAheadLog
 
 public struct OpenedStorage {
   public let store: Store

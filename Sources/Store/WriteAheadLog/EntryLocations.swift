@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The file offset, payload length and term of a log entry.
 struct EntryPosition: Hashable {

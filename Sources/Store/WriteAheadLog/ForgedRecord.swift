@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// A value that imitates log records. Simulated clients store it to test that checksum salts prevent misparsing.
 package enum ForgedRecord {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct LogConfiguration: Hashable, Sendable {
   /// The size of a segment file, from 512 bytes to 1 GiB. A log's first segment is at most 4 MiB, and a larger batch

@@ -1,5 +1,5 @@
-public import Environment
-public import Primitives
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// Why the log could not be opened, read or written.
 public enum LogError: Error, Hashable, Sendable {

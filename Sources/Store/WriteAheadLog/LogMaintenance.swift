@@ -1,4 +1,4 @@
-internal import Environment
+internal import KeelsonEnvironment
 
 /// A background task for a log. It may run on any thread, once.
 public enum LogMaintenance: Sendable {

@@ -1,5 +1,5 @@
-public import Environment
-public import Primitives
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// A log that has been locked, read and validated, but not yet modified. This allows the scan to run before the
 /// engine's applied index is known.

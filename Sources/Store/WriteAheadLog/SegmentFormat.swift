@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The first 128 bytes of a segment file; all numbers little-endian.
 ///

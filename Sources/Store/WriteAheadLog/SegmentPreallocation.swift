@@ -1,5 +1,5 @@
-internal import Environment
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// A task that prepares the next segment: a zero-filled file, written and synced ahead of its use.

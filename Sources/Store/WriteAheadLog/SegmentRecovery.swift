@@ -1,5 +1,5 @@
-internal import Environment
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
 
 /// Reads a log's segments, classifies their data as intact, torn or corrupt, and only then truncates a torn write.
 struct SegmentRecovery {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A record of how far the log was synced, and with which hard state.
 ///

@@ -1,5 +1,5 @@
-internal import Environment
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The file that records how far the log is synced. It has two slots in separate blocks, written alternately, so a torn

@@ -1,5 +1,5 @@
-internal import Environment
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
 
 /// Recording how far the log is synced, so that startup can tell bit rot in the last batch from a torn write.
 extension WriteAheadLog {

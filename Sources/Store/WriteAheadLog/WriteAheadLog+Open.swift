@@ -1,5 +1,5 @@
-public import Environment
-public import Primitives
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 extension WriteAheadLog {
   /// Locks a directory and opens its log, creating the directory and the log if needed.

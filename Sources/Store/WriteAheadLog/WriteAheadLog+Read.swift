@@ -1,5 +1,5 @@
-internal import Environment
-public import Primitives
+internal import KeelsonEnvironment
+public import KeelsonPrimitives
 
 extension WriteAheadLog {
   /// Returns the entries from `first` through `last`, in order, including buffered ones.

@@ -1,5 +1,5 @@
-internal import Environment
-public import Primitives
+internal import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// A durable log of entries and hard states, in segment files of one directory.
 ///

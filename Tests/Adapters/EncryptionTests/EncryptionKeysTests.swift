@@ -1,10 +1,10 @@
-import Documents
-import Encryption
 import Foundation
-import KMSPluginMock
-import Primitives
-import ProcessHarness
-import TestSupport
+import KeelsonDocuments
+import KeelsonEncryption
+import KeelsonKMSPluginMock
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("Encrypted values")

@@ -1,8 +1,8 @@
-import Authorization
-import Encryption
-import KMSPluginMock
-import Primitives
-import ProcessHarness
+import KeelsonAuthorization
+import KeelsonEncryption
+import KeelsonKMSPluginMock
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import Testing
 
 @Suite("The cluster's record of encryption")

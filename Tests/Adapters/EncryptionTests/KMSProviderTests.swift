@@ -1,10 +1,10 @@
-import KMSPluginMock
-import Primitives
-import ProcessHarness
+import KeelsonKMSPluginMock
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import Synchronization
 import Testing
 
-@testable import Encryption
+@testable import KeelsonEncryption
 
 @Suite("The provider kms", .serialized)
 final class KMSProviderTests: Sendable {

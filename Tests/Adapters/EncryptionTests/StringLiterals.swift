@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 // Literals are byte strings in this module, unless the context asks for another type.
 typealias StringLiteralType = ByteString

@@ -1,6 +1,6 @@
-import Encryption
-import KMSPluginMock
-import Primitives
+import KeelsonEncryption
+import KeelsonKMSPluginMock
+import KeelsonPrimitives
 
 let secretKey = Bytes("/registry/secrets/shop/db".utf8)
 let object = Bytes("k8s\0swordfish".utf8)

@@ -1,10 +1,10 @@
-import Archive
-import HTTPTransport
-import Primitives
+import KeelsonArchive
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonURLs
 import Testing
-import URLs
 
-@testable import S3
+@testable import KeelsonS3
 
 @Suite("S3 requests")
 struct S3RequestTests {

@@ -1,10 +1,10 @@
-import Member
-import Primitives
-import SnapshotFile
-import TestSupport
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonSnapshotFile
+import KeelsonTestSupport
 import Testing
 
-@testable import Archive
+@testable import KeelsonArchive
 
 @Suite("The objects of an archive")
 struct FormatTests {

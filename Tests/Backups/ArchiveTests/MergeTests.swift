@@ -1,9 +1,9 @@
-import Primitives
-import SnapshotFile
+import KeelsonPrimitives
+import KeelsonSnapshotFile
 import Synchronization
 import Testing
 
-@testable import Archive
+@testable import KeelsonArchive
 
 @Suite("An archive with merged segments and marks")
 struct MergeTests {

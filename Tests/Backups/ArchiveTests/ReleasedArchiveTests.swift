@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Archive
+@testable import KeelsonArchive
 
 /// Members wrote the folder `Released/format-1`, which must never change. The release before merging took the first full
 /// backup, put a, b and c, and deleted b. The next one took the second backup, merged those changes, and put a.

@@ -1,11 +1,11 @@
-import Environment
-import Primitives
-import ProcessHarness
-import SnapshotFile
-import TestSupport
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonSnapshotFile
+import KeelsonTestSupport
 import Testing
 
-@testable import Archive
+@testable import KeelsonArchive
 
 @Suite("A restore")
 struct RestorePlanTests {

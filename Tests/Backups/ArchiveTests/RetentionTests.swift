@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Archive
+@testable import KeelsonArchive
 
 @Suite("Retention")
 struct RetentionTests {

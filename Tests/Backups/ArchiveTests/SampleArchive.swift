@@ -1,12 +1,12 @@
-import Environment
 import Foundation
-import Primitives
-import ProcessHarness
-import ReplicaCore
-import SnapshotFile
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonReplicaCore
+import KeelsonSnapshotFile
 import Synchronization
 
-@testable import Archive
+@testable import KeelsonArchive
 
 /// A target in memory, whose objects a test can alter.
 final class MemoryTarget: BackupTarget {

@@ -1,10 +1,10 @@
-import Access
-import EtcdProtocol
-import EtcdReplay
 import Foundation
-import MVCC
-import Primitives
-import ReplicaCore
+import KeelsonAccess
+import KeelsonEtcdProtocol
+import KeelsonEtcdReplay
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
 import SwiftProtobuf
 import Testing
 

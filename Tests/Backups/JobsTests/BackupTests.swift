@@ -1,16 +1,16 @@
-import Archive
-import Descriptors
 import Glibc
-import MVCC
-import Member
-import Primitives
-import ReplicaCore
-import SnapshotFile
+import KeelsonArchive
+import KeelsonDescriptors
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSnapshotFile
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Jobs
+@testable import KeelsonJobs
 
 @Suite("Backups of a member that serves")
 struct BackupTests {

@@ -1,13 +1,13 @@
-import Archive
-import Environment
-import MVCC
-import Member
-import Primitives
-import ReplicaCore
-import TestSupport
+import KeelsonArchive
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Testing
 
-@testable import Jobs
+@testable import KeelsonJobs
 
 @Suite("Collecting changes for an archive")
 struct ChangeCollectorTests {

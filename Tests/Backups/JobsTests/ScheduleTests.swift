@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Jobs
+@testable import KeelsonJobs
 
 @Suite("The schedule and names of backups")
 struct ScheduleTests {

@@ -1,5 +1,5 @@
-import ClientHistory
-import Primitives
+import KeelsonClientHistory
+import KeelsonPrimitives
 import Testing
 
 /// A history in a line: `begin-end what`, where what is `k=v@r` (written), `k=v?` (unknown), `k=v!` (refused),

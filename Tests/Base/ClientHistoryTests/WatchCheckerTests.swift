@@ -1,5 +1,5 @@
-import ClientHistory
-import Primitives
+import KeelsonClientHistory
+import KeelsonPrimitives
 import Testing
 
 @Suite("A watch's sequence of events")

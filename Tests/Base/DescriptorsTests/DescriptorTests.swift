@@ -1,6 +1,6 @@
-import Descriptors
 import Glibc
-import Primitives
+import KeelsonDescriptors
+import KeelsonPrimitives
 import Testing
 
 @Suite("output to a descriptor")

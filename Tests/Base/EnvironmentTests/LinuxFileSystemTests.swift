@@ -1,9 +1,9 @@
-import Environment
 import Glibc
-import Simulation
+import KeelsonEnvironment
+import KeelsonSimulation
 import Testing
 
-@testable import LinuxEnvironment
+@testable import KeelsonLinuxEnvironment
 
 @Suite("The Linux file system")
 struct LinuxFileSystemTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import LinuxEnvironment
+@testable import KeelsonLinuxEnvironment
 
 /// Files as the kernel's documentation describes them, for the ways in which machines and containers show them.
 @Suite("The resource limits of the process")

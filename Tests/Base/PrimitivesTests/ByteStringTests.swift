@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
 @Suite("Byte strings")

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
 @Suite("the edit distance of two words")

@@ -1,5 +1,5 @@
 import Glibc
-import Primitives
+import KeelsonPrimitives
 import Testing
 
 @Suite("The shared parsers and searches")

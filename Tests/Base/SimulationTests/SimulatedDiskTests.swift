@@ -1,5 +1,5 @@
-import Environment
-import Simulation
+import KeelsonEnvironment
+import KeelsonSimulation
 import Testing
 
 @Suite("The simulated disk")

@@ -1,6 +1,6 @@
 import Glibc
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 
 /// A bounded run over mutated inputs, in a process that they may crash.
 struct FuzzRun {

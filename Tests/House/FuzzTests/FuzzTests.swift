@@ -1,5 +1,5 @@
-import FuzzEntries
-import Primitives
+import KeelsonFuzzEntries
+import KeelsonPrimitives
 import Testing
 
 @testable import keelsonctl

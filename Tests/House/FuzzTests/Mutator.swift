@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 /// Generates inputs by mutating valid ones. An input depends only on the seed and its number, so that each can be
 /// regenerated independently.

@@ -1,5 +1,5 @@
 import Glibc
-import TestSupport
+import KeelsonTestSupport
 import Testing
 
 /// The number of the current input, in a file that outlives the process.

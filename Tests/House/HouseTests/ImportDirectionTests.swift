@@ -46,20 +46,20 @@ struct ImportDirectionTests {
     "Libraries": ["Store", "Backups", "Telemetry"],
     "Kubernetes": ["MVCC", "Engine", "Raft", "Member", "Environment", "LinuxEnvironment"],
     "HTTPTransport": ["MVCC", "Engine", "Raft", "Member", "EtcdProtocol", "Telemetry"],
-    "Simulation": ["CRocksDB"],
+    "Simulation": ["CKeelsonRocksDB"],
   ]
 
   /// Each C library has one importer.
   static let cImporters: [String: Set<String>] = [
-    "CRocksDB": ["Engine"], "CRocksFlush": ["Engine"], "CNGHTTP2": ["HTTPTransport"],
-    "CZlib": ["HTTPTransport"], "CISAL": ["Compression"],
-    "COpenSSL": ["SnapshotFile", "Identity", "Certificates", "Ciphers", "S3"], "CZstd": ["Archive"],
-    "CSodium": ["Ciphers"],
-    "CExpat": ["S3"], "CYAML": ["Documents"],
-    "CChecksum": ["Primitives"],
-    "CPrefetch": ["KubernetesAPI"],
-    "CFutex": ["Member"], "CCrypt": ["Identity"], "CResolver": ["ServiceRecords"],
-    "CWebPage": ["EtcdAPI"], "CConsole": ["keelsonctl"], "CBuildCommit": ["keelson"],
+    "CKeelsonRocksDB": ["Engine"], "CKeelsonRocksFlush": ["Engine"], "CKeelsonNGHTTP2": ["HTTPTransport"],
+    "CKeelsonZlib": ["HTTPTransport"], "CKeelsonISAL": ["Compression"],
+    "CKeelsonOpenSSL": ["SnapshotFile", "Identity", "Certificates", "Ciphers", "S3"], "CKeelsonZstd": ["Archive"],
+    "CKeelsonSodium": ["Ciphers"],
+    "CKeelsonExpat": ["S3"], "CKeelsonYAML": ["Documents"],
+    "CKeelsonChecksum": ["Primitives"],
+    "CKeelsonPrefetch": ["KubernetesAPI"],
+    "CKeelsonFutex": ["Member"], "CKeelsonCrypt": ["Identity"], "CKeelsonResolver": ["ServiceRecords"],
+    "CKeelsonWebPage": ["EtcdAPI"], "CKeelsonConsole": ["keelsonctl"], "CKeelsonBuildCommit": ["keelson"],
   ]
 
   /// Modules that must stay free of Foundation.
@@ -87,6 +87,12 @@ struct ImportDirectionTests {
   /// Every import, read from the files, so that transitive ones can't hide.
   static let imports = Result { try readImports() }
 
+  /// Only the folders of the library products have the prefix of their modules.
+  private static func folder(ofModule name: String) -> String {
+    let isProduct = FileManager.default.fileExists(atPath: root.path + "/Sources/Libraries/" + name)
+    return isProduct ? name : String(name.trimmingPrefix("Keelson"))
+  }
+
   private static func readImports() throws -> [Import] {
     let sources = root.appendingPathComponent("Sources")
     var found: [Import] = []
@@ -103,10 +109,9 @@ struct ImportDirectionTests {
               || $0.hasPrefix("@")
           })
         else { continue }
+        let imported = folder(ofModule: words[position + 1])
         found.append(
-          Import(
-            layer: folders[0], module: folders[1], file: String(path), imported: words[position + 1]
-          ))
+          Import(layer: folders[0], module: folders[1], file: String(path), imported: imported))
       }
     }
     return found
@@ -136,8 +141,8 @@ struct ImportDirectionTests {
     let folders = try FileManager.default.contentsOfDirectory(atPath: Self.root.path + "/Sources")
     #expect(Set(folders) == Set(Self.layers))
     let imports = try Self.imports.get()
-    #expect(imports.count > 100)
     let modules = try Self.modules()
+    #expect(imports.count { modules[$0.imported] != nil } > 1_000)
     for each in imports {
       guard let below = modules[each.imported] else { continue }
       let own = try #require(modules[each.module])

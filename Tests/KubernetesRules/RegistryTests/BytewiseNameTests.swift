@@ -1,10 +1,10 @@
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
 
 @Suite("Names compare bytes")
 struct BytewiseNameTests {

@@ -1,10 +1,10 @@
 import Foundation
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
 
 /// Generates requests, and cuts each off at random points of its work.
 @Suite("Enlarged requests")

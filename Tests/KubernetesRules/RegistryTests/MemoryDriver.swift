@@ -1,7 +1,7 @@
-import APIMachinery
-import Primitives
-import Registry
-import Requests
+import KeelsonAPIMachinery
+import KeelsonPrimitives
+import KeelsonRegistry
+import KeelsonRequests
 
 /// Drives a `WriteMachine` on a store in memory, which needs no locks.
 protocol MemoryDriver {

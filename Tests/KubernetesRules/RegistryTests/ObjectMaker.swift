@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 
-@testable import APIMachinery
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
 
 /// Generates objects with most of the fields that their kinds have.
 struct ObjectMaker {

@@ -1,15 +1,15 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Authorization
-@testable import Documents
-@testable import Encoding
-@testable import FieldManager
-@testable import Registry
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonEncoding
+@testable import KeelsonFieldManager
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 /// The API's write path on an in-memory store, without HTTP.
 struct ObjectServer: MemoryDriver {

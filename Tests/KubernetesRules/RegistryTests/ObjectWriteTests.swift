@@ -1,13 +1,13 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Documents
-@testable import FieldManager
-@testable import Kinds
-@testable import Registry
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonKinds
+@testable import KeelsonRegistry
+@testable import KeelsonSerialization
 
 @Suite("The object lifecycle")
 struct ObjectWriteTests {

@@ -1,14 +1,14 @@
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Documents
-@testable import FieldManager
-@testable import Kinds
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonKinds
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("A partial update stores the same bytes as a full one")
 struct PartialUpdateTests {

@@ -1,9 +1,9 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
 
 /// Requests whose work or output is the product of two sizes.
 enum ProductRequest: CaseIterable {

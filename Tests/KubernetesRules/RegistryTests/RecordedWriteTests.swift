@@ -1,16 +1,16 @@
-import KubernetesRecordings
-import Primitives
-import TestSupport
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Documents
-@testable import Encoding
-@testable import Kinds
-@testable import Registry
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonDocuments
+@testable import KeelsonEncoding
+@testable import KeelsonKinds
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 /// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedWriteTests` replays what a kube-apiserver did.
 @Suite(

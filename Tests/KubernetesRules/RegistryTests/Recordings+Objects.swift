@@ -1,9 +1,9 @@
-import KubernetesRecordings
-import Primitives
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonRequests
 
 extension Recordings {
   /// Returns how an error differs from the recorded one.

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 
 /// A fixed sequence of random numbers. Copies of a test server share it, so they never repeat a UID.

@@ -1,9 +1,9 @@
-import KubernetesRecordings
-import Primitives
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonSerialization
 
 /// Parses a JSON literal of a test.
 func json(_ text: ByteString) -> Value {

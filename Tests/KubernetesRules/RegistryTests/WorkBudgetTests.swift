@@ -1,15 +1,15 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import CoreKinds
-@testable import Documents
-@testable import Encoding
-@testable import Kinds
-@testable import Registry
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonCoreKinds
+@testable import KeelsonDocuments
+@testable import KeelsonEncoding
+@testable import KeelsonKinds
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("The work budget")
 struct WorkBudgetTests {

@@ -1,16 +1,16 @@
-import Primitives
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Documents
-@testable import FieldManager
-@testable import ObjectClient
-@testable import Registry
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonObjectClient
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 private let transactionBytesMax = 4_096
 private let quotaKey = ResourceType.resourceQuotas.key(namespace: "default", name: "q")

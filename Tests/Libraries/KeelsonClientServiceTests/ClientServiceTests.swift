@@ -2,10 +2,10 @@ import InMemoryTracing
 import Instrumentation
 import KeelsonClient
 import KeelsonClientService
+import KeelsonProcessHarness
 import Logging
 import Metrics
 import MetricsTestKit
-import ProcessHarness
 import ServiceLifecycle
 import ServiceLifecycleTestKit
 import Synchronization

@@ -1,8 +1,8 @@
 import Foundation
-import HTTPTransport
 import KeelsonClient
-import ProcessHarness
-import TestSupport
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 /// How a client handles failures, with real Keelson and etcd processes.

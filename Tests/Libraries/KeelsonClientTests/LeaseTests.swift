@@ -1,6 +1,6 @@
 import KeelsonClient
-import TestPeers
-import TestSupport
+import KeelsonTestPeers
+import KeelsonTestSupport
 import Testing
 
 /// Leases against a real etcd.

@@ -1,6 +1,6 @@
 import Foundation
 import KeelsonClient
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 /// Imports the library together with Foundation, as most programs do.

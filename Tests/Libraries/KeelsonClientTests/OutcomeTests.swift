@@ -1,6 +1,6 @@
-import HTTPTransport
 import KeelsonClient
-import ProcessHarness
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
 import Synchronization
 import Testing
 

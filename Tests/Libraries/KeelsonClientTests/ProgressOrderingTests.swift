@@ -1,5 +1,5 @@
-import TestPeers
-import TestSupport
+import KeelsonTestPeers
+import KeelsonTestSupport
 import Testing
 
 @testable import KeelsonClient

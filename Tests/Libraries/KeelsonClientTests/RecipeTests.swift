@@ -1,8 +1,8 @@
 import KeelsonClient
-import Primitives
-import ProcessHarness
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
 /// Recipes, which must work against both Keelson and etcd.

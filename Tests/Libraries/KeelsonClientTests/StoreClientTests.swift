@@ -1,6 +1,6 @@
 import Foundation
 import KeelsonClient
-import TestPeers
+import KeelsonTestPeers
 import Testing
 
 /// The client against a real etcd.

@@ -1,5 +1,5 @@
 import KeelsonClient
-import TestPeers
+import KeelsonTestPeers
 import Testing
 
 /// Encrypted connections to a real etcd that requires client certificates.

@@ -1,4 +1,4 @@
-import HTTPTransport
+import KeelsonHTTPTransport
 
 extension ClientConfiguration {
   /// A plaintext configuration with long timeouts, for tests that run beside a thousand others and may have to wait for

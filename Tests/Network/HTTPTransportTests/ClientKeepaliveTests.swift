@@ -1,7 +1,7 @@
 import NIOCore
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("A client that waits for a long time")
 struct ClientKeepaliveTests {

@@ -1,8 +1,8 @@
 import Foundation
-import HTTPTransport
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import NIOCore
-import Primitives
-import TestSupport
 import Testing
 
 /// Responds with a description of the request, or in chunks.

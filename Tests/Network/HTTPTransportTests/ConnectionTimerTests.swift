@@ -2,7 +2,7 @@ import NIOCore
 import NIOEmbedded
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("Timers of connections")
 struct ConnectionTimerTests {

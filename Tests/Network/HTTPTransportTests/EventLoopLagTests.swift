@@ -1,5 +1,5 @@
 import Foundation
-import HTTPTransport
+import KeelsonHTTPTransport
 import NIOCore
 import NIOPosix
 import Testing

@@ -1,8 +1,8 @@
-import Compression
-import Primitives
+import KeelsonCompression
+import KeelsonPrimitives
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("Bodies that are compressed in chunks")
 struct GzipStreamTests {

@@ -1,8 +1,8 @@
 import Foundation
-import HTTPTransport
-import Primitives
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
 @Suite("Pooled HTTP/1.1 connections")

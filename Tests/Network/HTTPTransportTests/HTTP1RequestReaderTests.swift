@@ -1,10 +1,10 @@
+import KeelsonPrimitives
+import KeelsonTestSupport
 import NIOCore
 import NIOEmbedded
-import Primitives
-import TestSupport
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 /// Responds with a description of the request.
 private struct Description: HTTPHandler {

@@ -1,6 +1,6 @@
 import Foundation
-import HTTPTransport
-import Primitives
+import KeelsonHTTPTransport
+import KeelsonPrimitives
 import Testing
 
 @Suite("Requests over HTTP/1.1")

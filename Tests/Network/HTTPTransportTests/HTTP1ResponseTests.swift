@@ -1,12 +1,12 @@
 import Foundation
+import KeelsonPrimitives
+import KeelsonTestSupport
 import NIOCore
 import NIOEmbedded
-import Primitives
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 /// Responds at once, except for `/late`. `/long` is more than the buffers of two sockets hold.
 private struct Pages: HTTPHandler {

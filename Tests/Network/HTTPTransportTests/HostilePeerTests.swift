@@ -1,10 +1,10 @@
 import Foundation
+import KeelsonPrimitives
+import KeelsonTestSupport
 import NIOCore
-import Primitives
-import TestSupport
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 /// HTTP/2's ENHANCE_YOUR_CALM.
 private let sendEnhanceYourCalm: UInt32 = 11

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 /// Returns bytes in which a lost or misplaced part shows. They are made in runs, because a loop
 /// over megabytes takes seconds without optimisation.

@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("A listener's log message about certificates")
 struct RareNoticeTests {

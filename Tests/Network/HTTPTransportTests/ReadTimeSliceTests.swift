@@ -1,11 +1,11 @@
+import KeelsonPrimitives
+import KeelsonTestSupport
 import NIOCore
 import NIOEmbedded
-import Primitives
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("Requests that arrive by the thousand")
 struct ReadTimeSliceTests {

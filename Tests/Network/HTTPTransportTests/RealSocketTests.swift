@@ -1,6 +1,6 @@
-import HTTPTransport
+import KeelsonHTTPTransport
+import KeelsonPrimitives
 import NIOCore
-import Primitives
 import Testing
 
 /// A server with an echo service on a port that the system chooses.

@@ -1,11 +1,11 @@
 import Foundation
+import KeelsonPrimitives
+import KeelsonTestSupport
 import NIOCore
-import Primitives
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("long requests")
 struct RequestBudgetTests {

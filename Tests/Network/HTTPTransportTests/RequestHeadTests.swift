@@ -1,8 +1,8 @@
+import KeelsonPrimitives
 import NIOCore
-import Primitives
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("Request heads")
 struct RequestHeadTests {

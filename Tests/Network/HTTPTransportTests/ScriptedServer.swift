@@ -1,8 +1,8 @@
 import Foundation
-import HTTPTransport
-import Primitives
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 
 /// Sends scripted responses to any requests, connection by connection and request by request.
 final class ScriptedServer: Sendable {

@@ -1,11 +1,11 @@
+import KeelsonPrimitives
+import KeelsonTestSupport
 import NIOCore
 import NIOEmbedded
-import Primitives
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("connections whose clients have disconnected")
 struct ServerClosingTests {

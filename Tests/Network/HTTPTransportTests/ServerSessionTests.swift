@@ -1,9 +1,9 @@
+import KeelsonPrimitives
 import NIOCore
-import Primitives
 import Synchronization
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 /// An echo service whose calls the test can access.
 private func echo(_ adjust: (inout ServerConfiguration) -> Void = { _ in }) -> ServerConfiguration {

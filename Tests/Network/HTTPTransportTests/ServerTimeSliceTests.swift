@@ -1,9 +1,9 @@
+import KeelsonPrimitives
 import NIOCore
 import NIOEmbedded
-import Primitives
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("a connection whose client reads everything at once")
 struct ServerTimeSliceTests {

@@ -1,7 +1,7 @@
+import KeelsonPrimitives
 import NIOCore
-import Primitives
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 /// A clock that advances only when the test moves it.
 final class TestClock: @unchecked Sendable {

@@ -1,9 +1,9 @@
-import Primitives
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("a health check that probes share")
 struct SharedHealthCheckTests {

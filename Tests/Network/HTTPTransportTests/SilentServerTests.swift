@@ -1,10 +1,10 @@
 import Foundation
+import KeelsonPrimitives
+import KeelsonTestSupport
 import NIOCore
-import Primitives
-import TestSupport
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 /// How a client handles a server that sends nothing.
 @Suite("a silent server")

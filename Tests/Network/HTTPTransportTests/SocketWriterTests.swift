@@ -1,10 +1,10 @@
+import KeelsonPrimitives
+import KeelsonTestSupport
 import NIOCore
 import NIOPosix
-import Primitives
-import TestSupport
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("output of a plain socket")
 struct SocketWriterTests {

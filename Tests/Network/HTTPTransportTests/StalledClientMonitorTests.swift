@@ -1,12 +1,12 @@
+import KeelsonPrimitives
+import KeelsonTestSupport
 import NIOCore
 import NIOEmbedded
 import NIOPosix
-import Primitives
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("responses that wait for their clients", .serialized)
 struct StalledClientMonitorTests {

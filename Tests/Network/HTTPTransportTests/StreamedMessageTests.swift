@@ -1,8 +1,8 @@
+import KeelsonPrimitives
 import NIOCore
-import Primitives
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 /// A message of numbered bytes, which counts how many were requested.
 private final class NumberedBytes: StreamedMessage, @unchecked Sendable {

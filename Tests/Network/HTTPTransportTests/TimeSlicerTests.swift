@@ -3,7 +3,7 @@ import NIOCore
 import NIOPosix
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 /// With a real event loop: an embedded one has no sockets, and frees each task before it runs the next.
 @Suite("Long work on an event loop")

@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import HTTPTransport
+@testable import KeelsonHTTPTransport
 
 @Suite("WebSocket handshakes")
 struct WebSocketTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ServiceRecords
+@testable import KeelsonServiceRecords
 
 @Suite("SRV records")
 struct ServiceLookupTests {

@@ -1,8 +1,8 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import ObjectPrinting
+@testable import KeelsonObjectPrinting
 
 @Suite("Line diffs")
 struct LineDiffTests {

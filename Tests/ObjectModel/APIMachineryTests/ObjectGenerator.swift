@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 
-@testable import APIMachinery
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
 
 /// Generates objects of any type as the API would return them, without the fields that Go omits from JSON.
 struct ObjectGenerator {

@@ -1,8 +1,8 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
 
 @Suite("The resource table")
 struct ResourceTableTests {

@@ -1,10 +1,10 @@
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import ObjectPrinting
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonObjectPrinting
 
 @Suite("Selectors")
 struct SelectorTests {

@@ -1,6 +1,6 @@
-import Primitives
+import KeelsonPrimitives
 
-@testable import Documents
+@testable import KeelsonDocuments
 
 /// Parses all documents of a YAML or JSON stream.
 func documents(

@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import CEL
+@testable import KeelsonCEL
 
 /// Lists that hold the same list ten times, so that few values look like very many.
 private func sharedLists(depth: Int) -> ByteString {

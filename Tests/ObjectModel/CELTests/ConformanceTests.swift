@@ -1,7 +1,7 @@
-import CEL
 import Foundation
-import Primitives
-import TestSupport
+import KeelsonCEL
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
 /// Runs the language's own conformance cases (google/cel-spec, `tests/simple/testdata`).

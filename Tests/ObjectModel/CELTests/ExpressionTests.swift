@@ -1,5 +1,5 @@
-import CEL
-import Primitives
+import KeelsonCEL
+import KeelsonPrimitives
 import Testing
 
 /// Each case is an expression and its result.

@@ -1,6 +1,6 @@
-import CEL
-import Primitives
-import TestSupport
+import KeelsonCEL
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
 /// Random expressions, compared with `ModelTerm`.

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 /// An expression with a reference evaluator that follows the language definition directly.
 indirect enum ModelTerm {

@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import CEL
+@testable import KeelsonCEL
 
 @Suite("Expressions that produce patches")
 struct PatchExpressionTests {

@@ -1,5 +1,5 @@
-import CEL
-import Primitives
+import KeelsonCEL
+import KeelsonPrimitives
 import Testing
 
 @Suite("Regular expressions")

@@ -1,5 +1,5 @@
-import CEL
-import Primitives
+import KeelsonCEL
+import KeelsonPrimitives
 import Testing
 
 /// The expected costs and verdicts are those of kube-apiserver 1.34.

@@ -1,5 +1,5 @@
-import CEL
-import Primitives
+import KeelsonCEL
+import KeelsonPrimitives
 
 /// A small data tree that stands in for the registry's values.
 enum TestData: DataNode, ExpressibleByDictionaryLiteral, ExpressibleByArrayLiteral,

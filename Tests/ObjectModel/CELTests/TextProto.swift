@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
 /// A message in protobuf's text format, as the language's conformance cases are written.

@@ -1,6 +1,6 @@
-import CEL
-import Documents
-import Primitives
+import KeelsonCEL
+import KeelsonDocuments
+import KeelsonPrimitives
 
 extension ExpressionValue {
   /// The value with its type, so that `1`, `1u` and `1.0` differ; entries of maps are in the order of their keys.

@@ -1,12 +1,12 @@
-import APIMachinery
-import Documents
-import ObjectClient
-import Primitives
-import Serialization
+import KeelsonAPIMachinery
+import KeelsonDocuments
+import KeelsonObjectClient
+import KeelsonPrimitives
+import KeelsonSerialization
 import Synchronization
 import Testing
 
-@testable import Manifests
+@testable import KeelsonManifests
 
 private let set = "applySet=shop&prune=true"
 private let map = manifest("ConfigMap", "a")

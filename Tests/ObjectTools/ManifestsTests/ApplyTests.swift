@@ -1,13 +1,13 @@
-import APIMachinery
-import Documents
-import Primitives
-import Requests
-import Serialization
+import KeelsonAPIMachinery
+import KeelsonDocuments
+import KeelsonPrimitives
+import KeelsonRequests
+import KeelsonSerialization
 import Synchronization
 import Testing
 
-@testable import Manifests
-@testable import ObjectClient
+@testable import KeelsonManifests
+@testable import KeelsonObjectClient
 
 /// Returns a manifest with the label `app: shop`.
 func manifest(

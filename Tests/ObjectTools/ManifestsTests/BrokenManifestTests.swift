@@ -1,5 +1,5 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Testing
 
 /// Each file in `Broken` holds a manifest. The file of the same name that ends in `.expected` holds its error messages.

@@ -1,11 +1,11 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Kinds
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonKinds
 
 /// A minimal API server for kubectl. It serves discovery, and objects that a test provides, over HTTP/1.1 on a loopback
 /// port with one request per connection.

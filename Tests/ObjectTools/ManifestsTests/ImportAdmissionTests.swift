@@ -1,14 +1,14 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Documents
-@testable import Manifests
-@testable import ObjectClient
-@testable import Registry
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonDocuments
+@testable import KeelsonManifests
+@testable import KeelsonObjectClient
+@testable import KeelsonRegistry
+@testable import KeelsonSerialization
 
 /// An import applies admission that depends on other objects, as a server does.
 @Suite("Admission of imported objects")

@@ -1,12 +1,12 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import Documents
-@testable import Manifests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonManifests
+@testable import KeelsonSerialization
 
 @Suite("Options of an import")
 struct ImportOptionTests {

@@ -1,13 +1,13 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Manifests
-@testable import ObjectClient
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonManifests
+@testable import KeelsonObjectClient
+@testable import KeelsonSerialization
 
 @Suite("Importing manifests")
 struct ImportTests {

@@ -1,8 +1,8 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Documents
+@testable import KeelsonDocuments
 
 /// Every manifest that kubectl generates from arguments must be accepted, for every kind that it supports. A small
 /// server provides what kubectl requests: the kinds that roles refer to, and the objects that it exposes.

@@ -1,12 +1,12 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import ObjectClient
-@testable import ObjectPrinting
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonObjectClient
+@testable import KeelsonObjectPrinting
+@testable import KeelsonSerialization
 
 /// Compares kubectl's output for a list from an API server with ours for the same stored objects. The default columns
 /// of a kind are not compared, because a real API server would compute them.

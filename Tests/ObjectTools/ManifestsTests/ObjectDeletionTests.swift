@@ -1,11 +1,11 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import ObjectClient
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonObjectClient
+@testable import KeelsonSerialization
 
 @Suite("Deleting objects")
 struct ObjectDeletionTests {

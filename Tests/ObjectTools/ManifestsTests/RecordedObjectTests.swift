@@ -1,16 +1,16 @@
 import Foundation
-import KubernetesRecordings
-import ObjectSources
-import Primitives
+import KeelsonKubernetesRecordings
+import KeelsonObjectSources
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Manifests
-@testable import ObjectClient
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonManifests
+@testable import KeelsonObjectClient
+@testable import KeelsonSerialization
 
 /// Manifests, and kube-apiserver's result for each: lines of JSON with `name` and `input`, then `stored`, or `refused`
 /// with its `causes`.

@@ -1,11 +1,11 @@
-import ObjectSources
-import Primitives
+import KeelsonObjectSources
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import ObjectClient
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonObjectClient
+@testable import KeelsonSerialization
 
 @Suite("Reading objects of a store")
 struct StoreSourceTests {

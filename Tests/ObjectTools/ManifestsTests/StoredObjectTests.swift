@@ -1,14 +1,14 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import FieldManager
-@testable import Kinds
-@testable import Manifests
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonKinds
+@testable import KeelsonManifests
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 /// The requirements of kube-apiserver for every object in its store.
 @Suite("Stored objects")

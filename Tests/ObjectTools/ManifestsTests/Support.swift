@@ -1,12 +1,12 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 
-@testable import Admission
-@testable import Documents
-@testable import Manifests
-@testable import ObjectClient
-@testable import Registry
-@testable import Serialization
+@testable import KeelsonAdmission
+@testable import KeelsonDocuments
+@testable import KeelsonManifests
+@testable import KeelsonObjectClient
+@testable import KeelsonRegistry
+@testable import KeelsonSerialization
 
 /// Manifests in memory.
 struct MemoryFile: ManifestFile {

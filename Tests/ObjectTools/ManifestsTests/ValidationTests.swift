@@ -1,7 +1,7 @@
-import Documents
-import Kinds
-import Manifests
-import Primitives
+import KeelsonDocuments
+import KeelsonKinds
+import KeelsonManifests
+import KeelsonPrimitives
 import Testing
 
 func validating(

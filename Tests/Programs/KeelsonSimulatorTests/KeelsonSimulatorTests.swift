@@ -1,12 +1,12 @@
-import ClientHistory
-import Environment
 import Foundation
-import Primitives
-import Raft
-import ReplicaCore
-import Storage
+import KeelsonClientHistory
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonStorage
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
 @testable import keelson_simulator

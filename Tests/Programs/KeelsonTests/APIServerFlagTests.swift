@@ -1,11 +1,11 @@
-import APIMachinery
-import Admission
-import KubernetesAPI
-import Primitives
-import Registry
+import KeelsonAPIMachinery
+import KeelsonAdmission
+import KeelsonKubernetesAPI
+import KeelsonPrimitives
+import KeelsonRegistry
 import Testing
 
-@testable import KubernetesAuthentication
+@testable import KeelsonKubernetesAuthentication
 @testable import keelson
 
 @Suite("The flags of kube-apiserver")

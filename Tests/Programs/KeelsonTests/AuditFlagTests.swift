@@ -1,5 +1,5 @@
 import Foundation
-import Telemetry
+import KeelsonTelemetry
 import Testing
 
 @testable import keelson

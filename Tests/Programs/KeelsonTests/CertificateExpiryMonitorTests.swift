@@ -1,6 +1,6 @@
-import Certificates
 import Foundation
-import Telemetry
+import KeelsonCertificates
+import KeelsonTelemetry
 import Testing
 
 @testable import keelson

@@ -1,5 +1,5 @@
 import Foundation
-import Jobs
+import KeelsonJobs
 import Testing
 
 @testable import keelson

@@ -1,5 +1,5 @@
-import Member
-import ServiceRecords
+import KeelsonMember
+import KeelsonServiceRecords
 import Testing
 
 @testable import keelson

@@ -1,4 +1,4 @@
-import Member
+import KeelsonMember
 import Testing
 
 @testable import keelson

@@ -1,6 +1,6 @@
-import EtcdAPI
-import HTTPTransport
-import Primitives
+import KeelsonEtcdAPI
+import KeelsonHTTPTransport
+import KeelsonPrimitives
 import Testing
 
 @testable import keelson

@@ -1,7 +1,7 @@
 import Foundation
-import HTTPTransport
-import Member
-import Telemetry
+import KeelsonHTTPTransport
+import KeelsonMember
+import KeelsonTelemetry
 import Testing
 
 @testable import keelson

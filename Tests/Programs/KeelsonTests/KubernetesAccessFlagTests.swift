@@ -1,11 +1,11 @@
 import Foundation
-import KubernetesAPI
-import Primitives
+import KeelsonKubernetesAPI
+import KeelsonPrimitives
 import Testing
 
-@testable import Authorization
-@testable import Documents
-@testable import KubernetesAuthentication
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonKubernetesAuthentication
 @testable import keelson
 
 @Suite("The access flags of the Kubernetes API")

@@ -1,5 +1,5 @@
-import Certificates
 import Foundation
+import KeelsonCertificates
 import Testing
 
 @testable import keelson

@@ -1,17 +1,17 @@
-import Telemetry
-import EtcdAPI
 import Foundation
-import HTTPTransport
-import MVCC
-import Member
-import Primitives
-import ProcessHarness
-import ReplicaCore
+import KeelsonEtcdAPI
+import KeelsonHTTPTransport
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonReplicaCore
+import KeelsonTelemetry
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Authorization
+@testable import KeelsonAuthorization
 @testable import keelson
 
 @Suite("The server of the Kubernetes API")

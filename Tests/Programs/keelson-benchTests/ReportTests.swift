@@ -1,5 +1,5 @@
 import ArgumentParser
-import Primitives
+import KeelsonPrimitives
 import Testing
 
 @testable import keelson_bench

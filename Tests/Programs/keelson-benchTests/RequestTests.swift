@@ -1,6 +1,6 @@
-import EtcdProtocol
 import Foundation
-import Primitives
+import KeelsonEtcdProtocol
+import KeelsonPrimitives
 import SwiftProtobuf
 import Testing
 

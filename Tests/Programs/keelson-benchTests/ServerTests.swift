@@ -1,5 +1,5 @@
 import Foundation
-import TestSupport
+import KeelsonTestSupport
 import Testing
 
 @testable import keelson_bench

@@ -1,7 +1,7 @@
 import ArgumentParser
 import KeelsonClient
-import Primitives
-import ProcessHarness
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import Testing
 
 @testable import keelsonctl

@@ -1,5 +1,5 @@
 import Foundation
-import TestPeers
+import KeelsonTestPeers
 import Testing
 
 /// Runs etcdctl and keelsonctl with the same arguments, each against its own etcd, because user commands change the

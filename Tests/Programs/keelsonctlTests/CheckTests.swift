@@ -1,5 +1,5 @@
 import Foundation
-import TestPeers
+import KeelsonTestPeers
 import Testing
 
 @testable import keelsonctl

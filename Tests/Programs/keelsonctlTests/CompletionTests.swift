@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
-import TestPeers
-import TestSupport
+import KeelsonTestPeers
+import KeelsonTestSupport
 import Testing
 
 @testable import keelsonctl

@@ -1,6 +1,6 @@
 import Foundation
-import TestPeers
-import TestSupport
+import KeelsonTestPeers
+import KeelsonTestSupport
 import Testing
 
 /// Long-running commands, compared with etcdctl on one etcd.

@@ -1,6 +1,6 @@
 import Foundation
-import TestPeers
-import TestSupport
+import KeelsonTestPeers
+import KeelsonTestSupport
 import Testing
 
 /// Runs the real etcdctl and keelsonctl against one etcd, and compares their output.

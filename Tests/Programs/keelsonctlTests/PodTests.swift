@@ -1,9 +1,9 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
-@testable import PodBootstrap
+@testable import KeelsonPodBootstrap
 @testable import keelsonctl
 
 /// Returns settings as the chart writes them. A later line overrides an earlier one.

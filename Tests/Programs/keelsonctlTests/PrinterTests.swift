@@ -1,5 +1,5 @@
-import EtcdProtocol
 import Foundation
+import KeelsonEtcdProtocol
 import SwiftProtobuf
 import Testing
 

@@ -1,5 +1,5 @@
-import Member
-import Primitives
+import KeelsonMember
+import KeelsonPrimitives
 import Testing
 
 @testable import keelsonctl

@@ -1,6 +1,6 @@
 import ArgumentParser
 import KeelsonClient
-import ServiceRecords
+import KeelsonServiceRecords
 import Testing
 
 @testable import keelsonctl

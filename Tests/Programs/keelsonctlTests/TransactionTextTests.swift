@@ -1,5 +1,5 @@
-import Primitives
-import ProcessHarness
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import Testing
 
 @testable import KeelsonClient

@@ -1,8 +1,8 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Certificates
+@testable import KeelsonCertificates
 
 @Suite("Issuing and verifying certificates")
 struct CertificateTests {

@@ -1,5 +1,5 @@
-import Certificates
 import Glibc
+import KeelsonCertificates
 import Testing
 
 @Suite("libcrypto in a program that exits")

@@ -1,6 +1,6 @@
 import Foundation
-import Identity
-import Primitives
+import KeelsonIdentity
+import KeelsonPrimitives
 import Testing
 
 @Suite("the hosts of a certificate")

@@ -1,8 +1,8 @@
 import Glibc
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Identity
+@testable import KeelsonIdentity
 
 @Suite("Passwords")
 struct PasswordHashTests {

@@ -1,11 +1,11 @@
-import Access
 import Dispatch
-import Primitives
+import KeelsonAccess
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Identity
+@testable import KeelsonIdentity
 
 @Suite("The queue of password hashing")
 struct PasswordHashingPoolTests {

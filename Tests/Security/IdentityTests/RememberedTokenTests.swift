@@ -1,5 +1,5 @@
-import Identity
-import Primitives
+import KeelsonIdentity
+import KeelsonPrimitives
 import Testing
 
 @Suite("Cached token verifications")

@@ -1,9 +1,9 @@
-import Access
-import Environment
 import Foundation
-import Identity
-import Primitives
-import Simulation
+import KeelsonAccess
+import KeelsonEnvironment
+import KeelsonIdentity
+import KeelsonPrimitives
+import KeelsonSimulation
 import Testing
 
 @Suite("Signed tokens")

@@ -1,8 +1,8 @@
-import Access
-import Environment
-import Identity
-import Primitives
-import Simulation
+import KeelsonAccess
+import KeelsonEnvironment
+import KeelsonIdentity
+import KeelsonPrimitives
+import KeelsonSimulation
 import Testing
 
 @Suite("Simple tokens")

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 /// Keys and certificates that were made for these tests and are used nowhere else.
 enum TestKeys {

@@ -1,9 +1,9 @@
-import Access
 import Foundation
-import Primitives
+import KeelsonAccess
+import KeelsonPrimitives
 import Testing
 
-@testable import Identity
+@testable import KeelsonIdentity
 
 @Suite("The keys of token issuers")
 struct TokenKeyTests {

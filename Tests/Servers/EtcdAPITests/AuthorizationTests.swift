@@ -1,17 +1,17 @@
-import Access
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import Identity
-import Primitives
-import Simulation
+import KeelsonAccess
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonIdentity
+import KeelsonPrimitives
+import KeelsonSimulation
+import KeelsonTelemetry
 import SwiftProtobuf
 import Synchronization
-import Telemetry
 import Testing
 
-@testable import EtcdAPI
-@testable import Member
+@testable import KeelsonEtcdAPI
+@testable import KeelsonMember
 
 /// Authorization of every method on a running member, for every kind of caller.
 @Suite("Authorisation")

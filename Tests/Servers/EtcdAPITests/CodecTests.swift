@@ -1,12 +1,12 @@
-import EtcdProtocol
 import FoundationEssentials
-import HTTPTransport
-import MVCC
-import Primitives
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonMVCC
+import KeelsonPrimitives
 import SwiftProtobuf
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 extension SplitMix64 {
   mutating func bytes(upTo count: Int) -> Bytes {

@@ -1,12 +1,12 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import Primitives
-import ReplicaCore
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonReplicaCore
 import SwiftProtobuf
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 @Suite("the components of the JSON gateway")
 struct GatewayTests {

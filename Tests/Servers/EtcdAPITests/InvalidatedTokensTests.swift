@@ -1,7 +1,7 @@
-import Access
+import KeelsonAccess
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 @Suite("Invalidated tokens")
 struct InvalidatedTokensTests {

@@ -1,10 +1,10 @@
-import HTTPTransport
-import MVCC
-import Primitives
-import TestSupport
+import KeelsonHTTPTransport
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 @Suite("Checks of large transactions")
 struct LargeTransactionTests {

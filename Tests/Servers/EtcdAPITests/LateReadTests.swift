@@ -1,14 +1,14 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import MVCC
-import Member
-import Primitives
-import ReplicaCore
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonReplicaCore
 import SwiftProtobuf
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 /// Compares writes whose responses are read after the apply with the responses of immediate reads.
 @Suite("The response of a write over many keys")

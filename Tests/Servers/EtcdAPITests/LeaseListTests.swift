@@ -1,14 +1,14 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import MVCC
-import Primitives
-import ReplicaCore
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
 import SwiftProtobuf
 import Testing
 
-@testable import EtcdAPI
-@testable import Member
+@testable import KeelsonEtcdAPI
+@testable import KeelsonMember
 
 @Suite("Lists of leases and of their keys")
 struct LeaseListTests {

@@ -1,9 +1,9 @@
-import Member
-import Primitives
+import KeelsonMember
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 @Suite("A member's problems")
 struct MemberHealthTests {

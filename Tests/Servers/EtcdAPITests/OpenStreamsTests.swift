@@ -1,8 +1,8 @@
-import HTTPTransport
-import Primitives
+import KeelsonHTTPTransport
+import KeelsonPrimitives
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 @Suite("open streams")
 struct OpenStreamsTests {

@@ -1,13 +1,13 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import MVCC
-import Member
-import Primitives
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
 import SwiftProtobuf
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 @Suite("Read-only transactions in the etcd API")
 struct ReadTransactionAPITests {

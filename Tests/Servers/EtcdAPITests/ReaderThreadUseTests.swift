@@ -1,18 +1,18 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import MVCC
-import Member
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import NIOCore
 import NIOPosix
-import Primitives
-import ReplicaCore
 import SwiftProtobuf
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 @Suite("Reads on reader threads")
 struct ReaderThreadUseTests {

@@ -1,10 +1,10 @@
 import Foundation
-import HTTPTransport
-import Primitives
-import Telemetry
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonTelemetry
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 @Suite("the data of the overview page")
 struct RecentMetricsTests {

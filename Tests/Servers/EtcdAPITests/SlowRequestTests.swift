@@ -1,9 +1,9 @@
-import MVCC
-import Primitives
-import ReplicaCore
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 @Suite("a slow request in the log")
 struct SlowRequestTests {

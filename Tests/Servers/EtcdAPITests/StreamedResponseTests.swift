@@ -1,11 +1,11 @@
-import Primitives
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import EtcdAPI
-@testable import HTTPTransport
-@testable import MVCC
+@testable import KeelsonEtcdAPI
+@testable import KeelsonHTTPTransport
+@testable import KeelsonMVCC
 
 @Suite("a response that is written in chunks")
 struct StreamedResponseTests {

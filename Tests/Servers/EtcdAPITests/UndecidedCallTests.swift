@@ -1,13 +1,13 @@
-import Access
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import Primitives
+import KeelsonAccess
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonPrimitives
 import SwiftProtobuf
 import Synchronization
 import Testing
 
-@testable import EtcdAPI
+@testable import KeelsonEtcdAPI
 
 @Suite("Calls whose authorization rules change after they were admitted")
 struct UndecidedCallTests {

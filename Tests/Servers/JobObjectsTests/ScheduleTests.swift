@@ -1,11 +1,11 @@
-import Archive
-import Documents
-import Jobs
-import Member
-import Primitives
+import KeelsonArchive
+import KeelsonDocuments
+import KeelsonJobs
+import KeelsonMember
+import KeelsonPrimitives
 import Testing
 
-@testable import JobObjects
+@testable import KeelsonJobObjects
 
 @Suite("Job objects")
 struct ScheduleTests {

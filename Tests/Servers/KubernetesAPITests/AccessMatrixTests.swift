@@ -1,10 +1,10 @@
 import Foundation
-import Primitives
-import ProcessHarness
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
 
 /// The access matrix of each API, as a golden table. `KEELSON_REWRITE=1` regenerates it.
 @Suite("The access matrix")

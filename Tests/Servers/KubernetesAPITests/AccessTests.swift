@@ -1,12 +1,12 @@
 import Foundation
-import MVCC
-import Member
-import Primitives
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesAuthentication
-@testable import KubernetesRuntime
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesAuthentication
+@testable import KeelsonKubernetesRuntime
 
 @Suite("Authorization of object requests", .serialized)
 struct AccessTests {

@@ -1,10 +1,10 @@
-import MVCC
-import Member
-import Primitives
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesCaches
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesCaches
 
 @Suite("A policy that was acknowledged")
 struct AcknowledgedPolicyTests {

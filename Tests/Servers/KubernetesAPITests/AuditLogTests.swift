@@ -1,19 +1,19 @@
-import EtcdProtocol
 import Foundation
-import Member
-import Primitives
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTelemetry
 import SwiftProtobuf
 import Synchronization
-import Telemetry
 import Testing
 
-@testable import Authorization
-@testable import Documents
-@testable import KubernetesAPI
-@testable import KubernetesRuntime
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesRuntime
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("The audit log", .serialized)
 struct AuditLogTests {

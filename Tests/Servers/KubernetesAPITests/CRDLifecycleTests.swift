@@ -1,16 +1,16 @@
-import Documents
 import Foundation
-import MVCC
-import Primitives
-import Registry
-import Requests
-import TestSupport
+import KeelsonDocuments
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRegistry
+import KeelsonRequests
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import KubernetesAPI
-@testable import KubernetesCaches
-@testable import KubernetesRuntime
+@testable import KeelsonAPIMachinery
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesCaches
+@testable import KeelsonKubernetesRuntime
 
 /// A cluster-scoped CRD for tests, whose `spec` has the given string fields.
 enum Safes {

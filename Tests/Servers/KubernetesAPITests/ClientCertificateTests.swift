@@ -1,13 +1,13 @@
-import Certificates
 import Foundation
-import HTTPTransport
-import Primitives
+import KeelsonCertificates
+import KeelsonHTTPTransport
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import KubernetesAPI
-@testable import KubernetesAuthentication
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesAuthentication
 
 @Suite("Client certificates")
 struct ClientCertificateTests {

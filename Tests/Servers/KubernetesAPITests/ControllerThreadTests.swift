@@ -1,9 +1,9 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesRuntime
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesRuntime
 
 @Suite("Controllers of a member", .serialized)
 struct ControllerThreadTests {

@@ -1,13 +1,13 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Controllers
-@testable import Documents
-@testable import KubernetesAPI
-@testable import KubernetesRuntime
-@testable import Registry
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonControllers
+@testable import KeelsonDocuments
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesRuntime
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
 
 @Suite("Writes of controllers")
 struct ControllerWritesTests {

@@ -1,15 +1,15 @@
 import Foundation
-import MVCC
-import Member
-import Primitives
-import Telemetry
-import TestSupport
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonTelemetry
+import KeelsonTestSupport
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesMetrics
-@testable import KubernetesRuntime
-@testable import KubernetesWebhooks
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesMetrics
+@testable import KeelsonKubernetesRuntime
+@testable import KeelsonKubernetesWebhooks
 
 @Suite("Objects that a webhook converts", .serialized)
 struct ConversionTests {

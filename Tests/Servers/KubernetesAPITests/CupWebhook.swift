@@ -1,11 +1,11 @@
-import Certificates
 import Foundation
-import HTTPTransport
-import Primitives
-import ProcessHarness
+import KeelsonCertificates
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import Synchronization
 
-@testable import Documents
+@testable import KeelsonDocuments
 
 /// A webhook that converts cups. Their size is a string in v1, and an amount in v2.
 final class CupWebhook: HTTPHandler {

@@ -1,6 +1,6 @@
 import Foundation
-import Member
-import TestSupport
+import KeelsonMember
+import KeelsonTestSupport
 import Testing
 
 @Suite("A member without a majority")

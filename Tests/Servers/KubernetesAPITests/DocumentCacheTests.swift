@@ -1,13 +1,13 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Encoding
-@testable import KubernetesAPI
-@testable import KubernetesCaches
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonEncoding
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesCaches
+@testable import KeelsonRequests
 
 @Suite("Cached documents")
 struct DocumentCacheTests {

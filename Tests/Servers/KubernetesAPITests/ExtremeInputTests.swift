@@ -1,13 +1,13 @@
 import Foundation
-import MVCC
-import Primitives
+import KeelsonMVCC
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Controllers
-@testable import Documents
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonControllers
+@testable import KeelsonDocuments
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Requests and stored values at the limits of their types")
 struct ExtremeInputTests {

@@ -1,14 +1,14 @@
 import Foundation
-import HTTPTransport
-import Member
-import Primitives
-import Telemetry
-import TestSupport
+import KeelsonHTTPTransport
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonTelemetry
+import KeelsonTestSupport
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesMetrics
-@testable import KubernetesRuntime
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesMetrics
+@testable import KeelsonKubernetesRuntime
 
 @Suite("Fair queuing")
 struct FairQueueTests {

@@ -1,6 +1,6 @@
 import Dispatch
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 
 /// Threads that are blocked until the test releases them.
 final class HeldThreads: Sendable {

@@ -1,9 +1,9 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import MVCC
-import Primitives
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import SwiftProtobuf
 import Testing
 

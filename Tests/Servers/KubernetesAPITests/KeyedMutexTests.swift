@@ -1,10 +1,10 @@
-import Member
-import Primitives
+import KeelsonMember
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesRuntime
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesRuntime
 
 @Suite("A keyed mutex")
 struct KeyedMutexTests {

@@ -1,10 +1,10 @@
 import Foundation
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import Authorization
-@testable import KubernetesAPI
+@testable import KeelsonAuthorization
+@testable import KeelsonKubernetesAPI
 
 @Suite("A member that lags")
 struct LaggingMemberTests {

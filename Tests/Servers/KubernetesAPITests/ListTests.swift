@@ -1,13 +1,13 @@
 import Foundation
-import MVCC
-import Member
-import Primitives
-import TestSupport
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesRuntime
-@testable import Serialization
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesRuntime
+@testable import KeelsonSerialization
 
 @Suite("Lists of objects", .serialized)
 struct ListTests {

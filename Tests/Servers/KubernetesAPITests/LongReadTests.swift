@@ -1,10 +1,10 @@
-import MVCC
-import Member
-import Primitives
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesRuntime
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesRuntime
 
 @Suite("Long reads")
 struct LongReadTests {

@@ -1,13 +1,13 @@
-import Access
 import Foundation
-import MVCC
-import Member
-import Primitives
-import ProcessHarness
+import KeelsonAccess
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesKeyAccess
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesKeyAccess
 
 @Suite("The access of kubelets", .serialized)
 struct NodeTests {

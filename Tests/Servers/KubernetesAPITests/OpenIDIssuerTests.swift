@@ -1,16 +1,16 @@
-import Certificates
 import Foundation
-import HTTPTransport
-import Identity
-import Primitives
-import ProcessHarness
+import KeelsonCertificates
+import KeelsonHTTPTransport
+import KeelsonIdentity
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Authorization
-@testable import KubernetesAPI
-@testable import KubernetesAuthentication
+@testable import KeelsonAuthorization
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesAuthentication
 
 /// A local OpenID Connect issuer, with a certificate from its own CA.
 private final class TestIssuer: HTTPHandler {

@@ -1,7 +1,7 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 
 /// A watch response that a test can inspect while it arrives.
 final class OpenWatch: Sendable {

@@ -1,11 +1,11 @@
-import MVCC
-import Member
-import Primitives
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import KubernetesAPI
+@testable import KeelsonKubernetesAPI
 
 @Suite("Changes of objects", .serialized)
 struct PrefixWatchTests {

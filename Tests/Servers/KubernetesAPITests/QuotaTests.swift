@@ -1,12 +1,12 @@
-import MVCC
-import Primitives
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesCaches
-@testable import KubernetesRuntime
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesCaches
+@testable import KeelsonKubernetesRuntime
 
 @Suite("Resource quotas under concurrent writes", .serialized)
 struct QuotaTests {

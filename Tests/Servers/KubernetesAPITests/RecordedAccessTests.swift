@@ -1,12 +1,12 @@
 import Foundation
-import KubernetesAPI
-import Primitives
-import ProcessHarness
-import TestSupport
+import KeelsonKubernetesAPI
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
 
 /// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedAccessTests` checks both APIs against the decisions of a kube-apiserver.
 @Suite(

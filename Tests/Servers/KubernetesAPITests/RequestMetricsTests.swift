@@ -1,13 +1,13 @@
-import HTTPTransport
-import Primitives
-import Telemetry
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonTelemetry
 import Testing
 
-@testable import APIMachinery
-@testable import KubernetesAPI
-@testable import KubernetesCaches
-@testable import KubernetesMetrics
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesCaches
+@testable import KeelsonKubernetesMetrics
+@testable import KeelsonRequests
 
 @Suite("Metrics of requests")
 struct RequestMetricsTests {

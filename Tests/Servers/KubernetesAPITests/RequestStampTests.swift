@@ -1,10 +1,10 @@
-import APIMachinery
 import Foundation
-import Primitives
+import KeelsonAPIMachinery
+import KeelsonPrimitives
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesRuntime
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesRuntime
 
 @Suite("The time of a request")
 struct RequestStampTests {

@@ -1,9 +1,9 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import KubernetesAPI
-@testable import KubernetesCaches
+@testable import KeelsonAPIMachinery
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesCaches
 
 @Suite("The served kinds")
 struct ResourceTableCacheTests {

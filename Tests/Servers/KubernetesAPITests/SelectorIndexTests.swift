@@ -1,16 +1,16 @@
-import APIMachinery
 import Foundation
-import MVCC
-import Member
-import Primitives
-import ProcessHarness
-import Requests
-import TestSupport
+import KeelsonAPIMachinery
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonRequests
+import KeelsonTestSupport
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesCaches
-@testable import KubernetesRuntime
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesCaches
+@testable import KeelsonKubernetesRuntime
 
 @Suite("Selector indexes", .serialized)
 struct SelectorIndexTests {

@@ -1,12 +1,12 @@
-import MVCC
-import Member
-import Primitives
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
 import Testing
 
-@testable import Admission
-@testable import KubernetesAPI
-@testable import Registry
-@testable import Serialization
+@testable import KeelsonAdmission
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonRegistry
+@testable import KeelsonSerialization
 
 @Suite("ClusterIPs of concurrently created services", .serialized)
 struct ServiceAddressTests {

@@ -1,11 +1,11 @@
-import Environment
-import Member
-import Primitives
+import KeelsonEnvironment
+import KeelsonMember
+import KeelsonPrimitives
 import Testing
 
-@testable import KubernetesAPI
-@testable import KubernetesMetrics
-@testable import KubernetesRuntime
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesMetrics
+@testable import KeelsonKubernetesRuntime
 
 @Suite("Slow Kubernetes requests in the log")
 struct SlowRequestLogTests {

@@ -1,17 +1,17 @@
 import Dispatch
-import MVCC
-import Member
-import Primitives
-import ReplicaCore
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import KubernetesAPI
-@testable import KubernetesCaches
-@testable import KubernetesRuntime
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesCaches
+@testable import KeelsonKubernetesRuntime
 
 @Suite("Indexes of stored objects")
 struct StoredIndexTests {

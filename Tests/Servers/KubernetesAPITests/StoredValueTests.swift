@@ -1,13 +1,13 @@
 import Foundation
-import MVCC
-import Primitives
-import Telemetry
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonTelemetry
 import Testing
 
-@testable import Documents
-@testable import KubernetesAPI
-@testable import KubernetesMetrics
-@testable import Serialization
+@testable import KeelsonDocuments
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesMetrics
+@testable import KeelsonSerialization
 
 @Suite("Unusual stored values")
 struct StoredValueTests {

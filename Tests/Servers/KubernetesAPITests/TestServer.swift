@@ -1,19 +1,19 @@
 import Foundation
-import HTTPTransport
-import Identity
-import MVCC
-import Member
-import Primitives
-import ProcessHarness
-import ReplicaCore
+import KeelsonHTTPTransport
+import KeelsonIdentity
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 
-@testable import Controllers
-@testable import KubernetesAPI
-@testable import KubernetesAuthentication
-@testable import KubernetesKeyAccess
-@testable import KubernetesMetrics
+@testable import KeelsonControllers
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesAuthentication
+@testable import KeelsonKubernetesKeyAccess
+@testable import KeelsonKubernetesMetrics
 
 /// An HTTP response.
 struct Response {

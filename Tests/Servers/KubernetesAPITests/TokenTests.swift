@@ -1,16 +1,16 @@
-import Access
 import Foundation
-import Identity
-import Primitives
-import ProcessHarness
+import KeelsonAccess
+import KeelsonIdentity
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Authorization
-@testable import Documents
-@testable import KubernetesAPI
-@testable import KubernetesAuthentication
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesAuthentication
 
 @Suite("Service account tokens on a server", .serialized)
 struct TokenTests {

@@ -1,13 +1,13 @@
 import Foundation
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import Documents
-@testable import HTTPTransport
-@testable import KubernetesAPI
-@testable import KubernetesAuthentication
-@testable import KubernetesRuntime
+@testable import KeelsonDocuments
+@testable import KeelsonHTTPTransport
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesAuthentication
+@testable import KeelsonKubernetesRuntime
 
 @Suite("Watches of objects", .serialized)
 struct WatchTests {

@@ -1,21 +1,21 @@
-import MVCC
-import Member
-import Primitives
-import ProcessHarness
-import Telemetry
-import TestSupport
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTelemetry
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Documents
-@testable import KubernetesAPI
-@testable import KubernetesMetrics
-@testable import KubernetesRuntime
-@testable import KubernetesWebhooks
-@testable import Registry
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonDocuments
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonKubernetesMetrics
+@testable import KeelsonKubernetesRuntime
+@testable import KeelsonKubernetesWebhooks
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Webhook calls")
 struct WebhookClientTests {

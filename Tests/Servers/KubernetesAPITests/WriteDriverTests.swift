@@ -1,17 +1,17 @@
-import Member
-import Primitives
-import ProcessHarness
-import TestSupport
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import FieldManager
-@testable import KubernetesAPI
-@testable import ObjectClient
-@testable import Registry
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonKubernetesAPI
+@testable import KeelsonObjectClient
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("The drivers of the write machine in a member")
 struct WriteDriverTests {

@@ -1,11 +1,11 @@
-import HTTPTransport
-import Member
-import Primitives
-import Raft
-import ReplicaCore
+import KeelsonHTTPTransport
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
 import Testing
 
-@testable import PeerTransport
+@testable import KeelsonPeerTransport
 
 @Suite("The peer protocol's encoding")
 struct CodecTests {

@@ -1,9 +1,9 @@
-import Member
-import Primitives
-import Raft
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonRaft
 import Testing
 
-@testable import PeerTransport
+@testable import KeelsonPeerTransport
 
 @Suite("A peer's send queue")
 struct PeerSendQueueTests {

@@ -1,16 +1,16 @@
 import Dispatch
-import HTTPTransport
-import Member
-import Primitives
-import Raft
-import ReplicaCore
+import KeelsonHTTPTransport
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonTelemetry
+import KeelsonTestPeers
+import KeelsonTestSupport
 import Synchronization
-import Telemetry
-import TestPeers
-import TestSupport
 import Testing
 
-@testable import PeerTransport
+@testable import KeelsonPeerTransport
 
 @Suite("The peer transport")
 struct PeerTransportTests {

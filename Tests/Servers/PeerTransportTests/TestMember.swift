@@ -1,13 +1,13 @@
-import HTTPTransport
-import Member
-import Primitives
-import ProcessHarness
-import Raft
-import ReplicaCore
+import KeelsonHTTPTransport
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 
-@testable import PeerTransport
+@testable import KeelsonPeerTransport
 
 /// Records incoming messages, and responds to every request with its payload reversed.
 final class RecordingInbox: PeerHandler {

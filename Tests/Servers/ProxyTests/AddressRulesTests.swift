@@ -1,9 +1,9 @@
-import Documents
-import Primitives
+import KeelsonDocuments
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import Proxy
+@testable import KeelsonProxy
 
 /// None of these tests opens a connection or asks a name server.
 @Suite("The addresses to which a member proxies")

@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Proxy
+@testable import KeelsonProxy
 
 @Suite("Links in proxied pages")
 struct LinkRewriterTests {

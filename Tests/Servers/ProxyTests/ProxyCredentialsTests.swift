@@ -1,10 +1,10 @@
-import Authorization
-import Certificates
-import Primitives
+import KeelsonAuthorization
+import KeelsonCertificates
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import Proxy
+@testable import KeelsonProxy
 
 @Suite("A member's certificates for kubelets and extensions")
 struct ProxyCredentialsTests {

@@ -1,5 +1,5 @@
-import Access
-import Primitives
+import KeelsonAccess
+import KeelsonPrimitives
 import Testing
 
 /// The matrix of subjects and required permissions, in readable form.

@@ -1,5 +1,5 @@
-import Access
-import Primitives
+import KeelsonAccess
+import KeelsonPrimitives
 import Testing
 
 @Suite("Sets of keys")

@@ -1,6 +1,6 @@
-import Engine
-import Primitives
-import TestSupport
+import KeelsonEngine
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
 /// A random history on both engines and on a dictionary; all three have to agree at every step.

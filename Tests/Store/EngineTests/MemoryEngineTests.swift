@@ -1,5 +1,5 @@
-import Engine
-import Primitives
+import KeelsonEngine
+import KeelsonPrimitives
 import Testing
 
 struct MemoryEngineTests {

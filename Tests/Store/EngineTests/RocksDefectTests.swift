@@ -1,8 +1,8 @@
 import Dispatch
-import Engine
-import Primitives
+import KeelsonEngine
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
 /// Defects of RocksDB 7.8 that the engine must work around.

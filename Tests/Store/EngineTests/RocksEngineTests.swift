@@ -1,7 +1,7 @@
-import Engine
 import Glibc
-import Primitives
-import TestSupport
+import KeelsonEngine
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
 extension Trait where Self == ConditionTrait {

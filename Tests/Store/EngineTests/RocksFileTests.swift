@@ -1,7 +1,7 @@
-import Engine
 import Glibc
-import Primitives
-import TestSupport
+import KeelsonEngine
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
 /// Tests which files RocksDB creates from an engine's writes.

@@ -1,6 +1,6 @@
-import Engine
 import Glibc
-import Primitives
+import KeelsonEngine
+import KeelsonPrimitives
 
 /// A directory that is removed when it is released.
 final class TemporaryDirectory {

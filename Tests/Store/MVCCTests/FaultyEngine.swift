@@ -1,6 +1,6 @@
-import Engine
-import MVCC
-import Primitives
+import KeelsonEngine
+import KeelsonMVCC
+import KeelsonPrimitives
 import Synchronization
 
 /// An engine that loses or changes one record on demand.

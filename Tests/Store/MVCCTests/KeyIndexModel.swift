@@ -1,6 +1,6 @@
-import Primitives
+import KeelsonPrimitives
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 extension SplitMix64 {
   mutating func below(_ bound: Int) -> Int { Int.random(in: 0..<bound, using: &self) }

@@ -1,5 +1,5 @@
-import MVCC
-import Primitives
+import KeelsonMVCC
+import KeelsonPrimitives
 
 /// Generates commands and reads over a small set of keys, so that they all interact.
 struct HistoryWriter {

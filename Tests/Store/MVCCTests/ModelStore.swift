@@ -1,5 +1,5 @@
-import MVCC
-import Primitives
+import KeelsonMVCC
+import KeelsonPrimitives
 
 /// A key's version in a form that compares between the store and the model.
 struct SeenRecord: Hashable {

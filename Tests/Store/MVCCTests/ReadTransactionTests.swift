@@ -1,6 +1,6 @@
-import Engine
-import MVCC
-import Primitives
+import KeelsonEngine
+import KeelsonMVCC
+import KeelsonPrimitives
 import Testing
 
 @Suite("Read-only transactions")

@@ -1,5 +1,5 @@
-import MVCC
-import Primitives
+import KeelsonMVCC
+import KeelsonPrimitives
 import Testing
 
 @Suite("Reads that outlive a compaction") struct RetainedReadTests {

@@ -1,8 +1,8 @@
-import Engine
-import Primitives
+import KeelsonEngine
+import KeelsonPrimitives
 import Testing
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 @Suite("A store whose revision jumps")
 struct RevisionJumpTests {

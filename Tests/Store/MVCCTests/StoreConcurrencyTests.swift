@@ -1,9 +1,9 @@
-import Engine
 import Foundation
-import MVCC
-import Primitives
+import KeelsonEngine
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
 /// Signals other threads to stop.

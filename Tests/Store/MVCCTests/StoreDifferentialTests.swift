@@ -1,7 +1,7 @@
-import Engine
-import MVCC
-import Primitives
-import TestSupport
+import KeelsonEngine
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
 /// Runs one history through a store and the model, with crashes, and compares everything that can be seen.

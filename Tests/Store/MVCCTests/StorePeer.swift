@@ -1,6 +1,6 @@
 import Glibc
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
 /// A temporary directory for one test.

@@ -1,9 +1,9 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 @Suite("Slices of long work")
 struct StoreSliceTests {

@@ -1,6 +1,6 @@
-import Engine
-import MVCC
-import Primitives
+import KeelsonEngine
+import KeelsonMVCC
+import KeelsonPrimitives
 
 func bytes(_ text: String) -> Bytes { Bytes(text.utf8) }
 

@@ -1,10 +1,10 @@
-import Engine
-import Primitives
+import KeelsonEngine
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 @Suite("The usage of groups of keys")
 struct UsageTests {

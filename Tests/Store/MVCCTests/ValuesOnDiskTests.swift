@@ -1,10 +1,10 @@
-import Engine
 import Foundation
+import KeelsonEngine
 import Synchronization
 import Testing
 
-@testable import MVCC
-@testable import Primitives
+@testable import KeelsonMVCC
+@testable import KeelsonPrimitives
 
 @Suite("Values on disk")
 struct ValuesOnDiskTests {

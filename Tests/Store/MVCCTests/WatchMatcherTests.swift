@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 @Suite struct WatchMatcherTests {
   @Test("the matcher finds exactly the watches whose range contains a key", arguments: [1, 2, 3])

@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 /// A reproducible random number generator.
 struct WatchRandom: RandomNumberGenerator {

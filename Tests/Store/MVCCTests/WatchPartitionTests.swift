@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 @Suite("Partitioned watches")
 struct WatchPartitionTests {

@@ -1,8 +1,8 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 /// Random histories, watched by clients of every speed. A failure shows the seed in the test's name.
 @Suite struct WatchRandomTests {

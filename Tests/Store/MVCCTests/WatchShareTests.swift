@@ -1,8 +1,8 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 /// Watch events that are delivered over several calls of `publish`, or read in several steps.
 @Suite("Watches that are notified in portions") struct WatchShareTests {

@@ -1,8 +1,8 @@
-import Engine
-import Primitives
+import KeelsonEngine
+import KeelsonPrimitives
 import Testing
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 /// Watches on the real store, with little history in memory and the rest in the engine.
 @Suite struct WatchStoreTests {

@@ -1,8 +1,8 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 @Suite struct WatchStreamTests {
   let model = WatchModel()

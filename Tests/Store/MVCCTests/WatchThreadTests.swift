@@ -1,9 +1,9 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import MVCC
+@testable import KeelsonMVCC
 
 /// Real threads: one writes and publishes, one for each client pulls, creates and cancels, one reads history.
 @Suite struct WatchThreadTests {

@@ -1,12 +1,12 @@
-import Engine
-import Environment
-import MVCC
-import Primitives
-import ReplicaCore
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
 import Synchronization
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("Automatic compaction")
 struct AutoCompactorTests {

@@ -1,10 +1,10 @@
-import MVCC
-import Primitives
-import ReplicaCore
-import TestSupport
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("Storage budgets and the reserve")
 struct BudgetTests {

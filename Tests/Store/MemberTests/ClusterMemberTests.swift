@@ -1,10 +1,10 @@
-import Engine
-import MVCC
-import Member
-import Primitives
-import Raft
-import ReplicaCore
-import TestSupport
+import KeelsonEngine
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Testing
 
 @Suite("A cluster of members")

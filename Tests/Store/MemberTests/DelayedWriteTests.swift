@@ -1,12 +1,12 @@
 import Dispatch
-import Environment
-import Primitives
-import ReplicaCore
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("Writes that wait for the engine")
 struct DelayedWriteTests {

@@ -1,12 +1,12 @@
 import Dispatch
-import MVCC
-import Primitives
-import ReplicaCore
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("A cluster with an engine that is far behind")
 struct EngineBacklogTests {

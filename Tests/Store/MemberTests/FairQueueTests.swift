@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("The fair queue") struct FairQueueTests {
   @Test("serves users in turn, however much each has queued")

@@ -1,8 +1,8 @@
-import Environment
 import Glibc
+import KeelsonEnvironment
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("Memory that a store no longer needs")
 struct HeapTrimmingTests {

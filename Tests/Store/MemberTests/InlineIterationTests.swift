@@ -1,15 +1,15 @@
 import Dispatch
-import Environment
 import Glibc
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 /// Records which thread completed a request.
 private final class Response: Sendable {

@@ -1,8 +1,8 @@
-import Environment
-import Primitives
+import KeelsonEnvironment
+import KeelsonPrimitives
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("a member's report about its leader")
 struct LeaderWatchTests {

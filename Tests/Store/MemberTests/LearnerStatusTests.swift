@@ -1,5 +1,5 @@
-import Member
-import ReplicaCore
+import KeelsonMember
+import KeelsonReplicaCore
 import Testing
 
 @Suite("A learner that joins", .serialized)

@@ -1,9 +1,9 @@
-import Member
-import Primitives
-import Raft
-import ReplicaCore
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 
 /// An in-process network of members, with connections that can be cut.
 final class LoopbackNetwork: Sendable {

@@ -1,10 +1,10 @@
 import Glibc
-import MVCC
-import Member
-import Primitives
-import ReplicaCore
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
 extension Member {

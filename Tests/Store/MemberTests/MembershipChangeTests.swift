@@ -1,8 +1,8 @@
-import Member
-import Primitives
-import Raft
-import ReplicaCore
-import TestSupport
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Testing
 
 @Suite("A cluster whose members change")

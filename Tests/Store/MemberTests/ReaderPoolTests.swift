@@ -1,10 +1,10 @@
 import Dispatch
-import Primitives
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("Reader threads") struct ReaderPoolTests {
   @Test("are never all occupied by long reads")

@@ -1,12 +1,12 @@
-import Access
-import Environment
 import Glibc
-import MVCC
-import Member
-import Primitives
-import Raft
-import ReplicaCore
-import TestSupport
+import KeelsonAccess
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Testing
 
 /// Data that an earlier release has written is fully readable by this one.

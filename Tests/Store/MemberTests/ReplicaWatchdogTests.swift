@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("The replica's watchdog")
 struct ReplicaWatchdogTests {

@@ -1,9 +1,9 @@
 import Glibc
-import MVCC
-import Member
-import Primitives
-import ReplicaCore
-import SnapshotFile
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSnapshotFile
 import Testing
 
 @Suite("A member restored from a snapshot")

@@ -1,12 +1,12 @@
-import Environment
-import Primitives
-import Raft
-import ReplicaCore
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 /// Signals to tasks that a test has finished.
 private final class End: Sendable {

@@ -1,11 +1,11 @@
-import MVCC
-import Primitives
-import ReplicaCore
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("The memory for keys and leases")
 struct StoreMemoryLimitTests {

@@ -1,9 +1,9 @@
-import Environment
-import Simulation
+import KeelsonEnvironment
+import KeelsonSimulation
 import Synchronization
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("long syncs of the log")
 struct SyncDurationTests {

@@ -1,10 +1,10 @@
-import Engine
-import MVCC
-import Member
-import Primitives
-import ReplicaCore
+import KeelsonEngine
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
 /// A thread-safe list of names.

@@ -1,12 +1,12 @@
 import Glibc
-import MVCC
-import Primitives
-import ReplicaCore
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Member
+@testable import KeelsonMember
 
 @Suite("the steps of a write")
 struct WriteTimingsTests {

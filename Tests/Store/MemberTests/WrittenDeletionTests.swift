@@ -1,8 +1,8 @@
-import MVCC
-import Member
-import Primitives
-import ReplicaCore
-import TestSupport
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Testing
 
 @Suite("A deletion of many keys")

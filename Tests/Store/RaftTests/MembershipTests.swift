@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Raft
+@testable import KeelsonRaft
 
 @Suite("A membership change")
 struct MembershipTests {

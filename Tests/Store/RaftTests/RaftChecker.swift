@@ -1,5 +1,5 @@
-import Primitives
-import Raft
+import KeelsonPrimitives
+import KeelsonRaft
 
 /// The invariants of every cluster state: the properties in figure 3 of the Raft paper, and that reads see everything
 /// committed before they were requested.

@@ -1,9 +1,9 @@
-import Environment
-import Primitives
-import Simulation
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonSimulation
 import Testing
 
-@testable import Raft
+@testable import KeelsonRaft
 
 @Suite("A group of one voter")
 struct RaftNodeTests {

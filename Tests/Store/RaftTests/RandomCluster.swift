@@ -1,7 +1,7 @@
-import Environment
-import Primitives
-import Raft
-import Simulation
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonSimulation
 
 /// A cluster on an unreliable network, with members that crash, pause and lose unsynced writes. The seed determines
 /// everything.

@@ -1,7 +1,7 @@
 import Foundation
-import Primitives
-import Raft
-import TestSupport
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonTestSupport
 import Testing
 
 @Suite("Random clusters")

@@ -1,5 +1,5 @@
-import Primitives
-import Raft
+import KeelsonPrimitives
+import KeelsonRaft
 
 /// A scenario in a text file, with one command per line. Each command is followed by its indented trace, which the
 /// runner writes and compares. `expect` lines are assertions, which regenerating the traces does not change.

@@ -1,5 +1,5 @@
-import Primitives
-import Raft
+import KeelsonPrimitives
+import KeelsonRaft
 
 /// A cluster whose every step a scenario controls. Messages wait until they are delivered, time passes only on command,
 /// and every event is traced.

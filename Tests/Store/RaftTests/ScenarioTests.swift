@@ -1,5 +1,5 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Testing
 
 /// The scenario files next to this file.

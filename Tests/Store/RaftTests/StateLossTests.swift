@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Raft
+@testable import KeelsonRaft
 
 @Suite("A member that does not count towards quorum")
 struct StateLossTests {

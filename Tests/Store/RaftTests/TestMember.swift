@@ -1,5 +1,5 @@
-import Primitives
-import Raft
+import KeelsonPrimitives
+import KeelsonRaft
 
 /// A state machine that records what it applied, for scenarios and simulations to inspect.
 struct TestState: Equatable {

@@ -1,11 +1,11 @@
-import Engine
-import MVCC
-import Primitives
-import Raft
-import Simulation
+import KeelsonEngine
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonSimulation
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 @Suite("A member that starts late")
 struct AdmissionTests {

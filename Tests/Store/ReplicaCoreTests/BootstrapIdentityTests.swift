@@ -1,10 +1,10 @@
-import Environment
-import MVCC
-import Primitives
-import Raft
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 @Suite("The bootstrap of a cluster")
 struct BootstrapIdentityTests {

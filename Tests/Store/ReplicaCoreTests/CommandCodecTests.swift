@@ -1,13 +1,13 @@
-import Access
-import Environment
-import MVCC
-import Primitives
-import Raft
-import Simulation
-import TestSupport
+import KeelsonAccess
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonSimulation
+import KeelsonTestSupport
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 /// Random commands of every kind.
 struct CommandGenerator {

@@ -1,11 +1,11 @@
-import Engine
-import Environment
-import MVCC
-import Primitives
-import Raft
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 @Suite("The cluster's feature level")
 struct FeatureLevelTests {

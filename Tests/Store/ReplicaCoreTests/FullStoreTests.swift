@@ -1,6 +1,6 @@
-import MVCC
-import Primitives
-import ReplicaCore
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
 import Testing
 
 @Suite("A store near its quota")

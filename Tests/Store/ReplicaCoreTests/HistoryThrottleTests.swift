@@ -1,9 +1,9 @@
-import Environment
-import MVCC
-import Primitives
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 @Suite("The throttling of groups with too much history")
 struct HistoryThrottleTests {

@@ -1,7 +1,7 @@
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
 import Testing
 
 @Suite("A write that meets a change of leader")

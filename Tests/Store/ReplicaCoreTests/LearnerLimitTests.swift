@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 @Suite("A leader enforces the learner limit")
 struct LearnerLimitTests {

@@ -1,10 +1,10 @@
-import Access
-import Engine
-import MVCC
-import Primitives
+import KeelsonAccess
+import KeelsonEngine
+import KeelsonMVCC
+import KeelsonPrimitives
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 @Suite("Permissions for a lease")
 struct LeasePermissionTests {

@@ -1,10 +1,10 @@
-import MVCC
-import Primitives
-import Raft
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonWriteAheadLog
 import Testing
-import WriteAheadLog
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 @Suite("A replica's log maintenance")
 struct LogMaintenanceTests {

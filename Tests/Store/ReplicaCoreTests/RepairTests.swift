@@ -1,8 +1,8 @@
-import Primitives
-import Raft
+import KeelsonPrimitives
+import KeelsonRaft
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 @Suite("A damaged member")
 struct RepairTests {

@@ -1,11 +1,11 @@
-import Engine
-import Environment
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
-import WriteAheadLog
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonWriteAheadLog
 
 /// Replicas that make up a cluster, on simulated disks, whose messages a test delivers or loses.
 final class ReplicaGroup {

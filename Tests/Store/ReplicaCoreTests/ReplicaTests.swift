@@ -1,9 +1,9 @@
-import Engine
-import Environment
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
 import Testing
 
 @Suite("A replica")

@@ -1,10 +1,10 @@
-import Engine
-import Environment
-import Primitives
-import Simulation
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonSimulation
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 @Suite("The times of revisions")
 struct RevisionTimesTests {

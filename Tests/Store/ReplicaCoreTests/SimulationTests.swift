@@ -1,9 +1,9 @@
-import Environment
-import MVCC
-import Primitives
-import ReplicaCore
-import Simulation
-import TestSupport
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonTestSupport
 import Testing
 
 @Suite("A replica on a bad disk")

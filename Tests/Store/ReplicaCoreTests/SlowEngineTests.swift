@@ -1,9 +1,9 @@
-import MVCC
-import Primitives
-import Raft
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 @Suite("A follower whose engine is far behind")
 struct SlowEngineTests {

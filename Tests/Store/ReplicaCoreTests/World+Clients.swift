@@ -1,9 +1,9 @@
-import Engine
-import Environment
-import MVCC
-import Primitives
-import ReplicaCore
-import WriteAheadLog
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonWriteAheadLog
 
 /// Client requests, and their observed results.
 extension World {

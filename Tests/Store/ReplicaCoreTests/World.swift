@@ -1,10 +1,10 @@
-import Engine
-import Environment
-import MVCC
-import Primitives
-import ReplicaCore
-import Simulation
-import WriteAheadLog
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonWriteAheadLog
 
 /// One member on a simulated machine: a disk, an in-memory engine, a clock, and its clients' view.
 ///

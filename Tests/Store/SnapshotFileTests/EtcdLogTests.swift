@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import SnapshotFile
+@testable import KeelsonSnapshotFile
 
 @Suite("etcd's log is read as etcd reads it")
 struct EtcdLogTests {

@@ -1,6 +1,6 @@
-import ProcessHarness
-import SnapshotFile
-import TestPeers
+import KeelsonProcessHarness
+import KeelsonSnapshotFile
+import KeelsonTestPeers
 import Testing
 
 /// The real etcd's programs, and a directory for their files.

@@ -1,8 +1,8 @@
 import Glibc
-import Primitives
-import ProcessHarness
-import SnapshotFile
-import TestPeers
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonSnapshotFile
+import KeelsonTestPeers
 import Testing
 
 /// Exchanges files with the real etcd. The tests need `KEELSON_PEERS`, a folder whose `bin` has etcd, etcdctl and

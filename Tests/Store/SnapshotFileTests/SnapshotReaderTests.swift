@@ -1,6 +1,6 @@
 import Glibc
-import Primitives
-import SnapshotFile
+import KeelsonPrimitives
+import KeelsonSnapshotFile
 import Testing
 
 struct SnapshotReaderTests {

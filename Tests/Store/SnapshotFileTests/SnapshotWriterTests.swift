@@ -1,5 +1,5 @@
-import Primitives
-import SnapshotFile
+import KeelsonPrimitives
+import KeelsonSnapshotFile
 import Testing
 
 struct SnapshotWriterTests {

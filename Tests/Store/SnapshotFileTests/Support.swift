@@ -1,6 +1,6 @@
 import Glibc
-import Primitives
-import SnapshotFile
+import KeelsonPrimitives
+import KeelsonSnapshotFile
 
 func writeFile(_ path: String, _ bytes: Bytes) {
   guard let file = fopen(path, "w") else { fatalError("\(path): error \(errno)") }

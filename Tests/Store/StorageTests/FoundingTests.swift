@@ -1,11 +1,11 @@
-import Engine
-import Environment
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
-import Storage
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonStorage
 import Testing
 
 @Suite("Restored data at its first start")

@@ -1,12 +1,12 @@
-import Engine
-import Environment
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
-import Storage
-import WriteAheadLog
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonStorage
+import KeelsonWriteAheadLog
 
 /// A machine with member 1 of three, which may lose power at any disk call.
 final class Machine {

@@ -1,9 +1,9 @@
-import Engine
-import Environment
-import Primitives
-import ReplicaCore
-import Simulation
-import Storage
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonStorage
 import Testing
 
 @Suite("A data directory that lacks a part")

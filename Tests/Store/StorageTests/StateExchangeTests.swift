@@ -1,8 +1,8 @@
-import Environment
-import Primitives
-import ReplicaCore
-import Simulation
-import Storage
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonStorage
 import Testing
 
 @Suite("A snapshot that replaces a member's data")

@@ -1,10 +1,10 @@
-import Environment
-import Primitives
-import Simulation
-import TestSupport
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonSimulation
+import KeelsonTestSupport
 import Testing
 
-@testable import WriteAheadLog
+@testable import KeelsonWriteAheadLog
 
 /// The expected content of a log.
 private struct Model: Equatable {

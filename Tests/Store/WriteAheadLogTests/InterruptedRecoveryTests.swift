@@ -1,10 +1,10 @@
-import Environment
-import Primitives
-import Simulation
-import TestSupport
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonSimulation
+import KeelsonTestSupport
 import Testing
 
-@testable import WriteAheadLog
+@testable import KeelsonWriteAheadLog
 
 /// A log with batches of several direct-I/O pieces, whose process is ended while it writes and then while it recovers.
 private struct InterruptedLog {

@@ -1,11 +1,11 @@
-import Environment
 import Glibc
-import LinuxEnvironment
-import Primitives
-import Simulation
+import KeelsonEnvironment
+import KeelsonLinuxEnvironment
+import KeelsonPrimitives
+import KeelsonSimulation
 import Testing
 
-@testable import WriteAheadLog
+@testable import KeelsonWriteAheadLog
 
 @Suite("The log")
 struct LogTests {

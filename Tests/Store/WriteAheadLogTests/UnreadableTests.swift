@@ -1,9 +1,9 @@
-import Environment
-import Primitives
-import Simulation
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonSimulation
 import Testing
 
-@testable import WriteAheadLog
+@testable import KeelsonWriteAheadLog
 
 @Suite("An unreadable log")
 struct UnreadableTests {

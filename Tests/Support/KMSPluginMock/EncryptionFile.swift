@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 /// Builds EncryptionConfiguration files.
 public enum EncryptionFile {

@@ -1,6 +1,6 @@
-import Ciphers
-import HTTPTransport
-public import Primitives
+import KeelsonCiphers
+import KeelsonHTTPTransport
+public import KeelsonPrimitives
 import Synchronization
 
 /// A KMS v2 plugin on a Unix socket. It encrypts seeds with AES-GCM, and binds them to nothing.

@@ -1,5 +1,5 @@
-package import Documents
-package import Primitives
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 extension OrderedValue {
   package var text: ByteString? { if case .scalar(let value) = self { value.string } else { nil } }

@@ -1,7 +1,7 @@
-package import APIMachinery
-package import Documents
-package import Primitives
-internal import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// A request to a Kubernetes API server, with its response.
 package struct RecordedExchange: Sendable {

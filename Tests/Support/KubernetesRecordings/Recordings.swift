@@ -1,7 +1,7 @@
-package import Documents
 import Foundation
-package import Primitives
-import TestSupport
+package import KeelsonDocuments
+package import KeelsonPrimitives
+import KeelsonTestSupport
 
 /// Recordings of a kube-apiserver, in a folder that the environment names.
 package enum Recordings {

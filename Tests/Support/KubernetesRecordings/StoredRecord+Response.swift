@@ -1,7 +1,7 @@
-package import APIMachinery
-package import Documents
-import Primitives
-package import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+import KeelsonPrimitives
+package import KeelsonSerialization
 
 extension StoredRecord {
   /// Creates the stored record of an object from a response.

@@ -1,5 +1,5 @@
-package import Documents
-package import Primitives
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 extension Value {
   /// The object without its managedFields.

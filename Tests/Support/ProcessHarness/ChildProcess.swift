@@ -1,6 +1,6 @@
 public import Foundation
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
 /// A running program. Its output goes to files, so that printing never blocks it.

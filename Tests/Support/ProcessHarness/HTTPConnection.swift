@@ -1,9 +1,9 @@
+import KeelsonTestSupport
 import NIOCore
 public import NIOHTTP1
 import NIOPosix
 public import NIOSSL
 import Synchronization
-import TestSupport
 
 /// An HTTP/1.1 connection, for one request at a time. A response can be read while it streams.
 ///

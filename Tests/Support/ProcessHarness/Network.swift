@@ -1,5 +1,5 @@
 import Foundation
-import TestSupport
+import KeelsonTestSupport
 
 /// The network of a test's members. Either all use the loopback address, or each has its own network namespace, whose
 /// link can be cut.

@@ -1,6 +1,6 @@
-public import EtcdProtocol
 import Foundation
-import HTTPTransport
+public import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
 import SwiftProtobuf
 import Synchronization
 

@@ -1,5 +1,5 @@
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 
 /// A reproducible random number generator.
 public struct SeededGenerator: RandomNumberGenerator, Sendable {

@@ -1,8 +1,8 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonTestSupport
 import SwiftProtobuf
-import TestSupport
 
 /// Members that form a cluster, as processes.
 public final class TestCluster: Sendable {

@@ -1,8 +1,8 @@
-public import EtcdProtocol
 import Foundation
-public import HTTPTransport
+public import KeelsonEtcdProtocol
+public import KeelsonHTTPTransport
+import KeelsonPrimitives
 internal import NIOCore
-import Primitives
 public import SwiftProtobuf
 
 /// One HTTP/2 connection that exchanges the API's raw protobuf messages.
@@ -11,7 +11,7 @@ public struct WireClient: Sendable {
 
   /// Connects to a server's client port.
   public init(
-    host: String = "127.0.0.1", port: Int, tls: HTTPTransport.TLSConfiguration? = nil,
+    host: String = "127.0.0.1", port: Int, tls: KeelsonHTTPTransport.TLSConfiguration? = nil,
     connectSeconds: Double = 5
   ) async throws {
     var configuration = ClientConfiguration()

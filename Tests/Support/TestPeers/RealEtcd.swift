@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 
 /// A real etcd with its own data directory, for tests that compare our programs with it.
 ///

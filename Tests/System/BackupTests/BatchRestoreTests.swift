@@ -1,7 +1,7 @@
 import KeelsonClient
-import Primitives
-import ProcessHarness
-import TestSupport
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("Batches in a cluster with backups")

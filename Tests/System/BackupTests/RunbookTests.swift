@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 /// Runs the commands of the manual on the installation that it recommends: three members from
@@ -76,7 +76,7 @@ struct RunbookTests {
     let path = [Programs.packageRoot + "/Tests/System/Python/mocks"] + folders + ["/usr/bin", "/bin"]
     let variables = ["HOME": folder.path, "PATH": path.joined(separator: ":")]
     let command = wrapper + ["/bin/bash", "-euc", "cd \"$HOME\"\n" + functions + prelude + script]
-    let result = try await ProcessHarness.run(
+    let result = try await KeelsonProcessHarness.run(
       command[0], Array(command.dropFirst()),
       environment: ObjectStorage.environment.merging(variables) { $1 }, seconds: 840)
     #expect(result.code == 0, "\(result.errors)\(result.output)")

@@ -1,8 +1,8 @@
 import Foundation
 import KeelsonClient
-import Primitives
-import ProcessHarness
-import TestSupport
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite(

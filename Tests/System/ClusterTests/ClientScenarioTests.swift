@@ -1,8 +1,8 @@
 import Foundation
 import KeelsonClient
-import ProcessHarness
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
 /// Programs that use the Swift library while members fail: readers, writers, watchers and holders of one lock.

@@ -1,9 +1,9 @@
-import ClientHistory
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import Primitives
-import ProcessHarness
+import KeelsonClientHistory
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import SwiftProtobuf
 import Synchronization
 

@@ -1,8 +1,8 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import ProcessHarness
-import TestSupport
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 /// Members with corrupted data on disk.

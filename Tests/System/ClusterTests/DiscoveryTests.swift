@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 /// A DNS server for one domain, with its own network namespace and resolv.conf.
@@ -49,7 +49,7 @@ private final class NameServer: Sendable {
 
   func run(_ program: String, _ words: [String]) async throws -> Finished {
     let all = entering + [program] + words
-    return try await ProcessHarness.run(all[0], Array(all.dropFirst()))
+    return try await KeelsonProcessHarness.run(all[0], Array(all.dropFirst()))
   }
 }
 

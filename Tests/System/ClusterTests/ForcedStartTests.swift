@@ -1,7 +1,7 @@
 import Foundation
-import HTTPTransport
-import ProcessHarness
-import TestSupport
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("--force-new-cluster", .serialized)

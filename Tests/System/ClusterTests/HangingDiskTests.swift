@@ -1,7 +1,7 @@
 import Foundation
 import KeelsonClient
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("a member whose disk hangs")

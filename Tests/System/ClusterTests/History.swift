@@ -1,7 +1,7 @@
-import ClientHistory
 import Foundation
-import HTTPTransport
-import Primitives
+import KeelsonClientHistory
+import KeelsonHTTPTransport
+import KeelsonPrimitives
 import Synchronization
 
 /// The operations and results of all clients, for the final checks.

@@ -1,9 +1,9 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import SwiftProtobuf
-import TestSupport
 import Testing
 
 /// The logs and responses of members that have not joined their cluster yet.

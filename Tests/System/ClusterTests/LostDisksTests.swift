@@ -1,8 +1,8 @@
-import EtcdProtocol
 import Foundation
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import SwiftProtobuf
-import TestSupport
 import Testing
 
 @Suite("a majority of the initial members with new disks", .serialized)

@@ -1,7 +1,7 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
 import SwiftProtobuf
 import Testing
 

@@ -1,7 +1,7 @@
 import Foundation
-import ProcessHarness
-import TestPeers
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestPeers
+import KeelsonTestSupport
 import Testing
 
 /// Members under TLS, and a script that waits only for the log line that reports readiness.

@@ -1,9 +1,9 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import ProcessHarness
-import TestPeers
-import TestSupport
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestPeers
+import KeelsonTestSupport
 import Testing
 
 /// Members whose configurations or certificates do not match.

@@ -1,10 +1,10 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestPeers
+import KeelsonTestSupport
 import SwiftProtobuf
-import TestPeers
-import TestSupport
 import Testing
 
 /// Each test causes a failure, follows the advice of the log or the manual, and checks that the data is served.

@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("a restore over a cluster that has run", .serialized)

@@ -1,9 +1,9 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import SwiftProtobuf
-import TestSupport
 import Testing
 
 /// A cluster whose members were each restored from a snapshot, as in etcd's disaster recovery guide.

@@ -1,11 +1,11 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import Primitives
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import SwiftProtobuf
 import Synchronization
-import TestSupport
 import Testing
 
 @Suite("planned restarts and leadership transfers", .serialized)

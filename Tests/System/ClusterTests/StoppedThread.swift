@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 
 /// Stops one thread of a member, as disk I/O that never returns does. The others keep running.
 struct StoppedThread {

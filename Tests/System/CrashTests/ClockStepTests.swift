@@ -1,8 +1,8 @@
-import EtcdProtocol
 import Foundation
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import SwiftProtobuf
-import TestSupport
 import Testing
 
 /// Steps the wall clock of a running member forwards by a day and back by three. `faketime` does this for one process:

@@ -1,8 +1,8 @@
-import EtcdProtocol
 import Foundation
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import SwiftProtobuf
-import TestSupport
 import Testing
 
 /// Each test damages a member so that it refuses to start, follows the advice in its error, and checks the data.

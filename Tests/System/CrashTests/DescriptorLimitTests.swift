@@ -1,7 +1,7 @@
-import EtcdProtocol
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonEtcdProtocol
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("a member with a low file descriptor limit")

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// Kills a server before its Nth write or sync, counted over all threads, with a preloaded library.
 struct KillBeforeWrite {

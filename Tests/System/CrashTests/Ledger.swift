@@ -1,5 +1,5 @@
-import EtcdProtocol
 import Foundation
+import KeelsonEtcdProtocol
 import Synchronization
 
 /// The clients' view of a store that is killed repeatedly: acknowledged writes, and watch events.

@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("a member that lacks each file or directory of its data in turn", .release, .serialized)

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// A private mount namespace. Its mounts are invisible to other processes, and disappear with it.
 struct MountNamespace {
@@ -30,7 +30,7 @@ struct MountNamespace {
 
   /// Runs a shell command in the namespace.
   func run(_ command: String) async throws -> Finished {
-    let response = try await ProcessHarness.run(
+    let response = try await KeelsonProcessHarness.run(
       entering[0], Array(entering.dropFirst()) + ["/bin/sh", "-c", command])
     guard response.code == 0 else { throw HarnessError("`\(command)`: \(response.errors)") }
     return response

@@ -1,6 +1,6 @@
-import EtcdProtocol
 import Foundation
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonProcessHarness
 import SwiftProtobuf
 
 /// A client that writes until its server is gone.

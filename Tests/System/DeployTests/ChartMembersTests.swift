@@ -1,4 +1,4 @@
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 @Suite(

@@ -1,7 +1,7 @@
 import Foundation
-import HTTPTransport
-import ProcessHarness
-import TestPeers
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestPeers
 import Testing
 
 @Suite(

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 /// An isolated root directory. Programs in it share only the kernel and the loopback ports with this machine.
@@ -41,7 +41,7 @@ struct CleanRoot {
 
   /// Runs a program to completion in the root, as the user root.
   func run(_ words: [String], input: String = "") async throws -> Finished {
-    try await ProcessHarness.run(
+    try await KeelsonProcessHarness.run(
       "/usr/bin/unshare", entering(as: "0:0") + words, input: input, seconds: 60)
   }
 

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 /// Containers cannot be built where these tests run, so the prerequisites of a build are checked one by one.

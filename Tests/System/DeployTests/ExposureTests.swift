@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 /// Only probes and metrics may be reachable beyond loopback without authentication. The Kubernetes API always authenticates.

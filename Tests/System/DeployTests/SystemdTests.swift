@@ -1,6 +1,6 @@
-import TestSupport
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("the systemd units")

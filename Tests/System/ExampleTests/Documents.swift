@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// Reads the examples in the documents, so that tests can compare them with actual behaviour.
 enum Documents {

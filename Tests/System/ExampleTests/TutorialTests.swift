@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("the guides", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))

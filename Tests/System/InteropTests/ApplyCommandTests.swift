@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 /// Tests `keelsonctl apply` as a process: its flags, output streams and exit codes.

@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 /// The resources that `keelsonctl apply` uses while it reads: memory, temporary files, and a terminal's progress line.

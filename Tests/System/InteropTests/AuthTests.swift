@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 /// Users and roles, tested with etcd's own clients.

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// Runs steps against one server and records their masked output.
 struct CommandRunner: Sendable {

@@ -1,6 +1,6 @@
-import EtcdProtocol
 import Foundation
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonProcessHarness
 import SwiftProtobuf
 import Testing
 

@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 /// Runs the real etcdctl against etcd 3.5.1 and against Keelson, and expects the same output for the same commands.

@@ -1,4 +1,4 @@
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// A strict parser of the Prometheus text format, version 0.0.4. Every sample must belong to a family with a type and a
 /// help line, families must be contiguous, series must be unique, and histograms must be complete and cumulative.

@@ -1,6 +1,6 @@
 import Foundation
-import HTTPTransport
-import ProcessHarness
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
 import Testing
 
 @Suite("access control of the gateway", .serialized)

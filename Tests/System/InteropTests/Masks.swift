@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// Replaces what differs between two servers that behave the same: identities, ports, times, sizes,
 /// versions and leases' random IDs.

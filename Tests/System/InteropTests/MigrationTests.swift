@@ -1,9 +1,9 @@
-import EtcdProtocol
 import Foundation
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import SwiftProtobuf
 import Synchronization
-import TestSupport
 import Testing
 
 @Suite(

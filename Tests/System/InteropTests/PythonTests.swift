@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 @Suite(

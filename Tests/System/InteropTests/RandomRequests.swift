@@ -1,7 +1,7 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
 import SwiftProtobuf
 
 /// Generates valid and invalid requests of every shape, over few keys so that they collide.

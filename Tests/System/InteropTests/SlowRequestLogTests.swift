@@ -1,8 +1,8 @@
-import EtcdProtocol
 import Foundation
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import SwiftProtobuf
-import TestSupport
 import Testing
 
 @Suite("the slow request log lines", .serialized)

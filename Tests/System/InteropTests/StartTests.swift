@@ -1,10 +1,10 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestPeers
+import KeelsonTestSupport
 import SwiftProtobuf
-import TestPeers
-import TestSupport
 import Testing
 
 /// How a server binds its addresses and reports readiness. Each test runs against etcd and Keelson.

@@ -1,8 +1,8 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import Primitives
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import SwiftProtobuf
 import Testing
 

@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 
 /// A real kube-apiserver whose store is a cluster of members.
 struct APIServer: Sendable {

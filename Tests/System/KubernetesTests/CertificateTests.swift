@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 /// A user requests a client certificate with the real kubectl, and the audit log records every step.

@@ -1,7 +1,7 @@
 import Foundation
-import Primitives
-import ProcessHarness
-import TestSupport
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite(

@@ -1,9 +1,9 @@
-import Encryption
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import Primitives
-import ProcessHarness
+import KeelsonEncryption
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import SwiftProtobuf
 
 /// Accesses the store of a cluster's first member through the etcd API, as other programs do.

@@ -1,6 +1,6 @@
 import Foundation
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 
 /// Members that serve both the Kubernetes and the etcd API, and the client programs for them.
 final class KubernetesCluster: Sendable {
@@ -164,7 +164,7 @@ final class KubernetesCluster: Sendable {
   /// Returns the index of the leader.
   func leader() async throws -> Int {
     // With a password, a status needs a token, but the metrics need none.
-    try await TestSupport.eventually("a leader") {
+    try await KeelsonTestSupport.eventually("a leader") {
       for (index, node) in nodes.enumerated()
       where try await node.metric("etcd_server_is_leader") == 1 {
         return index

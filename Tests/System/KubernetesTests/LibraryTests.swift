@@ -1,8 +1,8 @@
 import Foundation
 import KeelsonKubernetes
-import ProcessHarness
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 import Testing
 
 @Suite("The Swift library for the Kubernetes API")

@@ -1,5 +1,5 @@
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 /// Each script runs in a network namespace of its own, so a member can reach only its listeners.

@@ -1,10 +1,10 @@
 import Foundation
-import Primitives
-import ProcessHarness
-import TestSupport
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
-import Documents
+import KeelsonDocuments
 
 @Suite(
   "The OpenAPI of custom resources",

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 /// `Tests/Store/MemberTests/Released/README.md` describes the fixture.

@@ -1,5 +1,5 @@
-import ProcessHarness
-import TestSupport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 /// Runs the scripts in `Tests/System/Python/replacement`, which start their own servers.

@@ -1,11 +1,11 @@
-import NIOHTTP1
-import Documents
-import EtcdProtocol
 import Foundation
-import Primitives
-import ProcessHarness
+import KeelsonDocuments
+import KeelsonEtcdProtocol
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
+import NIOHTTP1
 import SwiftProtobuf
-import TestSupport
 import Testing
 
 @Suite(

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 /// A golden file next to the tests. KEELSON_REWRITE=1 rewrites it.

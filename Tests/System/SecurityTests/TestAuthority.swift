@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// A throwaway CA whose certificates and keys `openssl` generates, so that our code is tested against an independent
 /// implementation.

@@ -1,8 +1,8 @@
-internal import APIMachinery
 internal import Dispatch
-internal import HTTPTransport
+internal import KeelsonAPIMachinery
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 internal import Synchronization
 
 /// A blocking client of `v2.KeyManagementService` on a Unix socket. Calls are rare, so each has its own connection.

@@ -1,5 +1,5 @@
-internal import Ciphers
-internal import Primitives
+internal import KeelsonCiphers
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The provider `kms`, version 2. The plugin encrypts a random seed, from which the key of each value is derived.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A seed that a KMS plugin has encrypted, with everything that the plugin needs to decrypt it.
 struct WrappedSeed: Hashable, Sendable {

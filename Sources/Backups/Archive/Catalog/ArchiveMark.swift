@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// A fact that the other objects do not show: an empty object `TIMELINE/marks/KIND_VALUE` (mark format 1).
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// How far an archive reaches: all records up to a revision, and all changes of leases, users and roles up to a log index.
 public struct ArchivePosition: Hashable, Sendable {

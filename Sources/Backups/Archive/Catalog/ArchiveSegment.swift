@@ -1,5 +1,5 @@
-public import Environment
-public import Primitives
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// An object with the changes between two positions: `TIMELINE/changes/END-START-TIME-RANDOM`.
 ///

@@ -1,6 +1,6 @@
-internal import Documents
-public import Environment
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// Describes a verified full backup. It is `TIMELINE/full/ID.json`, in plain JSON, and is written after `ID.data`.
 public struct BackupManifest: Hashable, Sendable {

@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// The fingerprints of the members' keys: empty objects `TIMELINE/keys/MEMBER-FINGERPRINT` (format 1).
 ///

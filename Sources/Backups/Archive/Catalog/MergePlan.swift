@@ -1,5 +1,5 @@
-internal import Environment
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
 
 /// Which segments of a timeline are to be merged, and which have been (ADR 27).
 package struct MergePlan {

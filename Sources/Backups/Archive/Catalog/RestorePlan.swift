@@ -1,5 +1,5 @@
-public import Environment
-public import Primitives
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// The state that a restore is asked for.
 public enum RestorePoint: Hashable, Sendable {

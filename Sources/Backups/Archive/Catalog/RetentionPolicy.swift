@@ -1,5 +1,5 @@
-internal import Environment
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
 
 /// Which full backups of a schedule are kept. A backup stays if any rule keeps it, and without rules all stay.
 public struct RetentionPolicy: Sendable {

@@ -1,5 +1,5 @@
-public import Environment
-package import Primitives
+public import KeelsonEnvironment
+package import KeelsonPrimitives
 
 /// A period in which every revision and every time can be restored.
 public struct RestorableRange: Sendable {

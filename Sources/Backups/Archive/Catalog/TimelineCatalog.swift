@@ -1,5 +1,5 @@
-public import Environment
-public import Primitives
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// The objects of one timeline in a target.
 public struct TimelineCatalog: Sendable {

@@ -1,7 +1,7 @@
-public import Environment
-public import Primitives
-public import ReplicaCore
-public import SnapshotFile
+public import KeelsonEnvironment
+public import KeelsonPrimitives
+public import KeelsonReplicaCore
+public import KeelsonSnapshotFile
 
 /// One element of the content of an object. It is encoded as a tag byte, its length (4 bytes), and its fields.
 public enum ArchiveEntry: Hashable, Sendable {

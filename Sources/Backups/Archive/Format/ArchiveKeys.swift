@@ -1,7 +1,7 @@
-internal import Ciphers
-internal import Environment
-internal import LinuxEnvironment
-package import Primitives
+internal import KeelsonCiphers
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+package import KeelsonPrimitives
 
 /// The keys of a key file. The first one encrypts, and all decrypt.
 public struct ArchiveKeys: Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Reads the entries of one object, and verifies each frame before it returns any of its content.
 final class ArchiveObjectReader {

@@ -1,5 +1,5 @@
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 /// Writes entries as one compressed and protected object. It holds one frame in memory.
 struct ArchiveObjectWriter {

@@ -1,6 +1,6 @@
-internal import Ciphers
-internal import CZstd
-internal import Primitives
+internal import CKeelsonZstd
+internal import KeelsonCiphers
+internal import KeelsonPrimitives
 
 /// Compresses and protects the frames of one object (formats 1 and 2, which differ only in their entries).
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Opens segments in order, and fetches the next ones ahead, because the latency of object storage dominates.
 struct SegmentQueue {

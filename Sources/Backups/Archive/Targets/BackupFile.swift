@@ -1,4 +1,4 @@
-package import Descriptors
+package import KeelsonDescriptors
 
 /// A backup that is written under a hidden name, and renamed by `publish`.
 package typealias BackupFile = PartialFile<BackupFailure>

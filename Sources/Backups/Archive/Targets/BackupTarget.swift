@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A directory or a bucket prefix that holds backups. Objects are written once, and appear whole or not at all.
 ///

@@ -1,7 +1,7 @@
-internal import Descriptors
 internal import Glibc
-internal import LinuxEnvironment
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonLinuxEnvironment
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Keeps downloads in unlinked files, still encrypted, for commands that pass over a restore plan several times.

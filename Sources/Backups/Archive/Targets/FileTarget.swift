@@ -1,8 +1,8 @@
-internal import Descriptors
-internal import Environment
 internal import Glibc
-internal import LinuxEnvironment
-public import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+public import KeelsonPrimitives
 
 /// A backup target in a local or mounted directory.
 public struct FileTarget: BackupTarget {

@@ -1,8 +1,8 @@
-internal import Archive
-internal import Environment
-internal import MVCC
-internal import Member
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
 internal import Synchronization
 
 extension ArchiveJob {

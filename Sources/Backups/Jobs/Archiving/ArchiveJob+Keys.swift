@@ -1,6 +1,6 @@
-internal import Archive
-internal import Member
-public import Primitives
+internal import KeelsonArchive
+internal import KeelsonMember
+public import KeelsonPrimitives
 internal import Synchronization
 
 extension ArchiveJob {

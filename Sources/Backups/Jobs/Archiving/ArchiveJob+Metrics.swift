@@ -1,9 +1,9 @@
-internal import Archive
-internal import Environment
-internal import Member
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonMember
+internal import KeelsonPrimitives
+public import KeelsonTelemetry
 internal import Synchronization
-public import Telemetry
 
 extension ArchiveJob {
   /// Registers the metrics. They are zero without a job, and those of the archive's contents are zero on a follower.

@@ -1,10 +1,10 @@
-internal import Archive
-internal import Environment
 internal import Glibc
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 internal import Synchronization
 
 extension ArchiveJob {

@@ -1,6 +1,6 @@
-internal import Archive
-package import Member
-internal import Primitives
+internal import KeelsonArchive
+package import KeelsonMember
+internal import KeelsonPrimitives
 
 extension ArchiveJob {
   /// Starts the full backup that precedes the finalization of an upgrade, and returns its state.

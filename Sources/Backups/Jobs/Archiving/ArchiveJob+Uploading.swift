@@ -1,9 +1,9 @@
-internal import Archive
-internal import Environment
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 extension ArchiveJob {

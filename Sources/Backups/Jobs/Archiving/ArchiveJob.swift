@@ -1,7 +1,7 @@
-package import Archive
-internal import Environment
-public import Member
-internal import Primitives
+package import KeelsonArchive
+internal import KeelsonEnvironment
+public import KeelsonMember
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Archives the store in a backup target while this member is the leader (ADR 19).

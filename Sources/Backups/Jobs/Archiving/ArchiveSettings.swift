@@ -1,6 +1,6 @@
-public import Archive
-internal import Environment
-public import MVCC
+public import KeelsonArchive
+internal import KeelsonEnvironment
+public import KeelsonMVCC
 
 public struct ArchiveSettings: Sendable {
   /// Opens the target. Its requests poll the argument, and end when it returns true.

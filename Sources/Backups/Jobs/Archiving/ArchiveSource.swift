@@ -1,11 +1,11 @@
-internal import Archive
-internal import Environment
-internal import LinuxEnvironment
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
-internal import SnapshotFile
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonSnapshotFile
 
 /// What the archive job needs from its member. The model test supplies a simulated one.
 protocol ArchiveSource: Sendable {

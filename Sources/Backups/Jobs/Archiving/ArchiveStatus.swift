@@ -1,6 +1,6 @@
-public import Archive
-public import Environment
-public import Primitives
+public import KeelsonArchive
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// What the archive job knows and does. Apart from the counters, it has content only on the leader.
 public struct ArchiveStatus: Sendable {

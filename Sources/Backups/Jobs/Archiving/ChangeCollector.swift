@@ -1,10 +1,10 @@
-internal import Archive
-internal import Environment
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
-internal import SnapshotFile
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonSnapshotFile
 
 /// Reads a member's changes after a position, and encodes them as the content of the next segment.
 struct ChangeCollector {

@@ -1,11 +1,11 @@
-internal import Archive
-internal import Environment
-internal import LinuxEnvironment
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import SnapshotFile
-internal import Storage
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
+internal import KeelsonStorage
 internal import Synchronization
 
 /// Proves from only the target and the key file that the archive restores.

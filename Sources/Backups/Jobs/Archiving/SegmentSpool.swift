@@ -1,9 +1,9 @@
-internal import Archive
 internal import DequeModule
-internal import Environment
-internal import LinuxEnvironment
-internal import Primitives
-internal import Storage
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonStorage
 internal import Synchronization
 
 /// The sealed segments that wait for their upload, in order.

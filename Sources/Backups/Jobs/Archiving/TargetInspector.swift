@@ -1,7 +1,7 @@
-internal import Archive
-internal import Environment
-internal import Member
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonMember
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Compares the target with what it should hold, and merges its segments (ADR 27). It lasts for one session.

@@ -1,7 +1,7 @@
-internal import Archive
-internal import MVCC
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonArchive
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 enum BackupCheck {
   /// Verifies a snapshot file's SHA-256 and bbolt pages, and hashes its history.

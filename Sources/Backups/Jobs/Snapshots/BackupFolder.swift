@@ -1,7 +1,7 @@
-internal import Archive
-internal import Descriptors
 internal import Glibc
-internal import LinuxEnvironment
+internal import KeelsonArchive
+internal import KeelsonDescriptors
+internal import KeelsonLinuxEnvironment
 
 struct BackupFolder: Sendable {
   let path: String

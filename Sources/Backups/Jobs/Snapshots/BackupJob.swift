@@ -1,8 +1,8 @@
-internal import Archive
 internal import Glibc
-internal import MVCC
-public import Member
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonMVCC
+public import KeelsonMember
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Writes full snapshots of a running member on a schedule, one at a time, on background threads.

@@ -1,5 +1,5 @@
-internal import Descriptors
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonPrimitives
 
 /// The name of a backup: `keelson-MEMBER-20260131T235959Z-tTIMELINE-r1234.db`.
 struct BackupName: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Which older backups are kept when a new one has been verified.
 public enum BackupRetention: Hashable, Sendable {

@@ -1,10 +1,10 @@
-internal import Archive
-internal import Descriptors
 internal import Glibc
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonArchive
+internal import KeelsonDescriptors
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 internal import Synchronization
 
 /// One backup: takes a snapshot of the store, writes it to a file, verifies the file, and renames it into place.

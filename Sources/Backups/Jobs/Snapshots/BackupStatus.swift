@@ -1,5 +1,5 @@
+public import KeelsonTelemetry
 internal import Synchronization
-public import Telemetry
 
 public final class BackupStatus: Sendable {
   /// The newest verified backup, and counters since the member started.

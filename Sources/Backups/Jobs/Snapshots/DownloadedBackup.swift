@@ -1,7 +1,7 @@
-public import Archive
-internal import Descriptors
-public import Primitives
-internal import SnapshotFile
+public import KeelsonArchive
+internal import KeelsonDescriptors
+public import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 /// A snapshot that a client downloads into a backup folder, with the names and the retention of scheduled backups.
 ///

@@ -1,4 +1,4 @@
-internal import CSearch
+internal import CKeelsonSearch
 internal import Glibc
 
 /// What `ByteString` and its slices have in common. Every operation takes linear time.

@@ -1,9 +1,9 @@
-public import APIMachinery
-internal import Authorization
-public import Documents
-public import Primitives
-internal import Requests
-internal import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+public import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 extension AdmissionChain {
   /// Builds the admission attributes of the request. `object` is nil on delete, and `old` is nil on create.

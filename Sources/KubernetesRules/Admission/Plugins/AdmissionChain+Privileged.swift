@@ -1,9 +1,9 @@
-internal import APITypes
-public import APIMachinery
-public import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 extension AdmissionChain {
   /// Returns the errors of `--allow-privileged=false` for a pod, or for the pod template of a built-in kind.

@@ -1,9 +1,9 @@
-internal import APITypes
-public import APIMachinery
-public import Documents
-public import Primitives
-internal import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
+public import KeelsonSerialization
 
 extension AdmissionChain {
   /// Whether an update can increase an object's quota usage.

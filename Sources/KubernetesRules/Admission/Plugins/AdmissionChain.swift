@@ -1,10 +1,10 @@
-internal import APITypes
-public import APIMachinery
-public import Authorization
-internal import Documents
-public import Primitives
-public import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonAuthorization
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
+public import KeelsonSerialization
 
 /// The admission of one write: the request, and the stored objects that admission reads. See `AdmissionPlugins.swift`
 /// for the order of the steps.

@@ -1,8 +1,8 @@
-internal import APITypes
-public import APIMachinery
-internal import Authorization
-public import Documents
-internal import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Validates admission policies and webhook configurations, so that none is accepted that this server cannot
 /// enforce.

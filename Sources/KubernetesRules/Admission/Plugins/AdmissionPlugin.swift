@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// A built-in admission plugin. It can read only the records whose keys it requires.
 protocol AdmissionPlugin: Sendable {

@@ -1,9 +1,9 @@
-internal import Authorization
-internal import APITypes
-public import APIMachinery
-public import Documents
-public import Primitives
-public import Requests
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+public import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
 
 /// Admission runs in this order, for objects and also for bindings, evictions, token requests,
 /// reviews and CONNECT:

@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Authorization
-public import Documents
-public import Primitives
-public import Requests
-public import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+public import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
+public import KeelsonSerialization
 
 /// The active admission policies and webhooks, compiled once per object revision.
 public struct AdmissionPolicies: Sendable {

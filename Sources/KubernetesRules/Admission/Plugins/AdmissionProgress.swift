@@ -1,6 +1,6 @@
-public import Documents
-public import Primitives
-internal import Requests
+public import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// The results of the costly steps that the plans of a write have taken before they waited for a webhook.
 ///

@@ -1,5 +1,5 @@
-public import Kinds
-public import Primitives
+public import KeelsonKinds
+public import KeelsonPrimitives
 
 /// The built-in admission plugins that flags can disable, under kube-apiserver's names.
 public enum AdmissionPluginName: ByteString, CaseIterable, Sendable {

@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Requires a permission on a CSR's signer to approve or to sign the CSR.
 enum CertificateSignerPlugin: AdmissionPlugin {

@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import APITypes
-internal import Authorization
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Requires the permission `attest` on a signer to publish its trust anchors.
 struct ClusterTrustBundleAttestPlugin: AdmissionPlugin {

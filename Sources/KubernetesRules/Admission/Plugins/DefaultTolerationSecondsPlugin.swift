@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
 
 /// Adds five-minute tolerations for the `not-ready` and `unreachable` taints to a Pod that lacks them.
 struct DefaultTolerationSecondsPlugin: AdmissionPlugin {

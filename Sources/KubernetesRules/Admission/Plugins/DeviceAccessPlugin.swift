@@ -1,10 +1,10 @@
-internal import Kinds
-internal import APITypes
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Guards dynamic resource allocation. kube-apiserver makes these checks during validation, so they fail with 422.
 ///

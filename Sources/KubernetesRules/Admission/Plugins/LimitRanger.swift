@@ -1,7 +1,7 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Applies the defaults and bounds of LimitRanges.
 enum LimitRanger {

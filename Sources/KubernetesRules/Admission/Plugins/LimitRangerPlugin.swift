@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Applies the defaults of the namespace's LimitRanges to Pods, and enforces their bounds.
 struct LimitRangerPlugin: AdmissionPlugin {

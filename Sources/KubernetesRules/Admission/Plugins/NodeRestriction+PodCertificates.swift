@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import APITypes
-internal import Authorization
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 extension NodeRestriction {
   /// Returns the keys of the objects that a PodCertificateRequest names.

@@ -1,11 +1,11 @@
-internal import APITypes
-internal import APIMachinery
-internal import Authorization
-internal import Certificates
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Limits a kubelet's writes to its own node and pods, regardless of its RBAC roles.
 ///

@@ -1,11 +1,11 @@
-internal import APITypes
-public import APIMachinery
-public import Documents
-internal import Encoding
-internal import FieldManager
-internal import Primitives
-internal import Requests
-internal import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonEncoding
+internal import KeelsonFieldManager
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Runs one object through the mutating policies and webhooks in order.
 ///

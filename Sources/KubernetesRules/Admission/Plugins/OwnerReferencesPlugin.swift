@@ -1,9 +1,9 @@
-internal import APITypes
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Keeps users from doing through the garbage collector what they may not do themselves: deleting
 /// an object, or delaying the deletion of its owner. No subresource can change owner references.

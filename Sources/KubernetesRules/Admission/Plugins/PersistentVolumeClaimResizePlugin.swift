@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Lets a PersistentVolumeClaim grow only if its StorageClass allows that.
 struct PersistentVolumeClaimResizePlugin: AdmissionPlugin {

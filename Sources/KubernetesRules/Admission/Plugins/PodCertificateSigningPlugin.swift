@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import APITypes
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Requires the permission `sign` on a signer to decide its PodCertificateRequests, and a current certificate.
 struct PodCertificateSigningPlugin: AdmissionPlugin {

@@ -1,7 +1,7 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Rejects a resize that a Pod's node cannot carry out: kube-apiserver's NodeDeclaredFeatureValidator and PodResizeValidator.
 struct PodResizePlugin: AdmissionPlugin {

@@ -1,11 +1,11 @@
-internal import APITypes
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Enforces the namespace's Pod Security Standard on Pods, and warns of violations in pod templates and, when a
 /// namespace's standard gets stricter, in its existing Pods.

@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Copies the zone and the region of a node to the Pods that are created on it or bound to it.
 struct PodTopologyLabelsPlugin: AdmissionPlugin {

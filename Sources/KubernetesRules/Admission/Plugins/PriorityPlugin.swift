@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Sets a Pod's priority and preemption policy from its PriorityClass, or from the global default, of which there is at most one.
 struct PriorityPlugin: AdmissionPlugin {

@@ -1,7 +1,7 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A ServiceAccount with the annotation `kubernetes.io/enforce-mountable-secrets` limits its Pods to the Secrets that it lists.
 extension ServiceAccountPlugin {

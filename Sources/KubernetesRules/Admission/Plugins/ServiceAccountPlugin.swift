@@ -1,10 +1,10 @@
-internal import APITypes
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Sets a Pod's ServiceAccount, and adds the account's image pull secrets and a token volume.
 struct ServiceAccountPlugin: AdmissionPlugin {

@@ -1,8 +1,8 @@
-internal import APITypes
-internal import Primitives
-internal import Requests
-internal import APIMachinery
-internal import Documents
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Adds the finalizer that delays the deletion of a PVC, a PV or a VolumeAttributesClass while it is in use.
 struct StorageObjectInUseProtectionPlugin: AdmissionPlugin {

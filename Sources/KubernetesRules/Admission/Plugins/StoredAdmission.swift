@@ -1,8 +1,8 @@
-import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Requests
-internal import Serialization
+import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// The compiled form of all stored admission policies, bindings and webhook configurations.
 final class StoredAdmission: Sendable {

@@ -1,7 +1,7 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Adds the `not-ready` taint to a new Node, so that no pod is scheduled there before its conditions are known.
 struct TaintNodesByConditionPlugin: AdmissionPlugin {

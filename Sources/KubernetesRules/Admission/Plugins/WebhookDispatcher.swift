@@ -1,8 +1,8 @@
-public import APIMachinery
-internal import Authorization
-internal import Documents
-public import Primitives
-internal import Requests
+public import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Supplies webhook replies while a write is planned (its transaction is computed). It is used by one thread, for one
 /// planning attempt.

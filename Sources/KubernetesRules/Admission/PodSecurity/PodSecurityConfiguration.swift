@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Authorization
-package import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+package import KeelsonPrimitives
 
 /// The standards of namespaces without labels, and the pods that no standard applies to.
 ///

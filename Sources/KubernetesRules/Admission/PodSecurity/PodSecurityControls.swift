@@ -1,7 +1,7 @@
-internal import Authorization
-internal import APITypes
-internal import Documents
-internal import Primitives
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The controls of the Pod Security Standards. Clients match on the messages, so they are those of kube-apiserver.
 ///

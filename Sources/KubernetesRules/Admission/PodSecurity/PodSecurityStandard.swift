@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A level of the Pod Security Standards in one Kubernetes version, as a namespace's labels select it.
 struct PodSecurityStandard: Hashable, ByteStringConvertible {

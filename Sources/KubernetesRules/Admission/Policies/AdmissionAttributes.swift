@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-public import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// A request as admission policies and webhooks see it.
 public struct AdmissionAttributes: Sendable {

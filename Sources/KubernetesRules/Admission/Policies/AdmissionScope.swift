@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import CEL
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The variables and the shared cost budget of one policy evaluation. It is used by one thread, for one request.
 final class AdmissionScope: @unchecked Sendable {

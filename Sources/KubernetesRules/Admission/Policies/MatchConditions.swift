@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import CEL
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The `matchConditions` of a policy or webhook, which must all be true for it to run.
 struct MatchConditions: Sendable {

@@ -1,9 +1,9 @@
-internal import APITypes
-internal import APIMachinery
-internal import CEL
-internal import Documents
-internal import FieldManager
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonPrimitives
 
 /// A `MutatingAdmissionPolicy`, compiled once for all requests.
 ///
@@ -35,7 +35,7 @@ struct MutatingPolicy: Sendable {
     allowsReinvocation = spec.reinvocationPolicy == .ifNeeded
   }
 
-  private static func expressionField(_ isConfiguration: Bool) -> APITypes.Mutation.Field {
+  private static func expressionField(_ isConfiguration: Bool) -> KeelsonAPITypes.Mutation.Field {
     isConfiguration ? \.applyConfiguration?.expression : \.jsonPatch?.expression
   }
 

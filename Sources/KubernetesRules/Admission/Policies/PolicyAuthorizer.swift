@@ -1,9 +1,9 @@
-public import APIMachinery
-public import Authorization
-internal import CEL
-internal import Documents
-public import Primitives
-internal import Requests
+public import KeelsonAPIMachinery
+public import KeelsonAuthorization
+internal import KeelsonCEL
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Decides the checks of `authorizer` in policies and match conditions. It may block while roles are loaded.
 public typealias PolicyAuthorizer =

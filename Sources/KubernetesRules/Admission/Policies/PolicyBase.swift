@@ -1,8 +1,8 @@
-internal import APITypes
-internal import APIMachinery
-internal import CEL
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 struct PolicyBase: Sendable {
   let name: ByteString

@@ -1,11 +1,11 @@
-internal import Authorization
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// A policy binding: the requests that a policy applies to, its parameters and its validation actions.
 struct PolicyBinding: Sendable {

@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Evaluates validating policies for one request, and collects the results.
 struct PolicyEvaluation {

@@ -1,9 +1,9 @@
-internal import Authorization
-internal import APITypes
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Matches requests against the rules and selectors of a policy, binding or webhook.
 ///

@@ -1,9 +1,9 @@
-internal import APITypes
-internal import APIMachinery
-internal import Authorization
-internal import CEL
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A `ValidatingAdmissionPolicy`, compiled once for all requests.
 ///
@@ -58,10 +58,10 @@ struct ValidatingPolicy: Sendable {
     var errors = base.errors
     for (index, validation) in validations.enumerated() {
       let field = "\(\ValidatingAdmissionPolicy.spec.validations)[\(index)]"
-      errors += validation.expression.errors(at: "\(field).\(\APITypes.Validation.expression)")
+      errors += validation.expression.errors(at: "\(field).\(\KeelsonAPITypes.Validation.expression)")
       errors +=
         validation.messageExpression?.errors(
-          at: "\(field).\(\APITypes.Validation.messageExpression)") ?? []
+          at: "\(field).\(\KeelsonAPITypes.Validation.messageExpression)") ?? []
     }
     for (index, annotation) in annotations.enumerated() {
       let field = "\(\ValidatingAdmissionPolicy.spec.auditAnnotations)[\(index)]"

@@ -1,7 +1,7 @@
-internal import APITypes
-internal import APIMachinery
-public import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The quota usage and quota scopes of one object.
 ///

@@ -1,4 +1,4 @@
-public import Documents
+public import KeelsonDocuments
 
 public struct NamespaceQuotas: Sendable {
   public let quotas: [Quota]

@@ -1,7 +1,7 @@
-internal import APITypes
-internal import Documents
-internal import Kinds
-internal import Primitives
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
 
 /// Computes a pod's usage by quota resource name.
 enum PodResources {

@@ -1,10 +1,10 @@
-internal import Authorization
-internal import APITypes
-public import APIMachinery
-public import Documents
-package import Primitives
-internal import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonAuthorization
+public import KeelsonDocuments
+package import KeelsonPrimitives
+internal import KeelsonRequests
+public import KeelsonSerialization
 
 public struct Quota: Sendable {
   let record: StoredRecord

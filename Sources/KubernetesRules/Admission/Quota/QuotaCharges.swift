@@ -1,8 +1,8 @@
-public import APIMachinery
-internal import APITypes
-internal import Documents
-public import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// What all writes of one transaction change in a namespace's quota usage, so that a quota judges
 /// their result, whatever their order.

@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonSerialization
 internal import Synchronization
 
 /// A thread-safe `QuotaCount`, shared by the quotas of one namespace.

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 public struct ResourceList: Equatable, Sendable {
   private var quantities: [ByteString: Quantity] = [:]

@@ -1,5 +1,5 @@
-public import APIMachinery
-internal import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonPrimitives
 
 extension ResourceType {
 

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Documents
-internal import Encoding
-public import Primitives
-public import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonEncoding
+public import KeelsonPrimitives
+public import KeelsonRequests
 
 /// A call to an admission webhook that a write must wait for.
 public struct WebhookCall: WebhookRequest {

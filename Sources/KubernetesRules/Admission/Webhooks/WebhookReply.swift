@@ -1,6 +1,6 @@
-internal import APIMachinery
-public import Primitives
-public import Requests
+internal import KeelsonAPIMachinery
+public import KeelsonPrimitives
+public import KeelsonRequests
 
 /// The result of a webhook call: a verdict or a failure.
 public struct WebhookReply: Sendable {

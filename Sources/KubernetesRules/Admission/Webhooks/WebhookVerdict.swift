@@ -1,9 +1,9 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import FieldManager
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// A parsed `AdmissionResponse`.
 struct WebhookVerdict: Sendable {

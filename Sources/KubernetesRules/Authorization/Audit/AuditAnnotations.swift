@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The audit annotations that admission adds to one request. Like the request, it is used by one thread at a time.
 public final class AuditAnnotations: @unchecked Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// How much of a request is logged, as in `audit.k8s.io/v1`.
 public enum AuditLevel: ByteString, CaseIterable, Hashable, Sendable {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-public import Documents
-public import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// An `audit.k8s.io/v1` Policy, which selects the requests to log and their level.
 ///

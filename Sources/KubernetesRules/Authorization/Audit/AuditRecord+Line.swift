@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-public import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
 
 extension AuditRecord {
   /// Appends the audit `Event` for a stage as one JSON line, with the fields in kube-apiserver's order.

@@ -1,8 +1,8 @@
-internal import APITypes
-public import APIMachinery
-public import Documents
-public import Primitives
-public import Requests
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
 
 /// The data from which the audit events of one request are written.
 public struct AuditRecord: Sendable {

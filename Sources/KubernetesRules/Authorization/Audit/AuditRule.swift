@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 struct AuditRule: Sendable {
   private struct Resources: Sendable {

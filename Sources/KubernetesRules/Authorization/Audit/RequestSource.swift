@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The `sourceIPs` of an audit event. All but the last address come from headers and can be forged.
 public enum RequestSource {

@@ -1,7 +1,7 @@
-package import APIMachinery
-internal import CEL
-package import Documents
-package import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonCEL
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// Which requests an authorization webhook is asked about, and what its failure means.
 package struct AuthorizationWebhookRules: Sendable {

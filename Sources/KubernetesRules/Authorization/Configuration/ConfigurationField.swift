@@ -1,6 +1,6 @@
-internal import CEL
-internal import Documents
-package import Primitives
+internal import KeelsonCEL
+internal import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// A field of one of kube-apiserver's configuration files. It is read strictly, because a misspelt or
 /// mistyped rule would otherwise let everyone in.

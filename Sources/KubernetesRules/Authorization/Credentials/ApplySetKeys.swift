@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// Where the versions of apply sets are stored. They may hold Secrets, so they are protected like
 /// the cluster's own credentials.

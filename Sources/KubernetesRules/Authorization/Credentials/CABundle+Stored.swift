@@ -1,4 +1,4 @@
-public import Certificates
+public import KeelsonCertificates
 
 extension CABundle {
   /// Returns the CAs that a stored record puts into effect, or nil if it has none.

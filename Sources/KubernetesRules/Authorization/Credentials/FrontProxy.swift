@@ -1,5 +1,5 @@
-package import Certificates
-package import Primitives
+package import KeelsonCertificates
+package import KeelsonPrimitives
 
 /// How a front proxy names users in request headers: the values of the `--requestheader-*` flags.
 package struct FrontProxy: Hashable, Sendable {

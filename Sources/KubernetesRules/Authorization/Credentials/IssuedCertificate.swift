@@ -1,6 +1,6 @@
-internal import Certificates
-internal import Documents
-package import Primitives
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// The record of a certificate that the cluster's CA has issued, in format 1. It holds no secret.
 package struct IssuedCertificate: Sendable {

@@ -1,6 +1,6 @@
-internal import Certificates
-internal import Documents
-public import Primitives
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A kubeconfig file for one cluster and one user. Certificates and the key are PEM.
 public struct Kubeconfig: Hashable, Sendable {

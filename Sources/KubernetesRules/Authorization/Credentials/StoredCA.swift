@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The CA of the Kubernetes API and the administrator's token, as kept in the store. Certificates and keys are PEM.
 public struct StoredCA: Hashable, Sendable {

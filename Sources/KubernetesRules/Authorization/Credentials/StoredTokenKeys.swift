@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The signing keys for service account tokens, as kept in the store.
 public struct StoredTokenKeys: Hashable, Sendable {

@@ -1,5 +1,5 @@
-internal import APIMachinery
-package import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonPrimitives
 
 /// The user as which members call kubelets, and about which a kubelet then asks in an access review.
 package enum KubeletClient {

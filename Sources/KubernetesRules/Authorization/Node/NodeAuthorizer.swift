@@ -1,5 +1,5 @@
-public import APIMachinery
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonPrimitives
 
 /// The relationships between nodes and objects that the Node authorizer checks.
 public protocol NodeGraph: Sendable {

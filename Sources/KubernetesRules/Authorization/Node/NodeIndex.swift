@@ -1,8 +1,8 @@
-internal import APITypes
-public import APIMachinery
-internal import Documents
-public import Primitives
-internal import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Indexes the objects that are bound to each node or referenced by its pods, such as Secrets, PVCs and their PVs.
 ///

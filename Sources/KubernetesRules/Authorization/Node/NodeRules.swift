@@ -1,7 +1,7 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-public import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The Node authorizer's rules: what a kubelet may do without any RBAC role. They see only request attributes, while
 /// the `NodeRestriction` admission plugin checks the written objects.

@@ -1,9 +1,9 @@
-internal import APITypes
-internal import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// The objects that a pod references, which its node is therefore allowed to read.
 public struct PodReferences: Sendable {

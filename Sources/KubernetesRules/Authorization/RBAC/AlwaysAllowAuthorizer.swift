@@ -1,5 +1,5 @@
-public import APIMachinery
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonPrimitives
 
 /// The authorizer of `--authorization-mode=AlwaysAllow`.
 public struct AlwaysAllowAuthorizer: Authorizer {

@@ -1,8 +1,8 @@
-internal import APITypes
-public import APIMachinery
-internal import Documents
-public import Primitives
-public import Requests
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
 
 public struct AuthorizationAttributes: Hashable, Sendable {
   /// A verb such as `get`; for a non-resource request, the lowercase HTTP method.

@@ -1,4 +1,4 @@
-public import APIMachinery
+public import KeelsonAPIMachinery
 
 /// The outcome of an authorization.
 ///

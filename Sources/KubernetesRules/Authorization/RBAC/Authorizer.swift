@@ -1,7 +1,7 @@
-internal import APITypes
-public import APIMachinery
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Decides whether a user may perform a request. It is called on any thread and must not block.
 public protocol Authorizer: Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// What a kube-apiserver 1.37.0 makes at its first start. Written by scripts/generate-default-roles.
 extension BootstrapPolicy {

@@ -1,7 +1,7 @@
-internal import APITypes
-public import APIMachinery
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The default RBAC roles and bindings of every cluster.
 public enum BootstrapPolicy {

@@ -1,8 +1,8 @@
-internal import APITypes
-public import APIMachinery
-public import Documents
-internal import Primitives
-public import Requests
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonPrimitives
+public import KeelsonRequests
 
 /// Prevents RBAC privilege escalation: users cannot grant permissions that they do not hold.
 ///

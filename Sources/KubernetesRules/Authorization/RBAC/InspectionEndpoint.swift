@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// The routes of the Kubernetes API that use what only this store knows.
 package enum InspectionEndpoint: ByteString, Sendable {

@@ -1,5 +1,5 @@
-public import APIMachinery
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonPrimitives
 
 /// An in-memory index of the objects of some types, updated on each change.
 public protocol ObjectIndex: Sendable {

@@ -1,9 +1,9 @@
-internal import APITypes
-public import APIMachinery
-public import Documents
-public import Primitives
-public import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
+public import KeelsonSerialization
 
 /// Prevents users from reading objects through admission policy parameters, whose contents a policy's expressions can
 /// reveal.

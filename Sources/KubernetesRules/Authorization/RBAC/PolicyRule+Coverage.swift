@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension PolicyRule {
   /// Returns the parts of `wanted` that `held` does not cover, each with one verb and one resource or URL.

@@ -1,7 +1,7 @@
-internal import APITypes
-public import Documents
-public import Primitives
-internal import Requests
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// An RBAC rule. In `verbs`, `apiGroups` and `resources`, `*` matches everything.
 ///

@@ -1,8 +1,8 @@
-public import APIMachinery
-package import Documents
-public import Primitives
-internal import Requests
-internal import Serialization
+public import KeelsonAPIMachinery
+package import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// The RBAC authorizer, over an index of the stored roles and bindings.
 ///

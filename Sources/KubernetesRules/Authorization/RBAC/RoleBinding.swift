@@ -1,7 +1,7 @@
-internal import APITypes
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 struct RoleBinding: Sendable {
   struct Subject: Hashable, Sendable {
@@ -15,7 +15,7 @@ struct RoleBinding: Sendable {
     var isGroup: Bool { kind == "Group" }
 
     /// Parses a subject; nil for an unknown kind, or for a service account without a namespace.
-    init?(_ subject: APITypes.Subject, in namespace: ByteString) {
+    init?(_ subject: KeelsonAPITypes.Subject, in namespace: ByteString) {
       kind = subject.text(\.kind)
       title = subject.text(\.name)
       switch kind {
@@ -41,7 +41,7 @@ struct RoleBinding: Sendable {
   var change = RBACIndex.Change()
 
   init(_ binding: Value, _ identity: (namespace: ByteString?, name: ByteString)) {
-    let binding = APITypes.RoleBinding(binding)
+    let binding = KeelsonAPITypes.RoleBinding(binding)
     name = identity.name
     let namespace = identity.namespace ?? ""
     self.namespace = namespace

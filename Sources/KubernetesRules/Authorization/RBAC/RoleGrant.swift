@@ -1,6 +1,6 @@
-package import APIMachinery
-internal import Documents
-package import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// A user, a group or a service account, as RBAC matches it.
 package struct AccessSubject: Hashable, Comparable, Sendable {

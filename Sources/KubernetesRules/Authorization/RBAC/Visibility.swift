@@ -1,5 +1,5 @@
-package import APIMachinery
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonPrimitives
 
 /// What a cluster-wide list or watch shows to a user who has the verb `list-visible` (ADR 31).
 package struct Visibility: Sendable {

@@ -1,7 +1,7 @@
-internal import APITypes
-public import Documents
-public import Primitives
-public import Requests
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
 
 /// Converts a `v1beta1` SubjectAccessReview, the version that kube-apiserver sends to authorization webhooks by
 /// default.

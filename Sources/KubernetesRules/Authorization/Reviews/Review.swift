@@ -1,10 +1,10 @@
-internal import APITypes
-internal import Kinds
-public import APIMachinery
-public import Documents
-internal import FieldManager
-public import Primitives
-public import Requests
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonKinds
+public import KeelsonPrimitives
+public import KeelsonRequests
 
 /// Evaluates TokenReviews, SelfSubjectReviews, and access and rules reviews. Reviews are never stored.
 ///

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import CEL
-internal import Documents
-package import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonCEL
+internal import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// The file of `--authentication-config`.
 ///

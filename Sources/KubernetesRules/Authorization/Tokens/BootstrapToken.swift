@@ -1,8 +1,8 @@
-internal import APITypes
-public import APIMachinery
-internal import Documents
-public import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// A bootstrap token, with which a joining node requests its certificate. It is backed by a Secret.
 ///

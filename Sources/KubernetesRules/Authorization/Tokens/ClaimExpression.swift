@@ -1,6 +1,6 @@
-internal import CEL
-internal import Documents
-internal import Primitives
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A CEL expression of an AuthenticationConfiguration, over a token's `claims` or the mapped `user`.
 struct ClaimExpression: Sendable {

@@ -1,6 +1,6 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Maps the claims of OpenID Connect tokens to users, by `--oidc-*` or `--authentication-config`.
 ///

@@ -1,8 +1,8 @@
-internal import APITypes
-public import APIMachinery
-internal import Documents
-public import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// The JWT claims (RFC 7519) of a service account token, in kube-apiserver's format.
 ///

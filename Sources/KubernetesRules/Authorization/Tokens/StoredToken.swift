@@ -1,8 +1,8 @@
-internal import APITypes
-public import APIMachinery
-public import Documents
-public import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// A Secret of the type `kubernetes.io/service-account-token`. Its token may not be populated yet.
 public struct StoredToken {

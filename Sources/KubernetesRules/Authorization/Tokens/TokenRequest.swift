@@ -1,11 +1,11 @@
-internal import Kinds
-internal import APITypes
-public import APIMachinery
-public import Documents
-internal import FieldManager
-public import Primitives
-public import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonKinds
+public import KeelsonPrimitives
+public import KeelsonRequests
+public import KeelsonSerialization
 
 /// Handles the `token` subresource of a ServiceAccount.
 ///

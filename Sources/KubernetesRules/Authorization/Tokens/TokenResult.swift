@@ -1,6 +1,6 @@
-public import APIMachinery
-package import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+package import KeelsonDocuments
+public import KeelsonPrimitives
 
 public enum TokenResult: Sendable {
   /// The token is valid. `audiences` lists the requested audiences that it is valid for.

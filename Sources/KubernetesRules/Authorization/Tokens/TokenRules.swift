@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The settings for service account tokens, following kube-apiserver's `--service-account-*` flags.
 public struct TokenRules: Hashable, Sendable {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-public import Primitives
-public import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
 
 extension APIDocument {
   /// Whether this is an OpenAPI document. These are large, and generating one can take more than a second.

@@ -1,8 +1,8 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
-public import Requests
-internal import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Generates the discovery, version and OpenAPI documents.
 public struct APIDocuments: Sendable {

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Certificates
-internal import Documents
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// The discovery documents, which list the served API groups and resources.
 ///

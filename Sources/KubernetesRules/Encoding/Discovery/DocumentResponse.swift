@@ -1,5 +1,5 @@
-internal import Certificates
-public import Primitives
+internal import KeelsonCertificates
+public import KeelsonPrimitives
 
 /// An encoded discovery or OpenAPI document. It can be cached until a CRD changes.
 public struct DocumentResponse: Hashable, Sendable {

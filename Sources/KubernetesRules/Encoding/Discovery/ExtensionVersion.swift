@@ -1,7 +1,7 @@
-internal import APIMachinery
-package import Documents
-package import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// A group version that an extension API server serves, as discovery shows it.
 package struct ExtensionVersion: Hashable, Sendable {

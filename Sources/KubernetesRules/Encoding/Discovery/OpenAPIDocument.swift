@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Builds the paths and schemas of an OpenAPI v2 or v3 document.
 struct OpenAPIDocument {

@@ -1,6 +1,6 @@
-package import APIMachinery
-internal import Documents
-internal import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 internal import Synchronization
 
 enum OpenAPIFormat {

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// An HTTP operation on a path, independent of the OpenAPI version.
 struct OpenAPIOperation {

@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Lists the paths and operations of a group version, for OpenAPI.
 struct OpenAPIPaths {

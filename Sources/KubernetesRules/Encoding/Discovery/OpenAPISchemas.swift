@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Generates the OpenAPI schemas of the referenced types. Only commonly used fields have descriptions.
 struct OpenAPISchemas {

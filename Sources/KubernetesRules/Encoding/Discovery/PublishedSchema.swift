@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Converts the schema of a CRD to the form in which OpenAPI documents publish it.
 ///

@@ -1,6 +1,6 @@
-internal import Documents
 internal import Glibc
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Caches the `fieldsV1` values that recently passed `FieldSetJSON.isPlain`. The objects of a workload share them, and

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Checks the `fieldsV1` JSON of `managedFields`, which consists only of nested objects.
 enum FieldSetJSON {

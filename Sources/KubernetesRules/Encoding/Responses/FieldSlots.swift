@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A stack of field locations, with one frame for each message that is being transcoded.
 @safe

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// An immutable array that is never freed, so reading it needs no reference counting. Elements should be trivial types.
 @safe

@@ -1,8 +1,8 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
-public import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
+public import KeelsonSerialization
 
 /// The `ListMeta` of a list response.
 public struct ListPage: Hashable, Sendable {

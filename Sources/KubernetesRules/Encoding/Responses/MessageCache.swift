@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Maps the nested protobuf messages of a list to the ranges of their JSON in the output.
 ///

@@ -1,7 +1,7 @@
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Serialization
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// The output and state of transcoding protobuf messages to JSON, without building intermediate values.
 ///

@@ -1,8 +1,8 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
-internal import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
+public import KeelsonSerialization
 
 /// The type of a watch event.
 public enum ChangeKind: ByteString, Hashable, Sendable {

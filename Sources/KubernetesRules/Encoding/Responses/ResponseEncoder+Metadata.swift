@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-package import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+internal import KeelsonSerialization
 
 // Reads the metadata of stored objects, at a cost that does not depend on the rest of them.
 extension ResponseEncoder {

@@ -1,8 +1,8 @@
-package import APIMachinery
-internal import Documents
-package import Primitives
-internal import Requests
-package import Serialization
+package import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+internal import KeelsonRequests
+package import KeelsonSerialization
 
 extension ResponseEncoder {
   /// Appends an object as protobuf, in its envelope.

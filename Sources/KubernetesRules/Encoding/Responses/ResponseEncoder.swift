@@ -1,9 +1,9 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
-internal import Requests
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonRequests
+public import KeelsonSerialization
 
 /// Encodes responses for one resource, API version and format.
 ///

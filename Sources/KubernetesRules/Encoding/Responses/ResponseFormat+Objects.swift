@@ -1,8 +1,8 @@
-public import APIMachinery
-public import Documents
-public import Primitives
-internal import Requests
-internal import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 extension ResponseFormat {
   /// Encodes a whole object that does not come from the store, such as a `Status`, a review, or the result of a write.

@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
-public import Requests
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
 
 /// The negotiated format of a response.
 public struct ResponseFormat: Hashable, Sendable {

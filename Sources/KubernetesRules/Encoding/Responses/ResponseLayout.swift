@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Precomputed tables for writing the built-in types as JSON: the order of the fields, and the output for absent
 /// fields.

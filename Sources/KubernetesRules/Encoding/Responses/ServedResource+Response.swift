@@ -1,7 +1,7 @@
-internal import Documents
-public import Primitives
-public import Requests
-internal import Serialization
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
+internal import KeelsonSerialization
 
 extension StoredForm {
   /// Transcodes a stored object to compact JSON, and passes it to `body`. Returns false, without calling `body`, if the

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Copies stored JSON into responses, without parsing it into values where possible.
 enum StoredJSON {

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Encodes the column definitions and the cells of a `Table` response.
 struct TableWriter: Sendable {

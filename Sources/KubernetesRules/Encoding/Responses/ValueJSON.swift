@@ -1,6 +1,6 @@
-public import APIMachinery
-public import Documents
-internal import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Writes decoded values as kube-apiserver does: fields in the order of the Go structs, including never-omitted fields.
 ///

@@ -1,5 +1,5 @@
-internal import Primitives
-internal import Serialization
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// The byte ranges of a stored protobuf message, for writing it with `resourceVersion` spliced into its metadata.
 struct VersionedMessage {

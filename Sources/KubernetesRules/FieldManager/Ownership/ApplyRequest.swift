@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// One server-side apply of a configuration to an object.
 struct ApplyRequest {

@@ -1,6 +1,6 @@
-internal import APIMachinery
-public import Documents
-public import Primitives
+internal import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Validates an apply configuration against the schema, so that it can be merged field by field.
 public struct ConfigurationChecker {

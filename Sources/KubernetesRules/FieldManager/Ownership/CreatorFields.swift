@@ -1,6 +1,6 @@
-internal import APIMachinery
-public import Documents
-public import Primitives
+internal import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Encodes the `fieldsV1` of an object's creator: all fields that the object has and an empty object lacks.
 ///

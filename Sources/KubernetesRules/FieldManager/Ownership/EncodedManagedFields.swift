@@ -1,7 +1,7 @@
-internal import APIMachinery
-package import Documents
-package import Primitives
-package import Serialization
+internal import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// The `managedFields` of a `PartialObject`. An update decodes only the entries whose fields it
 /// changes, and none if the manager writes fields that it owns already.

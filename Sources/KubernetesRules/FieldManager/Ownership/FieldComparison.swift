@@ -1,4 +1,4 @@
-internal import Documents
+internal import KeelsonDocuments
 
 /// The fields that were removed, modified or added between two states of an object.
 public struct FieldComparison {

@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Documents
-public import Primitives
-internal import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Tracks field ownership in `metadata.managedFields`, and implements server-side apply.
 ///

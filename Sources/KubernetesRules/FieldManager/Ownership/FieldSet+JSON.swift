@@ -1,6 +1,6 @@
-internal import Documents
-internal import Primitives
-internal import Serialization
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 extension FieldSet {
   /// The number of members.

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A set of field paths, like `fieldpath.Set` in structured-merge-diff.
 ///

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The decoded `metadata.managedFields` of an object.
 public struct ManagedFields {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// The `ValueSchema` of all built-in types, flattened into index tables for `CreatorFields`.
 ///

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// One element of a field path, like `fieldpath.PathElement` in structured-merge-diff.
 enum PathElement: Sendable {

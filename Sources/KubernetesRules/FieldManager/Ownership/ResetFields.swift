@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
 
 /// The fields that a write cannot change and therefore never owns, like `GetResetFields` in kube-apiserver.
 public enum ResetFields {

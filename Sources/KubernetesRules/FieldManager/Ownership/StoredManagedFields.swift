@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A fast path for updates of a decoded object, such as a custom resource, that take no field from another manager. It
 /// decodes the field set of the writing manager at most, and none if only its timestamp changes.

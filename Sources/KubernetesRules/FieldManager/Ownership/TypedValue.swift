@@ -1,5 +1,5 @@
-public import Documents
-internal import Primitives
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Schema-aware operations on values, like those of `typed.TypedValue` in structured-merge-diff.
 public enum TypedValue {

@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
 
 /// The merge schema of a value, which determines the parts that can be owned separately.
 public enum ValueSchema: Sendable {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
 
 /// Renews the defaults that the server has derived from other fields of an earlier manifest.
 ///

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
 
 /// Removes the defaults that earlier releases wrote into pod and job templates, but kube-apiserver does not.
 ///

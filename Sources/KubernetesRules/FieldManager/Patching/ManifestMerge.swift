@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-internal import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
 
 /// Merges a manifest into an existing object by the rules of client-side `kubectl apply`.
 public enum ManifestMerge {

@@ -1,4 +1,4 @@
-internal import Documents
+internal import KeelsonDocuments
 
 /// A JSON Merge Patch (RFC 7386).
 enum MergePatch {

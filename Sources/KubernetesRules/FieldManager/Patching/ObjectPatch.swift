@@ -1,8 +1,8 @@
-public import APIMachinery
-public import Documents
-public import Primitives
-public import Requests
-internal import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonRequests
+internal import KeelsonSerialization
 
 /// The parsed body of a PATCH request.
 ///

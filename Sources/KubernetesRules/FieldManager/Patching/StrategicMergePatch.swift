@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A merge patch that merges lists by the schema's patch strategies, and supports directives: members whose names start
 /// with a dollar sign.

@@ -1,8 +1,8 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
-internal import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Decodes a parsed request body against its kind's schema. Errors use the wording of Go's decoders, because clients
 /// match on it.

@@ -1,5 +1,5 @@
-internal import APIMachinery
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
 
 /// The Go type names that appear in kube-apiserver's decoding errors.
 enum GoTypeName {

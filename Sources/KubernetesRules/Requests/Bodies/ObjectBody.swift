@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Documents
-public import Primitives
-internal import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// A decoded request body: an object of the kind that the request's path implies.
 public struct ObjectBody: Hashable, Sendable {

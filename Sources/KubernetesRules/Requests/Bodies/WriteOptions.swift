@@ -1,6 +1,6 @@
-public import APIMachinery
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The `CreateOptions`, `UpdateOptions`, `PatchOptions` or `DeleteOptions` of a request.
 public struct WriteOptions: Sendable {

@@ -1,6 +1,6 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The position in a paginated list. The format is kube-apiserver's, so a client can continue with either server.
 public struct ContinueToken: Hashable, Sendable {

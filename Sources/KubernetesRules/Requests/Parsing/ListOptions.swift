@@ -1,6 +1,6 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The options of a list or watch request.
 ///

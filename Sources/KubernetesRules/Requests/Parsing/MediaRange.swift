@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// One media range of an `Accept` header (RFC 9110, section 12.5.1).
 public struct MediaRange: Hashable, Sendable {

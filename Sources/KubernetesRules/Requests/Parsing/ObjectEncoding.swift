@@ -1,5 +1,5 @@
-public import APIMachinery
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonPrimitives
 
 /// The serialization format of a request or response body.
 public enum ObjectEncoding: Hashable, Sendable {

@@ -1,6 +1,6 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A parsed resource path: a collection, a single object, or a subresource.
 public struct ObjectPath: Hashable, Sendable {

@@ -1,7 +1,7 @@
-internal import CEL
-public import APIMachinery
-internal import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonCEL
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 public struct QueryParameters: Hashable, Sendable {
   public struct Parameter: Hashable, Sendable {

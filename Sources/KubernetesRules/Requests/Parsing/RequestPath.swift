@@ -1,6 +1,6 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The route of a request path.
 public enum RequestPath: Hashable, Sendable {

@@ -1,8 +1,8 @@
-internal import Kinds
-internal import APIMachinery
-internal import Documents
-public import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// A label or a field that a selector tests, independent of the value that it requires.
 public struct SelectorField: Hashable, Sendable {

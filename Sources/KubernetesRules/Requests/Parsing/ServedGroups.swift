@@ -1,5 +1,5 @@
-public import APIMachinery
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonPrimitives
 
 extension ResourceTable {
   /// The named API groups with their versions, in discovery order: built-in groups by priority, then others by name.

@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import Documents
-public import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// A resource or subresource that the API serves, as discovery lists it.
 ///

@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The standard API verbs as a bit set.
 public struct VerbSet: OptionSet, Hashable, Sendable {

@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-public import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A request to a CRD's conversion webhook to convert objects to another version.
 ///

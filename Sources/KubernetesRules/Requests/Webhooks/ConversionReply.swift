@@ -1,8 +1,8 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
-internal import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// The validated result of a call to a conversion webhook.
 public struct ConversionReply: Sendable {

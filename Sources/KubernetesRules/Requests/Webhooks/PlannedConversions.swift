@@ -1,8 +1,8 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// Tracks the webhook conversions that planning one write needs.
 ///

@@ -1,8 +1,8 @@
-public import APIMachinery
-internal import Documents
-internal import Kinds
-public import Primitives
-internal import Serialization
+public import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Converts stored custom resources to the requested version on reads, if their CRD has a conversion webhook.
 ///

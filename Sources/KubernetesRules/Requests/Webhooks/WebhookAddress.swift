@@ -1,7 +1,7 @@
-internal import APIMachinery
-public import Documents
-public import Primitives
-public import Serialization
+internal import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// The parsed `clientConfig` of a webhook: its endpoint and CA bundle.
 public struct WebhookAddress: Hashable, Sendable {

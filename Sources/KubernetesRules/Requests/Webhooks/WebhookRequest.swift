@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public protocol WebhookRequest: Sendable {
   var address: WebhookAddress { get }

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The outcome of an HTTP request to a webhook.
 public enum WebhookResponse: Sendable {

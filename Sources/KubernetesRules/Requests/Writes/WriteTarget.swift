@@ -1,8 +1,8 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
-public import Serialization
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
+public import KeelsonSerialization
 
 /// The object that a write request addresses, and its conversion to and from the stored form.
 public struct WriteTarget: Sendable {

@@ -1,5 +1,5 @@
-package import EtcdProtocol
-internal import Primitives
+package import KeelsonEtcdProtocol
+internal import KeelsonPrimitives
 
 /// The authentication status of the cluster.
 public struct AuthStatusResponse: Sendable, Hashable {

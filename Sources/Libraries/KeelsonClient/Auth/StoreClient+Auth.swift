@@ -1,6 +1,6 @@
-internal import EtcdProtocol
 internal import FoundationEssentials
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonPrimitives
 internal import SwiftProtobuf
 
 /// Manages users, roles and authentication. Once authentication is enabled, changes require the root role.

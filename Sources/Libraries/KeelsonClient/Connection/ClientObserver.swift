@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Observes a client's calls and connections, for logs, metrics and traces. Set it as `Configuration.observer`.
 ///

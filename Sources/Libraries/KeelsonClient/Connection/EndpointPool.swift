@@ -1,4 +1,4 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
 internal import Synchronization
 
 /// The endpoints of a client. It sticks to one while that works, and fails over round-robin.

@@ -1,4 +1,4 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
 internal import Synchronization
 
 /// One endpoint and its current connection. Concurrent callers share one dial attempt.

@@ -1,5 +1,5 @@
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// Maps the transport's statuses and errors to `KeelsonError`.
 extension KeelsonError {

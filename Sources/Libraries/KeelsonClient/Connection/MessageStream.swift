@@ -1,4 +1,4 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
 internal import SwiftProtobuf
 
 /// The responses of a server-streaming call. The call starts when iteration begins.

@@ -1,5 +1,5 @@
-internal import HTTPTransport
-public import Primitives
+internal import KeelsonHTTPTransport
+public import KeelsonPrimitives
 
 extension StoreClient {
   /// Fetches an HTTP path of the server, such as `/metrics` or `/version`. The body is limited to 8 MiB.

@@ -1,6 +1,6 @@
-internal import EtcdProtocol
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import SwiftProtobuf
 
 /// Caches the auth token. Authenticates when the first call needs a token, and again when the server rejects it.

@@ -1,5 +1,5 @@
-package import EtcdProtocol
-public import Primitives
+package import KeelsonEtcdProtocol
+public import KeelsonPrimitives
 
 /// A lease that was granted.
 public struct LeaseGrantResponse: Sendable, Hashable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Tracks the leases that a client keeps alive: when to renew each, when a response is overdue, and when it expires.
 ///

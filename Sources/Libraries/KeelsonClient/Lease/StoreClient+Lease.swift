@@ -1,6 +1,6 @@
-internal import EtcdProtocol
-internal import HTTPTransport
-public import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+public import KeelsonPrimitives
 
 extension StoreClient {
   /// Grants a lease.

@@ -1,5 +1,5 @@
-package import EtcdProtocol
-public import Primitives
+package import KeelsonEtcdProtocol
+public import KeelsonPrimitives
 
 /// The status of one member.
 public struct StatusResponse: Sendable, Hashable {

@@ -1,6 +1,6 @@
-internal import EtcdProtocol
 internal import FoundationEssentials
-public import Primitives
+internal import KeelsonEtcdProtocol
+public import KeelsonPrimitives
 internal import SwiftProtobuf
 
 /// Queries the store's timeline ID, and maps between revisions and times. Times are relative to the Unix epoch.

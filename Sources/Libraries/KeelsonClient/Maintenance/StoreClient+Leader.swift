@@ -1,5 +1,5 @@
-internal import EtcdProtocol
-package import Primitives
+internal import KeelsonEtcdProtocol
+package import KeelsonPrimitives
 
 extension StoreClient {
   /// Returns the IDs of the endpoint's member and of its current leader.

@@ -1,5 +1,5 @@
-internal import EtcdProtocol
-public import Primitives
+internal import KeelsonEtcdProtocol
+public import KeelsonPrimitives
 
 /// Cluster and maintenance calls. They go to the client's current endpoint. To address a specific member, create a
 /// client with only its endpoint.

@@ -1,7 +1,7 @@
-internal import Descriptors
-internal import EtcdProtocol
 internal import Glibc
-public import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonEtcdProtocol
+public import KeelsonPrimitives
 
 /// A chunk of a snapshot file.
 public struct SnapshotChunk: Sendable, Hashable {

@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 internal import SwiftProtobuf
 
 /// The methods of `keelson.v1.Upgrade`. They throw `unimplemented` for etcd and earlier releases.

@@ -1,5 +1,5 @@
-internal import EtcdProtocol
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonPrimitives
 internal import SwiftProtobuf
 
 extension StoreClient {

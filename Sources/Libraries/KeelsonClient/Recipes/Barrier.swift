@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A held barrier, which blocks its waiters until it is released.
 ///

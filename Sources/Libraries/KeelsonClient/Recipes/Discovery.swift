@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The instances of a service at one revision.
 public struct ServiceView: Sendable, Hashable {

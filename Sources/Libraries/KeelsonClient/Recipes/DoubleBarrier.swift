@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A participant that has entered a double barrier, which a fixed number of participants enter and leave together.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A lease that `withLease` keeps alive.
 public struct HeldLease: Sendable, Hashable {

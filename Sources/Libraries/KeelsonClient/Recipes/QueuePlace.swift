@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// An entry in the wait queue for a name, which is the basis of locks and elections.
 ///

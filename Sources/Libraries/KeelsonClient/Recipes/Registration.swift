@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A registered instance of a service: a key `SERVICE/INSTANCE` with a lease, whose value is usually its address.
 public struct Registration: Sendable, Hashable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A key with the next number of a sequence: `PREFIX/0000000000000001`, and so on.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A software transaction (STM) with optimistic concurrency. All reads use one revision, and writes are buffered and
 /// committed together if nothing that was read has changed. Otherwise the transaction is retried.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Building blocks shared by the recipes.
 extension StoreClient {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A type that can be used as a key or a value: bytes, or a string as UTF-8.
 public protocol BytesConvertible: Sendable {

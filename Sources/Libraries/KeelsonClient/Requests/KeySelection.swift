@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The keys of a request: a single key, or a half-open range.
 public struct KeySelection: Sendable, Hashable {

@@ -1,6 +1,6 @@
-package import EtcdProtocol
 internal import FoundationEssentials
-public import Primitives
+package import KeelsonEtcdProtocol
+public import KeelsonPrimitives
 
 /// A request to read a range of keys.
 ///

@@ -1,6 +1,6 @@
-package import EtcdProtocol
 internal import FoundationEssentials
-public import Primitives
+package import KeelsonEtcdProtocol
+public import KeelsonPrimitives
 
 /// An atomic if/then/else of operations, applied at one revision.
 ///

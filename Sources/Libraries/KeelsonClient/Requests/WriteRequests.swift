@@ -1,6 +1,6 @@
-package import EtcdProtocol
 internal import FoundationEssentials
-public import Primitives
+package import KeelsonEtcdProtocol
+public import KeelsonPrimitives
 
 /// A request to write one key.
 public struct PutRequest: Sendable, Hashable {

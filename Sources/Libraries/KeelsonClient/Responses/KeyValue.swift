@@ -1,5 +1,5 @@
-package import EtcdProtocol
-public import Primitives
+package import KeelsonEtcdProtocol
+public import KeelsonPrimitives
 
 /// A key-value pair with its revisions, version and lease.
 public struct KeyValue: Sendable, Hashable {

@@ -1,5 +1,5 @@
-package import EtcdProtocol
-internal import Primitives
+package import KeelsonEtcdProtocol
+internal import KeelsonPrimitives
 
 /// The response to a range request.
 public struct RangeResponse: Sendable, Hashable {

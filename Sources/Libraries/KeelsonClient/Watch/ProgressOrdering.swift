@@ -1,5 +1,5 @@
-internal import EtcdProtocol
-internal import HTTPTransport
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
 internal import SwiftProtobuf
 
 /// Whether a server responds to a progress request only after it has sent all earlier events.

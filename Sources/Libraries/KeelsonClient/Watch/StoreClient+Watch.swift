@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 extension StoreClient {
   /// Watches keys; the watch begins when the result is iterated.

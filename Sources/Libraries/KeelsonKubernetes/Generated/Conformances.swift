@@ -1,8 +1,8 @@
 // Written by scripts/generate-views: do not edit.
 // swift-format-ignore-file
 
-public import APITypes
-internal import Primitives
+public import KeelsonAPITypes
+internal import KeelsonPrimitives
 
 extension Binding: KubernetesObject {
   public static var resource: ResourceDescription {

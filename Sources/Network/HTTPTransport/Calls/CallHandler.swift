@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public protocol CallHandler: Sendable {
   /// Handles a call whose headers have arrived. Runs on the connection's event loop and must not block.

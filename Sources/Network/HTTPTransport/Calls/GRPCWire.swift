@@ -1,5 +1,5 @@
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// The value of `grpc-timeout`: up to eight digits and a unit.
 enum GRPCTimeout {

@@ -1,5 +1,5 @@
-internal import CZlib
-internal import Primitives
+internal import CKeelsonZlib
+internal import KeelsonPrimitives
 
 /// The `gzip` message encoding (RFC 1952), one whole message at a time.
 enum Gzip {

@@ -1,5 +1,5 @@
+public import KeelsonPrimitives
 public import NIOCore
-public import Primitives
 internal import Synchronization
 
 /// A call of one of this server's own gRPC methods, without a socket, framing or copies.

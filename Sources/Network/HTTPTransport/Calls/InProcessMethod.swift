@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A gRPC method for in-process calls, as from the JSON gateway or from composite methods. It uses the same handler as
 /// remote calls, so the same checks apply.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Reassembles the length-prefixed gRPC messages of one stream from DATA chunks.
 struct MessageAssembler {

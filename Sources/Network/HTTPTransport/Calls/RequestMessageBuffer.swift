@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The inbound buffer of one call.
 struct RequestMessageBuffer {

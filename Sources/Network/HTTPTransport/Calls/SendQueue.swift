@@ -1,5 +1,5 @@
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// The unsent data of one stream. Messages are not copied until they move into the connection's buffer.
 struct SendQueue {

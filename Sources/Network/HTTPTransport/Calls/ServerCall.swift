@@ -1,5 +1,5 @@
+public import KeelsonPrimitives
 public import NIOCore
-public import Primitives
 internal import Synchronization
 
 /// The server side of one gRPC call.

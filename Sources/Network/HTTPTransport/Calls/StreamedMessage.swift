@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A message that is encoded incrementally as the connection drains, so that a large response needs no buffer of its
 /// own.

@@ -1,6 +1,6 @@
 internal import Glibc
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// The client session's state for one call. Confined to the event loop.
 final class ClientCall {

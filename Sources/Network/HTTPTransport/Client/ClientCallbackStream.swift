@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A streaming call that delivers each message to a closure on the connection's event loop.
 ///

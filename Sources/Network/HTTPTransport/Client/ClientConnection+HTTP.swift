@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 extension ClientConnection {
   /// Sends a plain HTTP request. Call it on the connection's event loop, where the closures run too. There is no inbound

@@ -1,7 +1,7 @@
+public import KeelsonPrimitives
 public import NIOCore
 internal import NIOPosix
 internal import NIOSSL
-public import Primitives
 internal import Synchronization
 
 /// One HTTP/2 connection to a gRPC server. It does not reconnect.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The status of a failed call, and whether it may have had an effect.

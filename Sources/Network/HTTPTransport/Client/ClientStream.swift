@@ -1,5 +1,5 @@
+public import KeelsonPrimitives
 internal import NIOCore
-public import Primitives
 internal import Synchronization
 
 /// A streaming call as the client sees it. One task may send while another receives.

@@ -1,6 +1,6 @@
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOHTTP1
-internal import Primitives
 
 /// An HTTP/1.1 client connection, which carries one request at a time.
 ///

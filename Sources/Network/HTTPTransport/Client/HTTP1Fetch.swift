@@ -1,5 +1,5 @@
+public import KeelsonPrimitives
 public import NIOCore
-public import Primitives
 
 /// A buffered HTTP/1.1 response.
 public struct HTTPResponse: Sendable, Hashable {

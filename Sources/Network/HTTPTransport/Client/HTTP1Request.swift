@@ -1,8 +1,8 @@
+public import KeelsonPrimitives
 public import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 internal import NIOSSL
-public import Primitives
 
 /// An HTTP/1.1 client request. Redirects are not followed.
 public struct HTTP1Request: Sendable {

@@ -1,5 +1,5 @@
+package import KeelsonPrimitives
 internal import NIOCore
-package import Primitives
 internal import Synchronization
 
 /// The body of a response, for one reader. The connection is only read while that reader waits.

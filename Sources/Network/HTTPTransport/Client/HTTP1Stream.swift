@@ -1,8 +1,8 @@
+package import KeelsonPrimitives
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 internal import NIOSSL
-package import Primitives
 
 /// One HTTP/1.1 request on a connection of its own, whose response arrives in parts. After a 101
 /// response it carries bytes in both directions.

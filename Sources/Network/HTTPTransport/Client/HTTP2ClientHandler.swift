@@ -1,5 +1,5 @@
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// The channel handler of an HTTP/2 client connection. It moves bytes between the socket and the session.
 ///

@@ -1,6 +1,6 @@
-internal import CNGHTTP2
+internal import CKeelsonNGHTTP2
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// The client's end of an HTTP/2 connection, without a socket.
 final class HTTP2ClientSession: HTTP2Session {

@@ -1,6 +1,6 @@
-internal import CNGHTTP2
+internal import CKeelsonNGHTTP2
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// One end of an HTTP/2 connection, without I/O: it consumes bytes, calls the subclass's hooks, and produces bytes.
 ///

@@ -1,5 +1,5 @@
-internal import CNGHTTP2
-internal import Primitives
+internal import CKeelsonNGHTTP2
+internal import KeelsonPrimitives
 
 /// Header fields to submit to nghttp2.
 enum HeaderBlock {

@@ -1,5 +1,5 @@
 internal import Glibc
-public import Primitives
+public import KeelsonPrimitives
 
 /// An ordered list of header fields with lower-case names; a name may occur more than once.
 ///

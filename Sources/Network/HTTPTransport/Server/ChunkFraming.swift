@@ -1,5 +1,5 @@
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// Applies the chunked transfer coding to streamed responses (RFC 9112, section 7.1).
 ///

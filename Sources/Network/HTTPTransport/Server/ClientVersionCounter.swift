@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 public import Synchronization
 
 /// Counts the calls with one value of the `client-api-version` metadata.

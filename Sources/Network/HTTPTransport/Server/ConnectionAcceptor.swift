@@ -1,6 +1,6 @@
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOSSL
-internal import Primitives
 internal import Synchronization
 
 /// Sets up the pipeline of each accepted connection of one listener.

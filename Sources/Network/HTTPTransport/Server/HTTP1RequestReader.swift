@@ -1,7 +1,7 @@
 internal import Glibc
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOHTTP1
-internal import Primitives
 
 /// A fast parser for the common form of HTTP/1.1 requests. From the first unusual request on, the connection falls back
 /// to SwiftNIO's parser, which is complete but many times slower.

@@ -1,6 +1,6 @@
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOHTTP1
-internal import Primitives
 internal import Synchronization
 
 /// Writes responses, with backpressure from the client and in time slices shared with the loop's other connections.

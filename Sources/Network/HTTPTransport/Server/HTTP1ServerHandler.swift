@@ -1,6 +1,6 @@
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOHTTP1
-internal import Primitives
 internal import Synchronization
 
 /// Serves HTTP/1.1 requests one at a time. Request bodies are buffered up to a limit, and responses are whole or

@@ -1,6 +1,6 @@
-internal import CNGHTTP2
+internal import CKeelsonNGHTTP2
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// A plain HTTP/2 request, as opposed to a gRPC call, and its response.
 ///

@@ -1,5 +1,5 @@
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 internal import Synchronization
 
 /// The channel handler of an HTTP/2 server connection. It passes input to the session, and writes the session's output

@@ -1,5 +1,5 @@
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// Bounds the memory of incomplete requests. Each large request needs its own reservation in the server's memory
 /// budget, and a connection's small requests share reservations.

@@ -1,5 +1,5 @@
-internal import CNGHTTP2
-internal import Primitives
+internal import CKeelsonNGHTTP2
+internal import KeelsonPrimitives
 internal import Synchronization
 
 extension HTTP2ServerSession {

@@ -1,4 +1,4 @@
-internal import CNGHTTP2
+internal import CKeelsonNGHTTP2
 internal import NIOCore
 
 extension HTTP2ServerSession {

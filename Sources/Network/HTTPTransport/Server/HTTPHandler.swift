@@ -1,5 +1,5 @@
+public import KeelsonPrimitives
 internal import NIOCore
-public import Primitives
 internal import Synchronization
 
 /// A request that is not gRPC: HTTP/1.1, or HTTP/2 with another content type.

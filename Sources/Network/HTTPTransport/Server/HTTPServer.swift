@@ -1,7 +1,7 @@
 internal import Glibc
+internal import KeelsonPrimitives
 internal import NIOCore
 public import NIOPosix
-internal import Primitives
 internal import Synchronization
 
 /// Serves gRPC and HTTP/1.1 on any number of listeners.

@@ -1,5 +1,5 @@
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 internal import Synchronization
 
 /// Limits the memory of large requests over all connections. Each reserves its full length until it is released.

@@ -1,6 +1,6 @@
 internal import Glibc
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// Accumulates the header block of an HTTP/2 request. Each connection reuses one instance.
 ///

@@ -1,6 +1,6 @@
-internal import CNGHTTP2
+internal import CKeelsonNGHTTP2
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Validates a request's header block field by field (RFC 9113, sections 8.2 and 8.3).
 ///

@@ -1,7 +1,7 @@
 internal import Glibc
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOHTTP1
-internal import Primitives
 
 /// Serializes an HTTP/1.1 response head into preallocated memory, avoiding `ByteBuffer`'s capacity and uniqueness
 /// checks for each append.

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A resolved gRPC method path.
 final class Route: Sendable {

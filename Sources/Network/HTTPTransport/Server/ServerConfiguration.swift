@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The server's keepalive settings. The defaults are etcd's.
 public struct KeepalivePolicy: Sendable, Hashable {

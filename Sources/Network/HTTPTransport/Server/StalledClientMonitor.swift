@@ -1,6 +1,6 @@
 internal import Glibc
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// Disconnects a client that stops reading its responses, and keeps a closing connection open until the client has
 /// received everything.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// An open-addressing hash table of a connection's open streams, by stream ID.
 ///

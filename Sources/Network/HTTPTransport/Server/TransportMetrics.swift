@@ -1,5 +1,5 @@
+public import KeelsonPrimitives
 internal import NIOCore
-public import Primitives
 public import Synchronization
 
 /// The transport's counters. Thread-safe.

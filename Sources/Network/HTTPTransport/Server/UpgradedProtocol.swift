@@ -1,5 +1,5 @@
+package import KeelsonPrimitives
 internal import NIOCore
-package import Primitives
 
 /// What an HTTP/1.1 connection carries after a 101 response.
 protocol UpgradedProtocol: AnyObject {

@@ -1,5 +1,5 @@
-internal import Certificates
-public import Primitives
+internal import KeelsonCertificates
+public import KeelsonPrimitives
 
 /// The handshake of a WebSocket (RFC 6455) on which only the server sends messages.
 ///

@@ -1,6 +1,6 @@
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOWebSocket
-internal import Primitives
 
 /// A WebSocket on which only the server sends messages. It handles the client's control frames.
 final class WebSocketSession: ChannelInboundHandler, UpgradedProtocol {

@@ -1,7 +1,7 @@
-internal import Certificates
 internal import Dispatch
+internal import KeelsonCertificates
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 internal import Synchronization
 
 /// Tracks the open connections with client certificates, so that they can be closed when a certificate becomes invalid.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Limits each distinct log message to once a minute, because rejected clients retry and would flood the log.

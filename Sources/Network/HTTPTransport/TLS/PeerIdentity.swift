@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// The identity of a connection's client, shared by all of its requests.

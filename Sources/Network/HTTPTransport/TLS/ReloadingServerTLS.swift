@@ -1,7 +1,7 @@
-internal import Certificates
+internal import KeelsonCertificates
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOSSL
-internal import Primitives
 internal import Synchronization
 
 /// A listener's TLS context, which is reloaded when its files change.

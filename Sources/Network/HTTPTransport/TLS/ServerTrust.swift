@@ -1,7 +1,7 @@
-internal import Certificates
+internal import KeelsonCertificates
+public import KeelsonPrimitives
 internal import NIOCore
 internal import NIOSSL
-public import Primitives
 
 /// The CAs with which a client verifies servers. They are loaded once for any number of connections.
 public struct ServerTrust: Sendable {

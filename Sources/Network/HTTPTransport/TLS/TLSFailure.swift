@@ -1,7 +1,7 @@
-internal import Certificates
+internal import KeelsonCertificates
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOSSL
-internal import Primitives
 
 /// Translates BoringSSL's errors, which cite its source lines, into actionable messages.
 enum TLSFailure {

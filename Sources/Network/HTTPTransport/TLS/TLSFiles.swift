@@ -1,8 +1,8 @@
-internal import Certificates
 internal import Glibc
+internal import KeelsonCertificates
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOSSL
-internal import Primitives
 internal import Synchronization
 
 /// Converts a `TLSConfiguration` to swift-nio-ssl's options.

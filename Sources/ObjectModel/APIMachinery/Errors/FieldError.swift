@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A validation error of one field, as `field.Error` in apimachinery and as a cause in a `Status`.
 public struct FieldError: Error, Hashable, Sendable, ByteStringConvertible {

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Formats values as kube-apiserver prints its internal structs in errors: with Go field names and all unset fields.
 public enum GoStruct {

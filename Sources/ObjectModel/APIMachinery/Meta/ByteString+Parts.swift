@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 extension ByteString {
   /// Splits at a separator, and keeps empty parts. The result is never empty.

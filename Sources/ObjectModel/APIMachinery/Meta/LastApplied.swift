@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The annotation in which client-side `kubectl apply` records the last applied configuration.
 public enum LastApplied {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The nondeterministic inputs of a request: the time and randomness.
 public struct RequestStamp: Hashable, Sendable {

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A failed request, which the Kubernetes API reports as a `Status`.
 ///

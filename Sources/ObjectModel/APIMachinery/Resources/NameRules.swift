@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public enum NamespaceName {
   /// Returns why a namespace name is invalid, phrased to follow the name; nil if it is valid.

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The registry of resource types: the built-in ones and those that CRDs add.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 extension ResourceType {
   /// The `groupedKind` of every built-in resource, once for each version.

@@ -1,6 +1,6 @@
-internal import Certificates
-public import Documents
-public import Primitives
+internal import KeelsonCertificates
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// An API resource: its kind, names, versions and storage keys.
 public struct ResourceType: Hashable, Sendable {

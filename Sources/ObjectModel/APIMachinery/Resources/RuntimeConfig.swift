@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The built-in API versions and resources that are served (`--runtime-config`).
 public struct RuntimeConfig: Hashable, Sendable {

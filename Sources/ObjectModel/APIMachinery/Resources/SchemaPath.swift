@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Resolves field paths against the schema.
 public enum SchemaPath {

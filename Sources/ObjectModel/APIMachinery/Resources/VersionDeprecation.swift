@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The warnings for the deprecated versions of a CRD.
 enum VersionDeprecation {

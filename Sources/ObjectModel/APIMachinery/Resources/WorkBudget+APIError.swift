@@ -1,5 +1,5 @@
-package import Documents
-internal import Primitives
+package import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension WorkBudget {
   /// Runs `body` with this budget. If it exceeds a limit, that error replaces its result or error.

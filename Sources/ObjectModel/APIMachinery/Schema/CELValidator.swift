@@ -1,6 +1,6 @@
-public import CEL
-public import Documents
-public import Primitives
+public import KeelsonCEL
+public import KeelsonDocuments
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// The CEL validation rules (`x-kubernetes-validations`) of a CRD's schema, compiled on first use.

@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 extension EditDistance {
   /// Returns up to three spelling suggestions, the closest first.

@@ -1,6 +1,6 @@
-public import CEL
-public import Documents
-public import Primitives
+public import KeelsonCEL
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Exposes a `Value` to CEL expressions without copying it.
 public struct ExpressionNode: DataNode {

@@ -1,5 +1,5 @@
-public import Documents
-internal import Primitives
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension FieldType {
   /// Whether protobuf encodes the type as a varint, so that a repeated field may be packed.

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The type of a field's value.
 public indirect enum FieldType: Hashable, Sendable {

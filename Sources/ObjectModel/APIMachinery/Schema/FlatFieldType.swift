@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The type of a built-in field, encoded as plain integers.
 ///

@@ -1,6 +1,6 @@
 // Written by scripts/generate-schema: do not edit.
 
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension KubernetesSchema {
   /// Kubernetes' types and resources; the form is told in docs/adr/0006-schema.md.

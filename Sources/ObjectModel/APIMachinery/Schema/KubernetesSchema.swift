@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The built-in types and resources, parsed from the text that `scripts/generate-schema` writes.
 ///

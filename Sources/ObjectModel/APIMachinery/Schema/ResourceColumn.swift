@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct ResourceColumn: Hashable, Sendable {
   public enum Kind: ByteString, Hashable, Sendable {

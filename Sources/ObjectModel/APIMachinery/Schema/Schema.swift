@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The schemas of all kinds: the built-in ones and those that CRDs add.
 public struct Schema: Equatable, Sendable {

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Parses the text of `KubernetesSchema`, whose format docs/adr/0006-schema.md describes.
 ///

@@ -1,6 +1,6 @@
-internal import CEL
-internal import Documents
-public import Primitives
+internal import KeelsonCEL
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The values of `format` that kube-apiserver checks in custom resources. It ignores all others.
 ///

@@ -1,5 +1,5 @@
-public import Documents
-internal import Primitives
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 // The private functions return nil for an unchanged value, which is the usual case and allocates nothing.
 extension StructuralSchema {

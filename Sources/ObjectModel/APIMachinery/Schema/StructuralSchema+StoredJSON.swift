@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 extension StructuralSchema {
   /// Skips a stored object, and returns true if reading it through this schema would change nothing, so that its bytes

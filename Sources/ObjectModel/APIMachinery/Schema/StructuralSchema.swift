@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// One node of a CRD's OpenAPI schema, prepared for pruning, defaulting and validation.
 ///

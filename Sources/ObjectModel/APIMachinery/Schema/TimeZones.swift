@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The names in the IANA time zone database, which a CronJob's `timeZone` may use.
 public enum TimeZones {

@@ -1,5 +1,5 @@
-internal import Descriptors
-public import Primitives
+internal import KeelsonDescriptors
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// Reads the system's time zone database for CEL's timestamp functions.

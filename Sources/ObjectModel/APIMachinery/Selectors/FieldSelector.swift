@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A field selector, such as `status.phase=Running,spec.nodeName!=n1`.
 ///

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// One requirement of a field selector: `FIELD=VALUE` or `FIELD!=VALUE`.
 public struct FieldTerm: Hashable, Sendable {

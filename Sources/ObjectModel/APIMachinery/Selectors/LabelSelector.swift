@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A label selector, such as `app=web,tier!=db,env in (a,b),!old`.
 public struct LabelSelector: Hashable, Sendable {

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// How unknown and duplicate fields are handled: the `fieldValidation` parameter.
 public enum ValidationMode: ByteString, Hashable, Sendable, CaseIterable {

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Computes the keys that identify list elements in a merge.
 public enum ListKeys {

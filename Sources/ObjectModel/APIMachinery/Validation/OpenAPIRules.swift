@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension SchemaChecker {
   /// Checks a value against the OpenAPI constraints of its CRD.

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Checks a manifest against its kind's schema: value types, unknown fields and, for custom resources, the OpenAPI
 /// constraints. `RuleChecker` has the further validation of built-in kinds.

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 extension StructuralSchema {
   /// Validates a pruned and defaulted value against all keywords except list types and CEL rules.

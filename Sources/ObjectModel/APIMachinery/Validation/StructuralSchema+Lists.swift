@@ -1,5 +1,5 @@
-public import Documents
-internal import Primitives
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension StructuralSchema {
   /// Checks that the elements of `set` lists, and the keys of `map` lists, are unique.

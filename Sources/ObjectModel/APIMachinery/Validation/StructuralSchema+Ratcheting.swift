@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 // Source: "Validation ratcheting" in
 // https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions.

@@ -1,4 +1,4 @@
-public import Documents
+public import KeelsonDocuments
 
 extension Value {
   /// Returns the value without the fields that its type does not declare.

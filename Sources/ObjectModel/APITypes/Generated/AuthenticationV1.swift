@@ -1,8 +1,8 @@
 // Written by scripts/generate-views: do not edit.
 // swift-format-ignore-file
 
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 public struct BoundObjectReference: BuiltInView, KindFields, HasUid {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.BoundObjectReference" }

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension Compiler {
   mutating func comprehension(_ loop: Syntax.Comprehension, at offset: Int) -> Part {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension Compiler {
   private static let stepFields: [ByteString: ExpressionType] = [

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Type-checks a syntax tree, and compiles it into closures.
 struct Compiler {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct ExpressionVariable: Hashable, Sendable {
   public var name: ByteString

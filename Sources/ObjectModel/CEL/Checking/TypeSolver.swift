@@ -1,4 +1,4 @@
-internal import Documents
+internal import KeelsonDocuments
 
 /// Infers type parameters by unification, such as the T in `list<T> + list<T>`.
 struct TypeSolver {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The steps by which an expression reaches a value, starting with a variable's name.
 ///

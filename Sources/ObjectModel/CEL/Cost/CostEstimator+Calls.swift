@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The costs of operators and functions. If operands of type `dyn` leave several overloads, the most expensive counts.
 extension CostEstimator {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// kube-apiserver expands each macro to a loop with an accumulator. The constants here are the costs of the reads,
 /// operators and literals that the expansion adds.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Estimates the worst-case cost of a validation rule from the size bounds in its schema.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// An upper bound of a cost or a size. Its arithmetic saturates at `unbounded`.
 public struct Estimate: Comparable, Hashable, Sendable, ExpressibleByIntegerLiteral {

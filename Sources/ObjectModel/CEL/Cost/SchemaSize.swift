@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The size bounds of the values that match a CRD schema. Where the schema sets none, they follow from the size limit
 /// of a request.

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The state of one evaluation of an expression: its variables and its remaining cost budget.
 struct Frame {

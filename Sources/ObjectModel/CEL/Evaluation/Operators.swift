@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Evaluates the CEL operators. Integer overflow is an error.
 enum Operators {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Field selection and indexing on lists, maps and optional values.
 enum Selection {

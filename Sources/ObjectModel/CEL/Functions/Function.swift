@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// One overload of a CEL function.
 struct Function: Sendable {

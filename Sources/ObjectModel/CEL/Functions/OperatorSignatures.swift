@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The type signatures of the operators, which `Operators` implements.
 enum OperatorSignatures {

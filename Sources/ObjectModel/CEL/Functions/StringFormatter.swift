@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Implements the `format` method of strings: `"%s has %d".format([…])`.
 ///

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension ExpressionType {
   /// Derives the CEL type of a CRD schema. Returns nil for data that rules cannot access, such as preserved unknown

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Checks the expressions in one schema's `x-kubernetes-validations` as kube-apiserver does when a CRD is written.
 public struct RuleAnalyzer {

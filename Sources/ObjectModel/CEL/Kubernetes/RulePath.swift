@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The path of the field that a validation rule reports.
 public struct RulePath: Hashable, Sendable {

@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The compiled `x-kubernetes-validations` rules of a CRD schema.
 ///

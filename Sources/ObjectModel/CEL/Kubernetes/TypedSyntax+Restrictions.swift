@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The checks of kube-apiserver that go beyond `Compiler`. They apply only to new rules, so that stored ones keep running.
 extension TypedSyntax {

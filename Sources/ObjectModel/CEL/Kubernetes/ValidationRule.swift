@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// One compiled entry of a CRD's `x-kubernetes-validations`.
 struct ValidationRule: Sendable {

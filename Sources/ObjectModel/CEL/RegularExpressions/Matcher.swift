@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Runs a regular expression as a Pike VM, which advances all threads in lockstep and never backtracks.
 struct Matcher {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension PatternParser {
   /// Parses a character class, after its opening bracket.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct RegularExpressionError: Error, Hashable, Sendable {
   public let message: ByteString

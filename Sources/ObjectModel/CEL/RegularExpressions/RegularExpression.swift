@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A regular expression in RE2 syntax. Matching takes time linear in the length of the input.
 public struct RegularExpression: Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A character class, such as `[a-z\d]` or `\p{L}`.
 struct ScalarSet: Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The scripts of Unicode 15, which RE2 accepts in `\p{…}`. Their characters are not known here.
 enum UnicodeScripts {

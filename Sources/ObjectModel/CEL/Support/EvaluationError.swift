@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct EvaluationError: Error, Hashable, Sendable {
   public var message: ByteString

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension Lexer {
   /// Scans a string or bytes literal, if one is next.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Recognizes the calls that are macros, such as `has`, `all` and `cel.bind`.
 enum Macros {

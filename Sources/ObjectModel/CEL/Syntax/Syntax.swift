@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A node of the syntax tree, in which macros have their own kinds.
 final class Syntax: Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A parse or type-checking error.
 struct SyntaxError: Error {

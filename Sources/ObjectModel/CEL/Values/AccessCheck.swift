@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// An authorization check that an expression builds step by step, starting from `authorizer`.
 public struct AccessCheck: Sendable {

@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A node of the caller's data tree, which expressions read in place without copying.
 public protocol DataNode: Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The decimal digits of a double: 0.d₁d₂d₃… × 10^`point`.
 struct Decimal {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The static type of a CEL expression.
 public indirect enum ExpressionType: Hashable, Sendable {

@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// Escapes field names so that they are valid CEL identifiers.
 ///

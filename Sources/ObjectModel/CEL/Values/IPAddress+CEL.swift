@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// CEL compares and classifies an IPv4-mapped address (`::ffff:c0a8:1`) as the IPv4 address that it holds.
 extension IPAddress {

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A CEL list, either built by an expression or backed by input data.
 public final class ListValue: Sendable {

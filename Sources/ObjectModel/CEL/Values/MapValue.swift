@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A CEL map, either built by an expression or backed by input data.
 public final class MapValue: Sendable {

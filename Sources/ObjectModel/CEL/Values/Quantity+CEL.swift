@@ -1,4 +1,4 @@
-internal import Documents
+internal import KeelsonDocuments
 
 extension Quantity {
   /// The value in billionths as CEL uses it, with the magnitude capped at 2⁶³ − 1.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A version such as `1.2.3-alpha.1+build`.
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Substring search in linear time (Knuth, Morris and Pratt).
 struct SubstringSearch {

@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Returns the TZif file for an IANA time zone name such as `Europe/Paris`, or nil. It is injected, because this module
 /// does no I/O.

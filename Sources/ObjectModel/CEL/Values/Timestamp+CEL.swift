@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension Timestamp {
   /// Go's zero time: the start of the year 1.

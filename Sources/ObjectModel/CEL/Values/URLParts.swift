@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A parsed absolute URL or absolute path.
 ///

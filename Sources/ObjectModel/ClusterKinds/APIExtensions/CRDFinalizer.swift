@@ -1,6 +1,6 @@
-internal import APITypes
-public import Documents
-public import Primitives
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The finalizer that blocks the deletion of a CRD until its custom resources are deleted.
 public enum CRDFinalizer {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import CEL
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Validates the `default` values of a structural schema as if a client had written them.
 struct DefaultValidator {

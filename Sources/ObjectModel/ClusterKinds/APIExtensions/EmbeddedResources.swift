@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import APITypes
-public import Documents
-internal import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The rules for objects inside custom resources that have `x-kubernetes-embedded-resource`.
 public enum EmbeddedResources {

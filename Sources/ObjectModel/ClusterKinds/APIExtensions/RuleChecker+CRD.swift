@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import APITypes
-internal import CEL
-internal import Certificates
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonCEL
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The rules for a CRD outside its versions. Errors use the field names of v1beta1, as in kube-apiserver.
 extension RuleChecker {

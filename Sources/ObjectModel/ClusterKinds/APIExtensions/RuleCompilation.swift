@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import CEL
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Compiles the validation rules of one CRD schema, and checks their estimated costs.
 struct RuleCompilation {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import CEL
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The rules for `x-kubernetes-validations` that need no compilation.
 extension SchemaErrors {

@@ -1,6 +1,6 @@
-internal import Documents
-internal import APIMachinery
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Collects the errors of a CRD's schema, up to `FieldError.countMax`.
 struct SchemaErrors {

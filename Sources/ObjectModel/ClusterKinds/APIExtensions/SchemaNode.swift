@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A node of an OpenAPI schema in a CRD, with its field path. The path is built only for an error.
 final class SchemaNode {

@@ -1,7 +1,7 @@
-public import APIMachinery
-internal import APITypes
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Decides which stored CRDs are served, and under which names.
 ///

@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import APITypes
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonPrimitives
 
 struct StorageVersionStrategy: ResourceStrategy {
   typealias Object = GenericObject

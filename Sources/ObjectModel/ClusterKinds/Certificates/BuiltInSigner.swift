@@ -1,6 +1,6 @@
-internal import APIMachinery
-public import Certificates
-public import Primitives
+internal import KeelsonAPIMachinery
+public import KeelsonCertificates
+public import KeelsonPrimitives
 
 /// The Kubernetes signers for which members issue certificates, and the requests that each accepts.
 ///

@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import APITypes
-internal import Certificates
-internal import Documents
-internal import KindRules
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonKindRules
+internal import KeelsonPrimitives
 
 struct ClusterTrustBundleStrategy: SelectorStrategy, TableStrategy {
   typealias Object = ClusterTrustBundle

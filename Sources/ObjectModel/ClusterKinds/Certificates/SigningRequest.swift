@@ -1,8 +1,8 @@
-public import APIMachinery
-internal import APITypes
-public import Certificates
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonCertificates
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The signer, the state and the decoded contents of a `CertificateSigningRequest`.
 ///

@@ -1,8 +1,8 @@
-import APIMachinery
-internal import APITypes
-internal import Certificates
-import Documents
-internal import Primitives
+import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonCertificates
+import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Validates the PEM data and the status transitions of a `CertificateSigningRequest`.
 enum SigningRequestRules {

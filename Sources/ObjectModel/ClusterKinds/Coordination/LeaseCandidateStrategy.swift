@@ -1,5 +1,5 @@
-internal import APITypes
-internal import Primitives
+internal import KeelsonAPITypes
+internal import KeelsonPrimitives
 
 struct LeaseCandidateStrategy: ResourceStrategy {
   typealias Object = GenericObject

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import APITypes
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 struct RoleStrategy: ResourceStrategy {
   typealias Object = ClusterRole
@@ -13,7 +13,7 @@ struct RoleStrategy: ResourceStrategy {
   }
 
   static let typeRules: [TypeRule] = [
-    .check(ClusterRole.self, also: APITypes.Role.self) { $0.checkRole($1) }
+    .check(ClusterRole.self, also: KeelsonAPITypes.Role.self) { $0.checkRole($1) }
   ]
 }
 

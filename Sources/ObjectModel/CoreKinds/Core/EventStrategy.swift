@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import APITypes
-public import Documents
-public import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The strategy for events, which the core group and `events.k8s.io` serve from the same storage.
 struct EventStrategy: SelectorStrategy, RequestStrategy {

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import APITypes
-internal import CEL
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonCEL
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension RuleChecker {
   private typealias Spec = PersistentVolumeSpec

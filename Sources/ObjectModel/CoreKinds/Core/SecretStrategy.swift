@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import APITypes
-internal import Certificates
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 struct SecretStrategy: SelectorStrategy {
   typealias Object = Secret

@@ -1,6 +1,6 @@
-internal import APITypes
-internal import Documents
-internal import Primitives
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Completes a Service's `spec` from the stored one, before anything is allocated. On create, `old` is empty.
 extension ServiceStrategy {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-package import APITypes
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+package import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension RuleChecker {
   private static let onlyForBalancers = "may only be used when `type` is 'LoadBalancer'"

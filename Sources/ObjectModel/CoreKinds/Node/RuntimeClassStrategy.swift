@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import APITypes
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 struct RuntimeClassStrategy: ResourceStrategy {
   typealias Object = RuntimeClass

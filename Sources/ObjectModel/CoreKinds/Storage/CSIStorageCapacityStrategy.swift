@@ -1,6 +1,6 @@
-internal import APITypes
-internal import Documents
-internal import Primitives
+internal import KeelsonAPITypes
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 struct CSIStorageCapacityStrategy: ResourceStrategy {
   typealias Object = CSIStorageCapacity

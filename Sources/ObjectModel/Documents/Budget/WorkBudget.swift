@@ -1,5 +1,5 @@
 internal import Glibc
-package import Primitives
+package import KeelsonPrimitives
 
 /// Bounds the work of one request (docs/adr/0026-work-budget.md).
 ///

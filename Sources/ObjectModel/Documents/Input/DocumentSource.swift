@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A stream of input bytes, such as a file or standard input.
 public protocol DocumentSource: AnyObject {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A document, or one item of a `List` that is streamed item by item.
 public struct DocumentPart {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Reproduces the syntax errors of Go's `encoding/json`, which Kubernetes API clients expect.
 public struct JSONErrorMessage {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Pretty-prints compact JSON with an indentation of two spaces, as Go does.
 public struct JSONIndentation {

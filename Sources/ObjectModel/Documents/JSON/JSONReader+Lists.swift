@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension JSONReader where Tree == SourceNode {
   /// Returns the next document or list item, or nil at the end of the input.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 extension Value {
   /// Parses one JSON document strictly.

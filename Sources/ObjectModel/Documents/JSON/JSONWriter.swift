@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 extension Value {
   /// The value as compact JSON with sorted keys.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A JSON value that preserves the order of object members, and duplicate keys.
 public enum OrderedValue: Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Scans JSON strings for quotes, backslashes and control characters, 8 or 16 bytes at a time.
 public enum PlainBytes {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Writes JSON scalars with the escaping of Go's encoder.
 extension TextBuffer {

@@ -1,5 +1,5 @@
 internal import Glibc
-public import Primitives
+public import KeelsonPrimitives
 
 /// A growable output buffer. Unlike an array, it needs no uniqueness check on each append.
 @safe

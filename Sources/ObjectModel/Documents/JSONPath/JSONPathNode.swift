@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 enum JSONPathNode: Hashable, Sendable {
   /// Literal text outside braces, or a quoted string inside them.

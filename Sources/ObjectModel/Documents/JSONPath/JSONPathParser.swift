@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Parses a template in kubectl's dialect of JSONPath
 /// (kubernetes.io/docs/reference/kubectl/jsonpath).

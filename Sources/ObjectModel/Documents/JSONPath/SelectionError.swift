@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// An error in a selector, a JSONPath template or a column specification.
 public struct SelectionError: Error, Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension CivilTime {
   /// Writes `2006-01-02T15:04:05Z` (20 bytes), or `2006-01-02T15:04:05.000000Z` (27 bytes), and returns the length.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The host, port and path of an https URL.
 public struct HTTPSAddress: Hashable, Sendable {

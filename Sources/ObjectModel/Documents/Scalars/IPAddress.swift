@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct IPAddress: Hashable, Sendable {
   /// The address as an integer. IPv4 uses the low 32 bits.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Formats floating-point numbers as Go's JSON encoder does.
 public enum NumberText {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Percent-encoding of URL components (RFC 3986, section 2.1).
 public enum PercentEncoding {

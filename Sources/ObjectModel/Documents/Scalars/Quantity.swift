@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A Kubernetes resource quantity: `500m`, `2Gi`, `1e3`, `0.5`.
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A parsed quantity string: a sign, digits with an optional decimal point, and a suffix or an exponent.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 extension ByteString {
   /// Decodes UTF-8 as Go does: each invalid byte becomes one U+FFFD.

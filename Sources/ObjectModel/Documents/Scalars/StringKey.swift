@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The first 15 bytes of a string and its length, packed into two integers that sort in the bytewise order of strings.
 ///
@@ -86,7 +86,7 @@ extension ByteString {
   public func equals(_ bytes: Span<UInt8>, in range: Range<Int>) -> Bool {
     withUTF8 { own in
       unsafe bytes.extracting(range).withUnsafeBytes {
-        unsafe own.count == $0.count && Primitives.compare(UnsafeRawBufferPointer(own), $0) == 0
+        unsafe own.count == $0.count && KeelsonPrimitives.compare(UnsafeRawBufferPointer(own), $0) == 0
       }
     }
   }

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Reproduces the error messages of Go's `time.Parse`.
 public enum TimeErrorMessage {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A point in time, as in `google.protobuf.Timestamp`. Its string form is RFC 3339, in UTC.
 public struct Timestamp: Hashable, Sendable {

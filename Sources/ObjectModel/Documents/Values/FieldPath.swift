@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct FieldPath: Sendable {
   public enum Step: Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Reproduces the formatting of Go's standard library, for kubectl templates and Kubernetes API error messages.
 public enum GoText {

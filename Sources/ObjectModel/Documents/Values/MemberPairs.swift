@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Iterates over the union of two objects' member names in sorted order, with each object's value. Cost: O(n).
 public struct MemberPairs: Sequence, IteratorProtocol {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct Position: Hashable, Sendable, Comparable, ByteStringConvertible {
   /// The 1-based line number.

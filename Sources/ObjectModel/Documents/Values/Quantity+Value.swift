@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension Quantity {
   /// Rounds a quantity string up to a multiple of 0.001. Other values are returned unchanged.

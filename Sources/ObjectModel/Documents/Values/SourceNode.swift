@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A parsed document in which every value has its source position.
 public struct SourceNode: Hashable, Sendable {

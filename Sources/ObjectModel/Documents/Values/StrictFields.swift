@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// Reads a map in a configuration file. Unknown fields are rejected, because a typo would silently disable a setting.
 package struct StrictFields {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 extension Value {
   /// Returns the object with one member set, or removed if `value` is nil.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 extension Value {
   /// Returns the value at a path as a string, or `missing` if it is absent, null or empty. The fixed-arity overloads

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A JSON or YAML value, like the content of an `Unstructured` in Kubernetes.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A type as which a field of an object can be read and written.
 public protocol FieldContent: Hashable, Sendable {

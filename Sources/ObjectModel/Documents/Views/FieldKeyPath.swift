@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 internal import Synchronization
 
 // A key path of a view, such as `\Pod.spec.containers[0].name`, names a field in errors and rules.

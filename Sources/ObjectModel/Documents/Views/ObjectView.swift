@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Typed access to the fields of a JSON object. It keeps the fields that it does not know.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Reads a stream of YAML or JSON documents.
 ///

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Splits a YAML stream into documents at its `---` and `...` lines.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 extension OrderedValue {
   /// Parses the first YAML document of the input. The result is null if there is no document.

@@ -1,5 +1,5 @@
 internal import Glibc
-public import Primitives
+public import KeelsonPrimitives
 
 /// Converts UTF-8 or UTF-16 input to UTF-8 without byte-order marks.
 ///

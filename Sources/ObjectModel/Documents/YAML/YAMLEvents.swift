@@ -1,6 +1,6 @@
-internal import CYAML
+internal import CKeelsonYAML
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A libyaml parser event.
 enum YAMLEvent {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Builds a document from libyaml's events, and enforces the limits.
 struct YAMLReader {

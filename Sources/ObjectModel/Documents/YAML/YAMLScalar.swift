@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A YAML scalar, and its resolution to a value by the rules of Kubernetes.
 ///

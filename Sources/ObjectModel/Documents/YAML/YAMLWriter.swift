@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 extension Value {
   /// The value as block-style YAML with minimal quoting and a final newline.

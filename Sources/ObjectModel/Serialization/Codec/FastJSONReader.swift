@@ -1,6 +1,6 @@
-public import APIMachinery
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 extension Value {
   /// Parses a JSON object of a built-in kind in a single pass, and drops null fields. All fields must be known, unique

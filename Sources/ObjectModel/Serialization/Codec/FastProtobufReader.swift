@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
 
 extension Value {
   /// Decodes a protobuf object of a built-in kind on the fast path. Returns nil for invalid or unusual input, which the

@@ -1,6 +1,6 @@
-public import APIMachinery
-public import Documents
-internal import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension Value {
   /// Checks a parsed object against a built-in type on the fast path, and drops null fields. Returns nil if a field is

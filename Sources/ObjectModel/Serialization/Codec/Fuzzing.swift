@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A fuzzing entry point: decodes any bytes as a stored object, and checks that protobuf objects round-trip.
 public func fuzzStoredObject(_ bytes: Bytes) {

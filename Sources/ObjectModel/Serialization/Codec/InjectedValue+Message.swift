@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-public import Kinds
-public import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+public import KeelsonKinds
+public import KeelsonPrimitives
 
 extension InjectedValue {
   public var message: Bytes { Self.messages[index] }

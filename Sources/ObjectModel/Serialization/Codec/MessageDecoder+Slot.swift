@@ -1,4 +1,4 @@
-internal import Documents
+internal import KeelsonDocuments
 
 extension MessageDecoder {
   /// Accumulates the occurrences of one field.

@@ -1,5 +1,5 @@
-internal import APIMachinery
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
 
 /// `ProtobufLayout` flattened into tables for the encoder, which writes fields in descending order of their numbers.
 struct MessageOrder: Sendable {

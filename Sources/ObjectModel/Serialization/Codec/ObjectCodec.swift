@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
 
 /// An object decoded from its storage format.
 public struct DecodedObject: Hashable, Sendable {

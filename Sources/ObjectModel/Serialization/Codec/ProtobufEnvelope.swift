@@ -1,5 +1,5 @@
-public import APIMachinery
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonPrimitives
 
 /// Writes the envelope of a protobuf response: a four-byte prefix and a `runtime.Unknown` message.
 public enum ProtobufEnvelope {

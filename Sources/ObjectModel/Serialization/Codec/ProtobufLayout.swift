@@ -1,5 +1,5 @@
-internal import APIMachinery
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
 
 /// The fields of a protobuf message, ordered by number.
 ///

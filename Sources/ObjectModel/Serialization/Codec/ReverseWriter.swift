@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Writes a protobuf message backwards, so that each nested message's length is known before its tag is written.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// An error in transcoding stored protobuf directly to a response.
 public enum TranscodingError: Error, Hashable {

@@ -1,6 +1,6 @@
-public import APIMachinery
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The envelope in which kube-apiserver stores a protobuf object: a four-byte prefix and a `runtime.Unknown` message.
 public struct StorageEnvelope {

@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The decoded value of a key in the store.
 public enum StoredValue: Hashable, Sendable {

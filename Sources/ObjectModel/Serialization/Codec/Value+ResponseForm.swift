@@ -1,6 +1,6 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
 
 extension Value {
   /// Returns the object as kube-apiserver would serialize it: never-omitted fields are null or zero, empty fields are

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The current position in an object, as member and element indices. Names are resolved only when an error needs them.
 struct ValuePath: Sendable {

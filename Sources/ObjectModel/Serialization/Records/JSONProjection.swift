@@ -1,5 +1,5 @@
-internal import Documents
-package import Primitives
+internal import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// Decodes only some paths of stored JSON. The bytes behind the last of them are not read, so damage there goes unnoticed.
 package struct JSONProjection: Hashable, Sendable {

@@ -1,5 +1,5 @@
-public import Documents
-internal import Primitives
+public import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Caches the decoded objects that most writes read, such as Namespaces and PriorityClasses, by key and mod revision.
 public final class ObjectCache: Sendable {

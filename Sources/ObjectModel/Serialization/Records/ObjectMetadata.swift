@@ -1,5 +1,5 @@
-internal import Documents
-public import Primitives
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The metadata that deletion and garbage collection need, decoded without the rest of the object.
 public struct ObjectMetadata: Hashable, Sendable {

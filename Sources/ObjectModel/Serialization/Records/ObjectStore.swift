@@ -1,5 +1,5 @@
-public import Documents
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// Asynchronous read access to the stored objects.
 public protocol ObjectStore: Sendable {

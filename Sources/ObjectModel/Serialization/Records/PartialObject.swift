@@ -1,6 +1,6 @@
-package import APIMachinery
-package import Documents
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// A stored protobuf object of which some fields are not decoded, and keep their bytes in an update.
 ///

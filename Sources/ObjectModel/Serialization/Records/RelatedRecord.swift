@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A precondition on a record, which the transaction of a write checks.
 public enum RecordState: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Caches small results by a 64-bit hash of all that they depend on, and is cleared when it is full.

@@ -1,5 +1,5 @@
-public import APIMachinery
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonPrimitives
 
 /// The controllers' synchronous view of the store. It is at least as new as the changes that they have been notified
 /// of.

@@ -1,6 +1,6 @@
-public import Documents
-public import Kinds
-public import Primitives
+public import KeelsonDocuments
+public import KeelsonKinds
+public import KeelsonPrimitives
 
 extension StoredCRDs {
   /// Returns the CRDs to serve, with their accepted names, oldest first. The order lets the older CRD win a name

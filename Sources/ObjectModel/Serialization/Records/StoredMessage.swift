@@ -1,6 +1,6 @@
-public import APIMachinery
-package import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+package import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// The precomputed envelope header of a kind that is stored as protobuf. It recognizes the kind's records by their
 /// first bytes.

@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Documents
-internal import Kinds
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonKinds
+public import KeelsonPrimitives
 
 extension StoredRecord {
   /// Returns the record's object in an API version, with `resourceVersion` set. A custom resource is pruned and

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The JSON in the round-trip annotations of a v1 HorizontalPodAutoscaler, byte for byte as kube-apiserver writes it.
 enum HPAAnnotation {

@@ -1,6 +1,6 @@
-internal import APITypes
-package import Documents
-internal import Primitives
+internal import KeelsonAPITypes
+package import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Converts a HorizontalPodAutoscaler between `autoscaling/v1` and `autoscaling/v2`.
 ///

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import CEL
-internal import Documents
-public import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonCEL
+internal import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A schedule as in a CronJob: five cron fields, or a descriptor such as `@daily`.
 public struct CronSchedule: Sendable {

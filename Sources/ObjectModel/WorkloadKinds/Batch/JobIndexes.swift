@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A set of completion indexes of an Indexed Job, written as ascending intervals: `1,3-5`.
 struct JobIndexes {

@@ -1,7 +1,7 @@
-package import APIMachinery
-package import Documents
-package import ObjectClient
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonObjectClient
+package import KeelsonPrimitives
 
 /// What an `AtomicRequest` did, or would do in a dry run.
 package struct ApplyResult: Sendable {

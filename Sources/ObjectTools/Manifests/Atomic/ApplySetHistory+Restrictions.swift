@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 extension ApplySetHistory {
   /// Returns the authors of a version's restricted manifests, by key. An unknown author is empty.

@@ -1,10 +1,10 @@
-package import APIMachinery
-internal import Authorization
-package import Documents
-package import ObjectClient
-package import Primitives
-internal import Registry
-internal import Serialization
+package import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+package import KeelsonDocuments
+package import KeelsonObjectClient
+package import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 
 /// The last versions of an apply set (ADR 25).
 ///

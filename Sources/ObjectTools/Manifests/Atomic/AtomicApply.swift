@@ -1,11 +1,11 @@
-package import APIMachinery
-internal import Admission
-internal import Documents
-package import ObjectClient
-internal import ObjectPrinting
-package import Primitives
-internal import Registry
-internal import Serialization
+package import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+package import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 
 /// Plans a whole input in a `StagedStore`, and commits the plan as one transaction.
 package struct AtomicApply {

@@ -1,7 +1,7 @@
-package import APIMachinery
-internal import Documents
-package import Primitives
-package import Requests
+package import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+package import KeelsonRequests
 
 /// An apply or a rollback in one transaction. keelsonctl runs it itself, or sends it to a member.
 package struct AtomicRequest: Sendable {

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Admission
-internal import Documents
-internal import ObjectClient
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
 
 /// Collects the events of an import.
 struct Plan {

@@ -1,6 +1,6 @@
-package import APIMachinery
-package import Documents
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// Whether an object has reached the state that its spec describes, by the conventions of kstatus
 /// (https://github.com/kubernetes-sigs/cli-utils/tree/master/pkg/kstatus). As in Flux, a Job must

@@ -1,6 +1,6 @@
-public import APIMachinery
-public import Documents
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+public import KeelsonPrimitives
 
 /// A checked object from a file, without the fields that only the server sets.
 public struct Manifest: Hashable, Sendable {

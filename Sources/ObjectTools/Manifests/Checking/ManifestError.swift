@@ -1,7 +1,7 @@
-public import APIMachinery
-public import Documents
-internal import ObjectPrinting
-public import Primitives
+public import KeelsonAPIMachinery
+public import KeelsonDocuments
+internal import KeelsonObjectPrinting
+public import KeelsonPrimitives
 
 public struct ManifestError: Error, Hashable, Sendable, ByteStringConvertible {
   /// The file name as given; `-` for standard input.

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-internal import Kinds
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
 
 /// Checks one object of a known type, and strips the fields that only the server sets.
 struct ObjectChecker {

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The hooks of Helm and Argo CD. A rendered chart contains them all, whatever their events.
 ///

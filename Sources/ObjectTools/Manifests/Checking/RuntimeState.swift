@@ -1,6 +1,6 @@
-package import APIMachinery
-package import Documents
-package import Primitives
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// Recognizes the objects that a running cluster keeps about itself. They are not configuration,
 /// and mislead another cluster.

@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// A document whose values SOPS has encrypted. A tool such as Flux decrypts it before the apply.
 struct SOPSDocument {

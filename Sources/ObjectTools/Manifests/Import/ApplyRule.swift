@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The rules that users set for a single object, with Keelson's annotations or with those of Helm,
 /// Flux, Argo CD and kapp.

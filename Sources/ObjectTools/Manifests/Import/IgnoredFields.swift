@@ -1,6 +1,6 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The fields of an object that belong to another writer. A manifest only sets their first values.
 struct IgnoredFields: Sendable {

@@ -1,10 +1,10 @@
-package import APIMachinery
-internal import Authorization
-package import Documents
-package import ObjectClient
-internal import ObjectPrinting
-package import Kinds
-package import Primitives
+package import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+package import KeelsonDocuments
+package import KeelsonKinds
+package import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
 
 package struct ImportOptions: Sendable {
   /// The only namespace that objects may have, if any.

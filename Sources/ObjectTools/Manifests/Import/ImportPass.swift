@@ -1,5 +1,5 @@
-internal import APIMachinery
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
 
 /// The phases of an import, in order. Each pass reads all files again.
 enum ImportPass {

@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Admission
-internal import Kinds
-internal import ObjectClient
-internal import Primitives
-internal import Registry
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonKinds
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 
 /// Writes objects concurrently, never the same key twice at once, and reports the results in input order.
 struct ImportQueue {

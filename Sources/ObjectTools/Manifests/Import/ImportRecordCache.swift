@@ -1,9 +1,9 @@
-internal import Admission
-internal import Documents
-internal import ObjectClient
-internal import Primitives
-internal import Registry
-internal import Serialization
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 
 /// The result of reading one key or prefix.
 private struct CachedRead {

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Documents
-internal import ObjectClient
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 extension Manifest {
   /// Converts a write failure to errors with source positions.

@@ -1,6 +1,6 @@
-public import Documents
-internal import ObjectClient
-public import Primitives
+public import KeelsonDocuments
+internal import KeelsonObjectClient
+public import KeelsonPrimitives
 
 /// A source of manifests that can be read more than once.
 public protocol ManifestFile: Sendable {

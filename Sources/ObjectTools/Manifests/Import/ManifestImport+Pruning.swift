@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Admission
-internal import Documents
-internal import ObjectClient
-internal import ObjectPrinting
-internal import Primitives
-internal import Registry
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 
 extension ManifestImport {
   /// The kinds that an atomic apply prunes before it plans the input, in this order. Policies and

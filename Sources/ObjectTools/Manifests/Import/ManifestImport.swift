@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Admission
-internal import Documents
-package import ObjectClient
-internal import ObjectPrinting
-internal import Primitives
-internal import Registry
-package import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+package import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+package import KeelsonSerialization
 
 /// Applies files of manifests to a store. With a `StagedStore` it only plans, so validation, diffs,
 /// dry runs and atomic applies all run this code.

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-internal import ObjectClient
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
 
 /// The apply set that the imported objects join.
 struct Membership: Sendable {

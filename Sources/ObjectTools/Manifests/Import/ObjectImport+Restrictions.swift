@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Admission
-internal import Documents
-internal import ObjectClient
-internal import Primitives
-internal import Registry
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Keeps the author of a version from borrowing the rights of the user who rolls back to it.
 ///

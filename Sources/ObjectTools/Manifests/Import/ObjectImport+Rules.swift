@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Admission
-internal import Documents
-internal import ObjectClient
-internal import Primitives
-internal import Registry
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 
 /// Applies one manifest under the `ApplyRule`s that concern its write.
 extension ObjectImport {

@@ -1,13 +1,13 @@
-internal import APIMachinery
-internal import Admission
-internal import Documents
-internal import FieldManager
-internal import ObjectClient
-internal import ObjectPrinting
-package import Primitives
-internal import Registry
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 package enum ImportAction: ByteString, Hashable, Sendable {
   case created

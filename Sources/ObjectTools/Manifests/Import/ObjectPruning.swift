@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Documents
-internal import ObjectClient
-internal import ObjectPrinting
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Finds the objects that were applied before and are no longer in the input.
 struct ObjectPruning {

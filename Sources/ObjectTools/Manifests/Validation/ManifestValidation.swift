@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Admission
-package import Documents
-package import ObjectClient
-package import Primitives
-package import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+package import KeelsonDocuments
+package import KeelsonObjectClient
+package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// Validates manifests without a cluster, by importing them into an empty store in memory.
 package struct ManifestValidation {

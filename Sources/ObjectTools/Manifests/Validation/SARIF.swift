@@ -1,6 +1,6 @@
-package import Documents
-internal import ObjectPrinting
-package import Primitives
+package import KeelsonDocuments
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
 
 /// The Static Analysis Results Interchange Format, version 2.1.0.
 package enum SARIF {

@@ -1,6 +1,6 @@
-internal import Documents
-internal import ObjectPrinting
-package import Primitives
+internal import KeelsonDocuments
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
 
 /// The output formats of `keelsonctl validate`.
 package enum ValidationFormat: ByteString, CaseIterable, Sendable {

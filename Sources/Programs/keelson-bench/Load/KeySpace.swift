@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Numbered keys below one prefix, 24 bytes each, and values of one length.
 struct KeySpace: Sendable {

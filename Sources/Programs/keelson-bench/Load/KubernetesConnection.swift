@@ -1,8 +1,8 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import NIOCore
 internal import NIOPosix
 internal import NIOSSL
-internal import Primitives
 
 /// A pre-encoded request to the Kubernetes API, which can be sent repeatedly.
 struct KubernetesRequest: Sendable {

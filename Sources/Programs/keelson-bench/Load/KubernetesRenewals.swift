@@ -1,5 +1,5 @@
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// Simulates kubelets that renew their Leases: each updates the last returned object with a new `renewTime`.
 final class KubernetesRenewals: @unchecked Sendable {

@@ -1,5 +1,5 @@
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// The status and body size of a response from the Kubernetes API.
 struct KubernetesResponse: Equatable, Sendable {

@@ -1,6 +1,6 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// How a load sends its requests.
 enum Pace: Sendable, Hashable {

@@ -1,6 +1,6 @@
-internal import Descriptors
 internal import Glibc
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonPrimitives
 
 /// Deterministic synthetic manifests: YAML as people and charts write it, averaging 1 KiB per document.
 struct ManifestSet {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Encodes requests without message objects, to keep the load generator cheap.
 enum Requests {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A client that sends small requests sequentially, each 5 to 50 ms after the previous response. It retries failures,
 /// as real clients do.

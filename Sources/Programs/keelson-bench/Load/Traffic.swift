@@ -1,5 +1,5 @@
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// Generates a load's requests, and validates the responses. Confined to the load's event loop.
 protocol Traffic: AnyObject {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The measurements of one server in one time window.
 struct Window: Sendable {

@@ -1,6 +1,6 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// One HTTP/2 connection to the Kubernetes API, with a client certificate.
 struct KubernetesClient: Sendable {

@@ -1,5 +1,5 @@
-internal import Certificates
-internal import HTTPTransport
+internal import KeelsonCertificates
+internal import KeelsonHTTPTransport
 internal import NIOCore
 internal import Synchronization
 

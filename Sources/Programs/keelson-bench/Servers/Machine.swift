@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The hardware and the program versions of a run.
 struct Machine: Sendable {

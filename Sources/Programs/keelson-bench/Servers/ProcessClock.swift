@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The CPU time of all threads of a process, including those that have exited.
 ///

@@ -1,8 +1,8 @@
-internal import EtcdProtocol
 internal import Glibc
-internal import HTTPTransport
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 internal import SwiftProtobuf
 
 /// A local cluster of one server program, with one process per member.

@@ -1,7 +1,7 @@
 internal import Glibc
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// The target of a load: one server, or a cluster.
 protocol MeasuredTarget: Sendable {

@@ -1,5 +1,5 @@
-internal import Certificates
-internal import HTTPTransport
+internal import KeelsonCertificates
+internal import KeelsonHTTPTransport
 
 /// The certificates of a benchmarked server and of its client `root`, and the flags that require them.
 struct ServerSecurity: Sendable {

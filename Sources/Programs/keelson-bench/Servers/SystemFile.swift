@@ -1,7 +1,7 @@
-internal import Descriptors
 internal import FoundationEssentials
 internal import Glibc
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonPrimitives
 
 /// Reads and writes small files, such as those in /proc and /sys, and manages directories.
 enum SystemFile {

@@ -1,6 +1,6 @@
 internal import Glibc
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// Measures what continuous backups to MinIO cost, and compares a restore with etcdutl's.
 struct BackupWorkload: Workload {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Measures throughput, failover and restarts, with a three-member cluster on one machine, and then the load of a
 /// large Kubernetes cluster.

@@ -1,5 +1,5 @@
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// Measures what encryption at rest adds to a get of a Secret, and to a get of a kind that is not encrypted.
 struct EncryptionWorkload: Workload {

@@ -1,7 +1,7 @@
 internal import Glibc
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 internal import Synchronization
 
 /// Repeatedly kills the leader under load, and measures how long writes are unavailable.

@@ -1,5 +1,5 @@
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// Reads of single keys.
 struct GetWorkload: Workload {

@@ -1,6 +1,6 @@
-import ClientHistory
-import Primitives
-import Raft
+import KeelsonClientHistory
+import KeelsonPrimitives
+import KeelsonRaft
 
 /// Checks that once any member has committed an entry, no member ever commits a different one at that index.
 struct CommittedEntries {

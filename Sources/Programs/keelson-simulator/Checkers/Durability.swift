@@ -1,6 +1,6 @@
-import ClientHistory
-import MVCC
-import Primitives
+import KeelsonClientHistory
+import KeelsonMVCC
+import KeelsonPrimitives
 
 /// Checks that no acknowledged write is lost: the final leader has every revision that a client received or any member
 /// exposed.

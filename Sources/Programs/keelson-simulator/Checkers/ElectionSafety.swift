@@ -1,6 +1,6 @@
-import ClientHistory
-import Primitives
-import Raft
+import KeelsonClientHistory
+import KeelsonPrimitives
+import KeelsonRaft
 
 /// Checks Election Safety and Leader Completeness (figure 3 of the Raft paper): each term has at most one leader, whose
 /// log has every entry known to be committed in earlier terms.

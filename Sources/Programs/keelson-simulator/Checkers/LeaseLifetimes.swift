@@ -1,7 +1,7 @@
-import ClientHistory
-import Environment
-import MVCC
-import Primitives
+import KeelsonClientHistory
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
 
 /// Checks that no lease expires early. The TTL counts from when the last acknowledged renewal was sent, on the fastest
 /// possible clock.

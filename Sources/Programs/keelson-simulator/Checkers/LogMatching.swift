@@ -1,7 +1,7 @@
-import ClientHistory
-import Primitives
-import Raft
-import ReplicaCore
+import KeelsonClientHistory
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
 
 /// Checks Log Matching (figure 3 of the Raft paper) on the members' disks: two logs with an entry of the same index and
 /// term are equal up to that entry.

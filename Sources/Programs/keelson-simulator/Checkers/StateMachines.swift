@@ -1,8 +1,8 @@
-import ClientHistory
-import Environment
-import MVCC
-import Primitives
-import ReplicaCore
+import KeelsonClientHistory
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
 
 /// Checks that members that have applied the same entries have the same revisions, history, leases, membership and
 /// alarms.

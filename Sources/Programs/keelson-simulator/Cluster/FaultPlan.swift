@@ -1,5 +1,5 @@
-import Environment
-import Simulation
+import KeelsonEnvironment
+import KeelsonSimulation
 
 /// The kinds and frequency of faults in one run. Each seed draws its own mix, so some runs are dominated by one kind.
 struct FaultPlan {

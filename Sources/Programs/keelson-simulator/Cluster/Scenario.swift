@@ -1,6 +1,6 @@
-import Environment
-import Primitives
-import Simulation
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonSimulation
 
 /// How a cluster came to be, and how far apart its members are. Any 20 consecutive seeds include
 /// each origin, and distant members.

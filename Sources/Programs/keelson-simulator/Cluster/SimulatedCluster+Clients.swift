@@ -1,11 +1,11 @@
-import ClientHistory
-import Environment
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
-import WriteAheadLog
+import KeelsonClientHistory
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonWriteAheadLog
 
 /// A client request that is waiting for its response.
 struct Request {

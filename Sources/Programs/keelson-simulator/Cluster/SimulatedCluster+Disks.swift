@@ -1,10 +1,10 @@
-import ClientHistory
-import Environment
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
-import Storage
+import KeelsonClientHistory
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonStorage
 
 /// A fault that restores a member's disk from an older image. Only a leader that has tracked the member's
 /// acknowledgements can reveal the loss, so other faults are suspended from shortly before until it is detected.

@@ -1,8 +1,8 @@
-import Environment
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
 
 extension SimulatedCluster {
   func injectRandomFault() {

@@ -1,8 +1,8 @@
-import ClientHistory
-import Environment
-import Primitives
-import ReplicaCore
-import Simulation
+import KeelsonClientHistory
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSimulation
 
 /// The calls that forward proposals from followers to the leader. As in the server, they are not retried: if the
 /// network loses a call or its response, the follower waits for its log or its timeout.

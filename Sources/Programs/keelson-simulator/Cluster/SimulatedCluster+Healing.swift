@@ -1,10 +1,10 @@
-import ClientHistory
-import Environment
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
+import KeelsonClientHistory
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
 
 /// The liveness phase: heals all faults, and runs the final checks.
 extension SimulatedCluster {

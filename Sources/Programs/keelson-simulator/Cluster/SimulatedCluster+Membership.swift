@@ -1,12 +1,12 @@
-import ClientHistory
-import Engine
-import Environment
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
-import Storage
-import WriteAheadLog
+import KeelsonClientHistory
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonStorage
+import KeelsonWriteAheadLog
 
 /// The simulated operator's desired membership and its view of the machines.
 struct Membership {

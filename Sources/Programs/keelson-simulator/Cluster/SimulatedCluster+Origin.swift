@@ -1,11 +1,11 @@
-import ClientHistory
-import Engine
-import Environment
-import MVCC
-import Primitives
-import ReplicaCore
-import Simulation
-import Storage
+import KeelsonClientHistory
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonStorage
 
 /// Restored and forced clusters. The checkers' history starts at their revision bump.
 extension SimulatedCluster {

@@ -1,7 +1,7 @@
-import Environment
-import Primitives
-import ReplicaCore
-import Simulation
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSimulation
 
 /// Stages figure 8 of the Raft paper, which random faults almost never produce. A leader fails with unreplicated
 /// entries, and so does its successor. The first leader returns, replicates its old entries, and fails again as the

@@ -1,10 +1,10 @@
-import ClientHistory
-import Environment
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
+import KeelsonClientHistory
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
 
 /// A running member's peer state. It uses the server's own logic, without sockets.
 struct SimulatedPeers {

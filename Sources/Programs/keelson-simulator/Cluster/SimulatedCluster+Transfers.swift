@@ -1,12 +1,12 @@
-import ClientHistory
-import Engine
-import Environment
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
-import Storage
+import KeelsonClientHistory
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonStorage
 
 struct SnapshotTransfers {
   struct Transfer: Hashable {

@@ -1,7 +1,7 @@
-import ClientHistory
-import MVCC
-import Primitives
-import ReplicaCore
+import KeelsonClientHistory
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonReplicaCore
 
 /// A watching client that fails over between members.
 struct Watcher {

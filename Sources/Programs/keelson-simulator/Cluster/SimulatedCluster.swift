@@ -1,13 +1,13 @@
-import ClientHistory
-import Engine
-import Environment
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
-import Storage
-import WriteAheadLog
+import KeelsonClientHistory
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonStorage
+import KeelsonWriteAheadLog
 
 /// A whole cluster in one thread: real replicas, logs and stores on simulated machines, with a lossy network and
 /// clients. The seed determines the entire run.

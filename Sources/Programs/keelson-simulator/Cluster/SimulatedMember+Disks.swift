@@ -1,8 +1,8 @@
-import Environment
-import Primitives
-import ReplicaCore
-import Simulation
-import Storage
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonStorage
 
 extension SimulatedMember {
   /// Gives a stopped member an empty disk. At its next start it bootstraps or joins the cluster.

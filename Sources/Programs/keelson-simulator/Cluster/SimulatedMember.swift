@@ -1,12 +1,12 @@
-import Engine
-import Environment
-import MVCC
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
-import Storage
-import WriteAheadLog
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonStorage
+import KeelsonWriteAheadLog
 
 /// One machine of a simulated cluster: a disk with a data directory, and the real replica on it while it runs.
 final class SimulatedMember {

@@ -1,9 +1,9 @@
-import Environment
-import Primitives
-import Raft
-import ReplicaCore
-import Simulation
-import WriteAheadLog
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonSimulation
+import KeelsonWriteAheadLog
 
 /// The configuration of a cluster's members, drawn from the seed.
 struct SimulatedSettings {

@@ -1,7 +1,7 @@
-internal import Descriptors
 internal import Glibc
-internal import Member
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 /// The file of `--bootstrap-record`, which outlives the data directory (ADR 15).
 ///

@@ -1,9 +1,9 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPeerTransport
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Logging
-internal import Member
-internal import PeerTransport
-internal import Primitives
-internal import ReplicaCore
 
 /// Asks DNS, the discovery store and the peers what a member must know before it starts.
 struct ClusterDiscovery: Sendable {

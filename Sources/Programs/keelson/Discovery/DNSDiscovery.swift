@@ -1,6 +1,6 @@
-internal import Member
-internal import Primitives
-internal import ServiceRecords
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonServiceRecords
 
 /// Discovers members through DNS SRV records: `--discovery-srv` and `--discovery-srv-name`.
 struct DNSDiscovery: Sendable {

@@ -1,7 +1,7 @@
 internal import KeelsonClient
+internal import KeelsonMember
+internal import KeelsonPrimitives
 internal import Logging
-internal import Member
-internal import Primitives
 
 /// Discovers the members of a new cluster through another etcd or Keelson: `--discovery-token` and
 /// `--discovery-endpoints`.

@@ -1,9 +1,9 @@
 internal import Dispatch
-internal import EtcdAPI
-internal import Member
-internal import Primitives
-internal import Processes
-internal import ReplicaCore
+internal import KeelsonEtcdAPI
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Keeps the bootstrap record current, and reports settings that would not bring the member back

@@ -1,8 +1,8 @@
-internal import Authorization
-internal import Documents
 internal import Glibc
-internal import Primitives
-internal import Telemetry
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 
 /// The parsed `--audit-policy-file` and `--audit-log-…` flags, named as in kube-apiserver.
 struct AuditFlags: Sendable {
@@ -36,7 +36,7 @@ struct AuditFlags: Sendable {
     }
     let text = try ConfigurationFile.bytes(of: policyPath, flag: "audit-policy-file")
     let policy: AuditPolicy
-    do throws(Documents.SyntaxError) { policy = try AuditPolicy(text) } catch {
+    do throws(KeelsonDocuments.SyntaxError) { policy = try AuditPolicy(text) } catch {
       throw FlagError(
         description: "--audit-policy-file \(policyPath):\(error.position): \(error.message)")
     }

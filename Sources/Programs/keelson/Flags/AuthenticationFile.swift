@@ -1,11 +1,11 @@
-internal import Authorization
-internal import EtcdAPI
-internal import HTTPTransport
-internal import KubernetesAPI
-internal import KubernetesAuthentication
+internal import KeelsonAuthorization
+internal import KeelsonEtcdAPI
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesAPI
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
 internal import Logging
-internal import Primitives
-internal import Processes
 
 /// The file of `--authentication-config`.
 struct AuthenticationFile: Sendable {

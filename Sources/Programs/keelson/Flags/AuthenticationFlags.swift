@@ -1,5 +1,5 @@
-internal import Identity
-internal import Primitives
+internal import KeelsonIdentity
+internal import KeelsonPrimitives
 
 /// Parses `--auth-token`, `--auth-token-ttl`, `--bcrypt-cost` and `--client-cert-auth`.
 enum AuthenticationFlags {

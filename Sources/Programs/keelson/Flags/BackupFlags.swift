@@ -1,13 +1,13 @@
-internal import KubernetesAPI
-internal import Encryption
-internal import Archive
-internal import JobObjects
-internal import Jobs
-internal import KubernetesRuntime
-internal import Member
-internal import Primitives
-internal import Processes
-internal import S3
+internal import KeelsonArchive
+internal import KeelsonEncryption
+internal import KeelsonJobObjects
+internal import KeelsonJobs
+internal import KeelsonKubernetesAPI
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
+internal import KeelsonS3
 
 /// Parses the flags for backups.
 struct BackupFlags {

@@ -1,7 +1,7 @@
-internal import Descriptors
-internal import Documents
 internal import Glibc
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The file of `--config-file`, in etcd's format: YAML or JSON with flag names as keys, and sections for TLS.
 struct ConfigurationFile: Sendable {
@@ -43,10 +43,10 @@ struct ConfigurationFile: Sendable {
     limits.bytes = Self.bytesMax
     var reader = DocumentReader(bytes, limits: limits)
     let document: SourceNode?
-    do throws(Documents.SyntaxError) {
+    do throws(KeelsonDocuments.SyntaxError) {
       document = try reader.next()
       if try reader.next() != nil {
-        throw Documents.SyntaxError(.start, "one document is expected, and there are several")
+        throw KeelsonDocuments.SyntaxError(.start, "one document is expected, and there are several")
       }
     } catch {
       throw failure(error.position, String(error.message))

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// An invalid command line. The description is shown to the user.
 struct FlagError: Error, CustomStringConvertible {

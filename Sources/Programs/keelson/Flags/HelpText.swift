@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 enum HelpText {
   static let version = [

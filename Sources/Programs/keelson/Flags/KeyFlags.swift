@@ -1,6 +1,6 @@
-internal import Certificates
-internal import Encryption
-internal import Primitives
+internal import KeelsonCertificates
+internal import KeelsonEncryption
+internal import KeelsonPrimitives
 
 /// The flags for the keys that stay outside the store: those of encryption at rest, an organisation's own CA, and a serving
 /// certificate.

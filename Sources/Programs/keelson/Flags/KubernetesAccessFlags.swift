@@ -1,9 +1,9 @@
-internal import Authorization
-internal import Documents
-internal import Identity
-internal import KubernetesAPI
-internal import KubernetesAuthentication
-internal import Primitives
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonIdentity
+internal import KeelsonKubernetesAPI
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonPrimitives
 
 /// The authentication and authorization flags of the Kubernetes API.
 struct KubernetesAccessFlags: Sendable {

@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Admission
-internal import Documents
-internal import KubernetesAPI
-internal import Primitives
-internal import Proxy
-internal import Registry
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonKubernetesAPI
+internal import KeelsonPrimitives
+internal import KeelsonProxy
+internal import KeelsonRegistry
+internal import KeelsonRequests
 
 /// Parses the flags for admission, served APIs and Service ranges.
 extension KubernetesOptions {

@@ -1,5 +1,5 @@
-internal import HTTPTransport
-internal import Member
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
 
 struct ListenURL: Hashable, Sendable {
   /// The URL as given in the flag.

@@ -1,5 +1,5 @@
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// The validated `--listen-peer-urls` and `--peer-…` flags.
 struct PeerSettings: Sendable {

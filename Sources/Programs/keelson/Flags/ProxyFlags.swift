@@ -1,8 +1,8 @@
-internal import Authorization
-internal import Certificates
-internal import HTTPTransport
-internal import Primitives
-internal import Proxy
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonProxy
 
 extension FlagDefinition {
   static let proxying = [

@@ -1,4 +1,4 @@
-internal import Telemetry
+internal import KeelsonTelemetry
 
 /// Parses `--enable-log-rotation` and `--log-rotation-config-json`.
 enum RotationFlags {

@@ -1,17 +1,17 @@
-internal import Documents
-internal import KubernetesAPI
-internal import Controllers
-internal import EtcdAPI
-internal import HTTPTransport
-internal import Identity
-internal import JobObjects
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import LinuxEnvironment
-internal import Member
-internal import Primitives
-internal import Processes
-internal import ReplicaCore
+internal import KeelsonControllers
+internal import KeelsonDocuments
+internal import KeelsonEtcdAPI
+internal import KeelsonHTTPTransport
+internal import KeelsonIdentity
+internal import KeelsonJobObjects
+internal import KeelsonKubernetesAPI
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
+internal import KeelsonReplicaCore
 
 extension String {
   func range(of other: String) -> Range<String.Index>? {

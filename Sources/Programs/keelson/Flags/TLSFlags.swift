@@ -1,4 +1,4 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
 
 /// Parses the TLS flags of the client port.
 enum TLSFlags {

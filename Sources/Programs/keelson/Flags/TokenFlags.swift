@@ -1,11 +1,11 @@
-internal import Identity
-internal import Authorization
-internal import Documents
-internal import HTTPTransport
-internal import KubernetesAPI
-internal import KubernetesAuthentication
-internal import Primitives
-internal import Processes
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonIdentity
+internal import KeelsonKubernetesAPI
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
 
 /// Parses the Kubernetes API's token flags: `--service-account-…`, `--api-audiences` and `--oidc-…`.
 enum TokenFlags {

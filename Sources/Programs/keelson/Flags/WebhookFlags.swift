@@ -1,11 +1,11 @@
-internal import Authorization
-internal import Documents
-internal import HTTPTransport
-internal import KubernetesAPI
-internal import KubernetesAuthentication
-internal import Primitives
-internal import Processes
-internal import URLs
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesAPI
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
+internal import KeelsonURLs
 
 /// Parses the flags and the kubeconfigs of the token and authorization webhooks.
 struct WebhookFlags {

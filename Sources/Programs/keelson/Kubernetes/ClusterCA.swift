@@ -1,14 +1,14 @@
-internal import Registry
-internal import Access
-internal import Authorization
-internal import Certificates
-internal import Encryption
-internal import Environment
-internal import LinuxEnvironment
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonEncryption
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonReplicaCore
 
 /// The CAs of the Kubernetes API, which sign the serving and administrator certificates, and the administrator's token.
 struct ClusterCA: Sendable {

@@ -1,9 +1,9 @@
-internal import EtcdAPI
-internal import KubernetesAPI
+internal import KeelsonEtcdAPI
+internal import KeelsonKubernetesAPI
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Logging
-internal import Member
-internal import Primitives
-internal import ReplicaCore
 
 /// Reports a leader whose controllers do not run, and hands its leadership over if that can help.
 struct ControllerSupervisor {

@@ -1,7 +1,7 @@
-internal import Descriptors
-internal import EtcdAPI
-internal import Member
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonEtcdAPI
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 extension CrashGuard {
   static func install(dataDirectory: String) {

@@ -1,7 +1,7 @@
-internal import Identity
-internal import Primitives
+internal import KeelsonIdentity
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// Shows which credentials a member uses, so that `keelsonctl` can confirm a rotation.
 final class CredentialGauges: Sendable {

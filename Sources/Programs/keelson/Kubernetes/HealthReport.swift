@@ -1,11 +1,11 @@
-internal import Archive
 internal import Dispatch
-internal import Documents
-internal import Environment
-internal import EtcdAPI
-internal import Jobs
-internal import Member
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonDocuments
+internal import KeelsonEnvironment
+internal import KeelsonEtcdAPI
+internal import KeelsonJobs
+internal import KeelsonMember
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// A member's problems, the cluster's releases and the archive's restorable ranges, for the console.

@@ -1,10 +1,10 @@
-internal import Authorization
-internal import Certificates
-internal import Descriptors
-internal import Documents
 internal import Glibc
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonDescriptors
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// The serving certificate of the Kubernetes API, and the administrator's kubeconfig.
 struct KubernetesFiles: Sendable {

@@ -1,26 +1,26 @@
-internal import Admission
-internal import Authorization
-internal import Certificates
-internal import Controllers
-internal import Encryption
-internal import EtcdAPI
 internal import Glibc
-internal import HTTPTransport
-internal import Jobs
-internal import KubernetesAPI
-internal import KubernetesAuthentication
-internal import KubernetesCaches
-internal import KubernetesKeyAccess
-internal import KubernetesMetrics
-internal import KubernetesRuntime
+internal import KeelsonAdmission
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonControllers
+internal import KeelsonEncryption
+internal import KeelsonEtcdAPI
+internal import KeelsonHTTPTransport
+internal import KeelsonJobs
+internal import KeelsonKubernetesAPI
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesKeyAccess
+internal import KeelsonKubernetesMetrics
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonProxy
+internal import KeelsonRegistry
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import Logging
-internal import Member
-internal import Primitives
-internal import Proxy
-internal import Registry
-internal import ReplicaCore
 internal import Synchronization
-internal import Telemetry
 
 /// Serves the Kubernetes API of a member on its own addresses, once the member has joined its cluster.
 final class KubernetesServer: Sendable {

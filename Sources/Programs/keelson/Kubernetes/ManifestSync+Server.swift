@@ -1,7 +1,7 @@
-internal import EtcdAPI
-internal import KubernetesAPI
-internal import Member
-internal import Primitives
+internal import KeelsonEtcdAPI
+internal import KeelsonKubernetesAPI
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 extension ManifestFolder {
   /// Returns nil without `--manifests-dir`.

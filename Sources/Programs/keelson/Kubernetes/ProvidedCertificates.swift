@@ -1,5 +1,5 @@
-internal import Certificates
-internal import Primitives
+internal import KeelsonCertificates
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Adds the operator's serving certificate, client CAs and front-proxy CAs to what the cluster publishes.

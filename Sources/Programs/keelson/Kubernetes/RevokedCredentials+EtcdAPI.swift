@@ -1,6 +1,6 @@
-public import EtcdAPI
-internal import KubernetesAPI
-internal import KubernetesAuthentication
+public import KeelsonEtcdAPI
+internal import KeelsonKubernetesAPI
+internal import KeelsonKubernetesAuthentication
 
 /// Lets `keelsonctl kube revoke` reach the etcd API.
 extension RevokedCredentials: CertificateRevocations {}

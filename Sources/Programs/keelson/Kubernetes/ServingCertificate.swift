@@ -1,7 +1,7 @@
-internal import Authorization
-internal import Certificates
 internal import Glibc
-internal import Primitives
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonPrimitives
 
 /// A serving certificate of the Kubernetes API that the operator provides, with `--tls-cert-file` or `--cert-dir`.
 struct ServingCertificate: Sendable {

@@ -1,10 +1,10 @@
-internal import KubernetesAuthentication
-internal import Member
-internal import Admission
-internal import Controllers
+internal import KeelsonAdmission
 internal import KeelsonClient
-internal import KubernetesAPI
-internal import Primitives
+internal import KeelsonControllers
+internal import KeelsonKubernetesAPI
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 /// A command line of kube-apiserver, and its translation to the flags of a member.
 struct APIServerCommandLine {

@@ -1,5 +1,5 @@
-internal import APIMachinery
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
 
 /// The feature gates of the Kubernetes release that Keelson follows. Each is fixed at its default.
 enum APIServerFeatureGates {

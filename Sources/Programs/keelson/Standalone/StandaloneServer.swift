@@ -1,8 +1,8 @@
-internal import KubernetesAPI
-internal import APIMachinery
+internal import KeelsonAPIMachinery
+internal import KeelsonKubernetesAPI
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
 internal import Logging
-internal import Primitives
-internal import Processes
 
 /// What differs when the program runs under the name `kube-apiserver`.
 struct StandaloneSettings: Sendable {

@@ -1,6 +1,6 @@
-internal import Storage
-internal import LinuxEnvironment
 internal import Glibc
+internal import KeelsonLinuxEnvironment
+internal import KeelsonStorage
 internal import Synchronization
 
 /// The data directory of a process that keeps nothing.

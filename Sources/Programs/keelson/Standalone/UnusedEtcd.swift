@@ -1,8 +1,8 @@
-internal import Controllers
-internal import Authorization
+internal import KeelsonAuthorization
 internal import KeelsonClient
+internal import KeelsonControllers
+internal import KeelsonPrimitives
 internal import Logging
-internal import Primitives
 
 /// The etcd of `--etcd-servers`, which the program only checks.
 struct UnusedEtcd: Sendable {

@@ -1,6 +1,6 @@
-internal import Certificates
 internal import Glibc
-internal import HTTPTransport
+internal import KeelsonCertificates
+internal import KeelsonHTTPTransport
 internal import Logging
 
 /// The self-signed certificate of `--auto-tls`. It encrypts traffic, but does not authenticate the server.

@@ -1,11 +1,11 @@
-internal import Certificates
-internal import EtcdAPI
 internal import Glibc
-internal import HTTPTransport
+internal import KeelsonCertificates
+internal import KeelsonEtcdAPI
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Logging
-internal import Member
-internal import Primitives
-internal import Telemetry
 
 /// Reports the expiry of the certificates that a member presents and trusts: as a metric, in the log at startup, and
 /// as a problem from 30 days before. An expired CA that has a successor is logged only once.

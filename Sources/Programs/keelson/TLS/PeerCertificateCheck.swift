@@ -1,9 +1,9 @@
 internal import Glibc
-internal import HTTPTransport
-internal import Identity
-internal import Member
-internal import Primitives
-internal import ServiceRecords
+internal import KeelsonHTTPTransport
+internal import KeelsonIdentity
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonServiceRecords
 
 /// Checks that a peer's certificate belongs to the member that the peer claims to be. The same CA may also sign client
 /// certificates.

@@ -1,5 +1,5 @@
-internal import Descriptors
-internal import HTTPTransport
+internal import KeelsonDescriptors
+internal import KeelsonHTTPTransport
 
 /// Warnings about the TLS configuration, which are logged once at startup.
 enum TLSWarnings {

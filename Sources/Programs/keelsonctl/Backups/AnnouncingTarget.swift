@@ -1,6 +1,6 @@
-internal import Archive
 internal import Dispatch
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Says on standard error that a command waits for its target, which a frozen bucket or mount would not.

@@ -1,10 +1,10 @@
-internal import Archive
 internal import ArgumentParser
+internal import KeelsonArchive
 internal import KeelsonClient
-internal import ObjectClient
-internal import Primitives
-internal import Recovery
-internal import S3
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonS3
 
 /// The flags that select a backup target.
 struct ArchiveOptions: ParsableArguments {

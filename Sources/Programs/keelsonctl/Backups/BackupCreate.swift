@@ -1,12 +1,12 @@
-internal import Archive
 internal import ArgumentParser
-internal import Descriptors
-internal import Environment
+internal import KeelsonArchive
 internal import KeelsonClient
-internal import LinuxEnvironment
-internal import Member
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonDescriptors
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 struct BackupCreate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
-internal import Archive
 internal import ArgumentParser
-internal import Descriptors
-internal import Environment
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonArchive
+internal import KeelsonDescriptors
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 struct BackupExport: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

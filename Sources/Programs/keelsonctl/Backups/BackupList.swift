@@ -1,9 +1,9 @@
-internal import Archive
 internal import ArgumentParser
-internal import Documents
-internal import Environment
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonDocuments
+internal import KeelsonEnvironment
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 struct BackupList: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

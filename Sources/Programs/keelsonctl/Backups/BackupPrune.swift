@@ -1,9 +1,9 @@
-internal import Archive
 internal import ArgumentParser
-internal import Environment
-internal import Jobs
-internal import LinuxEnvironment
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonJobs
+internal import KeelsonLinuxEnvironment
+internal import KeelsonPrimitives
 
 struct BackupPrune: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

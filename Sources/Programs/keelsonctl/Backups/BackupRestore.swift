@@ -1,8 +1,8 @@
-internal import Archive
 internal import ArgumentParser
-internal import Environment
-internal import Member
-internal import Primitives
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 struct BackupRestore: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

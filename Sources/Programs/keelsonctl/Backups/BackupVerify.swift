@@ -1,8 +1,8 @@
-internal import Archive
 internal import ArgumentParser
-internal import Encryption
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonArchive
+internal import KeelsonEncryption
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 struct BackupVerify: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

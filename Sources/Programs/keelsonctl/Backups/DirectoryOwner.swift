@@ -1,5 +1,5 @@
-internal import Descriptors
 internal import Glibc
+internal import KeelsonDescriptors
 
 /// The account of a member, for which root runs a command on its data directory.
 struct DirectoryOwner {

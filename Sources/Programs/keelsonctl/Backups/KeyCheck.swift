@@ -1,9 +1,9 @@
-internal import Encryption
-internal import MVCC
-internal import Member
-internal import ObjectPrinting
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonEncryption
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 /// Tests an EncryptionConfiguration on the records of a backup, as a restored member would use it.
 final class KeyCheck {

@@ -1,6 +1,6 @@
-internal import Descriptors
 internal import Glibc
-internal import Member
+internal import KeelsonDescriptors
+internal import KeelsonMember
 
 /// The settings of a member, in a shell that has read its `keelson.env`.
 struct MemberEnvironment {

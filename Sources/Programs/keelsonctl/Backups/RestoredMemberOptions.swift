@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import Descriptors
-internal import Encryption
-internal import Member
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonEncryption
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 /// The flags that describe the member that a restore creates.
 struct RestoredMemberOptions: ParsableArguments {

@@ -1,5 +1,5 @@
-internal import Member
-internal import Primitives
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 /// Chooses the members of a restored cluster. Each machine decides alone, so it refuses to guess.
 struct RestoredMembership {

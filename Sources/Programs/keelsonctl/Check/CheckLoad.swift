@@ -1,6 +1,6 @@
 internal import Glibc
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The load of etcdctl's checks: puts of 1 KiB from many clients, each with its own connection.

@@ -1,6 +1,6 @@
-internal import Documents
-internal import KubernetesConnection
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonKubernetesConnection
+internal import KeelsonPrimitives
 
 /// The requests of `kube init-cluster`. They go to the address that nodes use, which tests it.
 struct JoinableCluster {

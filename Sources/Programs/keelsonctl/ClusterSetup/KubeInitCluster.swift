@@ -1,16 +1,16 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Authorization
-internal import Certificates
-internal import Ciphers
-internal import Documents
-internal import HTTPTransport
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonCiphers
 internal import KeelsonClient
-internal import Primitives
-internal import Processes
-internal import Serialization
-internal import SourceClients
-internal import URLs
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
+internal import KeelsonURLs
 
 struct KubeInitCluster: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

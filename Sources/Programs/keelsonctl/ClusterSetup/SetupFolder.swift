@@ -1,14 +1,14 @@
-internal import Certificates
-internal import Descriptors
-internal import Environment
 internal import Glibc
-internal import KubernetesConnection
-internal import LinuxEnvironment
-internal import Kinds
-internal import Primitives
-internal import Processes
-internal import Storage
-internal import URLs
+internal import KeelsonCertificates
+internal import KeelsonDescriptors
+internal import KeelsonEnvironment
+internal import KeelsonKinds
+internal import KeelsonKubernetesConnection
+internal import KeelsonLinuxEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
+internal import KeelsonStorage
+internal import KeelsonURLs
 
 /// The files that `kube init-cluster` writes. Only their owner can read them.
 struct SetupFolder {

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Encryption
+internal import KeelsonEncryption
 
 struct ClusterCheck: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

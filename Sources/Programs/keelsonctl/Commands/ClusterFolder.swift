@@ -1,7 +1,7 @@
-internal import Certificates
-internal import Descriptors
 internal import Glibc
-internal import Primitives
+internal import KeelsonCertificates
+internal import KeelsonDescriptors
+internal import KeelsonPrimitives
 
 /// Reads the folder that `cluster bootstrap` wrote.
 struct ClusterFolder {

@@ -1,7 +1,7 @@
-internal import Encryption
 internal import KeelsonClient
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonEncryption
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 /// The checks of `cluster check`.
 struct ClusterInspection {

@@ -1,8 +1,8 @@
-internal import Ciphers
-internal import Certificates
-internal import Descriptors
 internal import Glibc
-internal import Primitives
+internal import KeelsonCertificates
+internal import KeelsonCiphers
+internal import KeelsonDescriptors
+internal import KeelsonPrimitives
 
 /// The members of a new cluster, and the files that they need to start.
 struct ClusterPlan {

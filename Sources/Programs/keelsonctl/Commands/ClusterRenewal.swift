@@ -1,5 +1,5 @@
-internal import Certificates
-internal import Primitives
+internal import KeelsonCertificates
+internal import KeelsonPrimitives
 
 /// Renews the certificates that `cluster bootstrap` wrote, with the same names and the same CAs.
 extension ClusterFolder {

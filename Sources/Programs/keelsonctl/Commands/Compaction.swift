@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 struct Compaction: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,7 +1,7 @@
 internal import ArgumentParser
-internal import Descriptors
 internal import KeelsonClient
-internal import Member
+internal import KeelsonDescriptors
+internal import KeelsonMember
 
 struct Defrag: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The flags of a deletion, on the command line and in transactions.
 struct DelArguments: ParsableArguments {

@@ -1,6 +1,6 @@
 internal import ArgumentParser
-internal import EtcdProtocol
 internal import KeelsonClient
+internal import KeelsonEtcdProtocol
 
 struct Downgrade: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

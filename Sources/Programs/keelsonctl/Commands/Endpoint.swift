@@ -1,7 +1,7 @@
 internal import ArgumentParser
-internal import EtcdProtocol
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonPrimitives
 
 /// The `--cluster` flag of the commands that can address every member.
 struct ClusterArguments: ParsableArguments {

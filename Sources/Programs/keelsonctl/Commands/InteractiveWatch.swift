@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Starts watches from lines on standard input.

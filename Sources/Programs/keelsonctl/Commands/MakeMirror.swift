@@ -1,8 +1,8 @@
 internal import ArgumentParser
 internal import Glibc
 internal import KeelsonClient
-internal import Primitives
-internal import StoreMigration
+internal import KeelsonPrimitives
+internal import KeelsonStoreMigration
 internal import Synchronization
 
 struct MakeMirror: AsyncParsableCommand {

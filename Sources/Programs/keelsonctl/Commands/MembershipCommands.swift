@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import KeelsonClient
-internal import Member
-internal import Primitives
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 enum MemberArguments {
   static func member(_ words: [String]) throws(Failure) -> MemberID {

@@ -1,5 +1,5 @@
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Keelson's own metrics in the page `/metrics` of a member.
 struct MetricsPage: Sendable {

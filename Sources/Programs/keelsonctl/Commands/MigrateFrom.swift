@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
-internal import StoreMigration
+internal import KeelsonStoreMigration
 
 struct MigrateFrom: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

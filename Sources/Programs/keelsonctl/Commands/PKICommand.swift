@@ -1,6 +1,6 @@
 internal import ArgumentParser
-internal import Certificates
-internal import Primitives
+internal import KeelsonCertificates
+internal import KeelsonPrimitives
 
 struct PKICommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,10 +1,10 @@
 internal import ArgumentParser
-internal import Descriptors
 internal import Glibc
-internal import HTTPTransport
-internal import Member
-internal import PodBootstrap
-internal import Processes
+internal import KeelsonDescriptors
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPodBootstrap
+internal import KeelsonProcesses
 
 struct PodCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

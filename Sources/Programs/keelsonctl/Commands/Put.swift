@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The flags of a put, on the command line and in transactions.
 struct PutArguments: ParsableArguments {

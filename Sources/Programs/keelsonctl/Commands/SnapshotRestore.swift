@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import EtcdReplay
-internal import Member
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonEtcdReplay
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 struct SnapshotRestore: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

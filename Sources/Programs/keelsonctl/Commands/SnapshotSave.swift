@@ -1,10 +1,10 @@
-internal import Archive
 internal import ArgumentParser
 internal import Glibc
-internal import Jobs
+internal import KeelsonArchive
 internal import KeelsonClient
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonJobs
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 struct SnapshotSave: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

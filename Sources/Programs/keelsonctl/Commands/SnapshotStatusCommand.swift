@@ -1,6 +1,6 @@
 internal import ArgumentParser
-internal import Primitives
-internal import SnapshotFile
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
 
 struct SnapshotStatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Primitives
+internal import KeelsonPrimitives
 
 struct VersionCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

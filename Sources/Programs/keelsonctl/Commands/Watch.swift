@@ -1,9 +1,9 @@
 internal import ArgumentParser
-internal import Descriptors
 internal import Glibc
 internal import KeelsonClient
-internal import Primitives
-internal import Processes
+internal import KeelsonDescriptors
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
 
 /// The flags of a watch, on the command line and on lines of an interactive one.
 struct WatchArguments: ParsableArguments {

@@ -1,13 +1,13 @@
-internal import APIMachinery
-internal import AccessReview
-internal import Authorization
-internal import Documents
-internal import KubernetesConnection
-internal import ObjectPrinting
-internal import Primitives
-internal import Requests
-internal import SourceClients
-internal import URLs
+internal import KeelsonAPIMachinery
+internal import KeelsonAccessReview
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKubernetesConnection
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSourceClients
+internal import KeelsonURLs
 
 /// The data of the console's views. It is no proxy: the page can reach only these few reads, and
 /// none of them returns the values of a Secret.

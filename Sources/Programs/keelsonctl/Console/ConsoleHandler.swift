@@ -1,9 +1,9 @@
-internal import CConsole
-internal import Certificates
-internal import Documents
-internal import HTTPTransport
-internal import Primitives
-internal import Requests
+internal import CKeelsonConsole
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 internal import Synchronization
 
 /// Serves the console's files, and its data to the holder of the token.

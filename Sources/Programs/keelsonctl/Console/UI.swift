@@ -1,9 +1,9 @@
 internal import ArgumentParser
-internal import Authorization
-internal import Documents
-internal import HTTPTransport
-internal import KubernetesConnection
-internal import Primitives
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesConnection
+internal import KeelsonPrimitives
 
 struct UI: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

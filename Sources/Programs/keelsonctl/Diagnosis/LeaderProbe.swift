@@ -1,5 +1,5 @@
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The leader as each member sees it, probed while a call is waiting for its response.
 struct LeaderProbe: Equatable {

@@ -1,13 +1,13 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
 internal import Glibc
-internal import Manifests
-internal import ObjectClient
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 struct Export: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Descriptors
-internal import Environment
 internal import Glibc
-internal import LinuxEnvironment
-internal import Primitives
-internal import Storage
+internal import KeelsonAPIMachinery
+internal import KeelsonDescriptors
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonStorage
 
 /// The destination of an export. Files stay in a hidden folder until all are written, because
 /// applying a partial export with `--prune` would delete the rest.

@@ -1,9 +1,9 @@
 internal import ArgumentParser
-internal import Environment
-internal import LinuxEnvironment
-internal import Manifests
-internal import ObjectSources
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonManifests
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
 
 struct Apply: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

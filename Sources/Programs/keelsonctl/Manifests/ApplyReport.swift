@@ -1,9 +1,9 @@
-internal import Documents
 internal import Glibc
-internal import Manifests
-internal import ObjectClient
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 /// Prints the result for each object, and shows the progress of a long import on a terminal.
 final class ApplyReport {

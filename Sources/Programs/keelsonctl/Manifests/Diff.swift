@@ -1,7 +1,7 @@
-internal import AccessReview
 internal import ArgumentParser
-internal import Manifests
-internal import Primitives
+internal import KeelsonAccessReview
+internal import KeelsonManifests
+internal import KeelsonPrimitives
 
 /// The result of `diff` or `validate` that has exit code 1. Their failures have exit code 2.
 struct CheckFailed: Error {

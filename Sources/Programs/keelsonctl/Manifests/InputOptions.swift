@@ -1,10 +1,10 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
-internal import ManifestFolders
-internal import Manifests
-internal import Primitives
-internal import Processes
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonManifestFolders
+internal import KeelsonManifests
+internal import KeelsonPrimitives
+internal import KeelsonProcesses
 
 /// The flags with which `validate`, `diff` and `apply` read manifests.
 struct InputOptions: ParsableArguments {

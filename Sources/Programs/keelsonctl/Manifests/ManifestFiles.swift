@@ -1,9 +1,9 @@
-internal import Descriptors
-internal import Documents
 internal import Glibc
-internal import ManifestFolders
-internal import Manifests
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonDocuments
+internal import KeelsonManifestFolders
+internal import KeelsonManifests
+internal import KeelsonPrimitives
 
 /// Finds the files that `-f` names.
 enum ManifestFiles {

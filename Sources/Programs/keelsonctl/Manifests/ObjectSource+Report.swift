@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Documents
-internal import Manifests
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 extension AtomicRequest {
   /// Parses the parameters that a command's flags have produced.

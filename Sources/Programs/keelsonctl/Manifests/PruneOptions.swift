@@ -1,7 +1,7 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// The flags with which `diff` and `apply` find the objects that have left the files.
 struct PruneOptions: ParsableArguments {

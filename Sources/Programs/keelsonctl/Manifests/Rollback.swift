@@ -1,7 +1,7 @@
 internal import ArgumentParser
-internal import Manifests
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonManifests
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 struct Rollback: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import Kinds
-internal import ManifestFolders
-internal import Manifests
-internal import Primitives
+internal import KeelsonKinds
+internal import KeelsonManifestFolders
+internal import KeelsonManifests
+internal import KeelsonPrimitives
 
 struct Validate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

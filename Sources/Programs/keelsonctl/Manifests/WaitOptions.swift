@@ -1,11 +1,11 @@
-internal import APIMachinery
 internal import ArgumentParser
 internal import Glibc
-internal import Manifests
-internal import ObjectClient
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonManifests
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
 
 /// The flags with which `apply` waits for its objects.
 struct WaitOptions: ParsableArguments {

@@ -1,10 +1,10 @@
 internal import ArgumentParser
-internal import Encryption
 internal import KeelsonClient
-internal import ObjectPrinting
-internal import Primitives
-internal import Serialization
-internal import SourceClients
+internal import KeelsonEncryption
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 /// The flags of the commands that read or write objects or the cluster's own keys.
 struct EncryptionOptions: ParsableArguments {

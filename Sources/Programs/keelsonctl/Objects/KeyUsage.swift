@@ -1,12 +1,12 @@
-internal import Archive
-internal import Encryption
+internal import KeelsonArchive
 internal import KeelsonClient
-internal import ObjectClient
-internal import ObjectPrinting
-internal import Primitives
-internal import Recovery
-internal import Serialization
-internal import SourceClients
+internal import KeelsonEncryption
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 /// Finds where values still have another key than the current one: in the store, its history, and backups.
 struct KeyUsage {

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Serialization
+internal import KeelsonSerialization
 
 struct Kube: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

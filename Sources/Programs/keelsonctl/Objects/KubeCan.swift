@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import AccessReview
 internal import ArgumentParser
-internal import Authorization
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAccessReview
+internal import KeelsonAuthorization
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 struct KubeCan: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,11 +1,11 @@
 internal import ArgumentParser
-internal import Documents
-internal import Encryption
-internal import ObjectPrinting
-internal import Primitives
-internal import Recovery
-internal import Serialization
-internal import SourceClients
+internal import KeelsonDocuments
+internal import KeelsonEncryption
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 struct KubeDecode: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

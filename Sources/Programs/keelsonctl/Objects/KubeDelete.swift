@@ -1,14 +1,14 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
-internal import Encryption
-internal import Manifests
-internal import ObjectClient
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
-internal import Serialization
-internal import SourceClients
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonEncryption
+internal import KeelsonManifests
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 struct KubeDelete: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

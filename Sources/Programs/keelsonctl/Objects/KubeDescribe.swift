@@ -1,11 +1,11 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
-internal import ObjectClient
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 struct KubeDescribe: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,10 +1,10 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
 internal import Glibc
-internal import Manifests
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 struct KubeEncode: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

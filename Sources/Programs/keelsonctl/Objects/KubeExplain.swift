@@ -1,9 +1,9 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
 
 struct KubeExplain: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

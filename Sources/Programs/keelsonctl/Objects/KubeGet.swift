@@ -1,12 +1,12 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
-internal import ObjectClient
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
-internal import Serialization
-internal import SourceClients
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 struct KubeGet: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

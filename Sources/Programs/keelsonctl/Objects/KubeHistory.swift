@@ -1,13 +1,13 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Authorization
-internal import Documents
-internal import KubernetesConnection
-internal import ObjectClient
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKubernetesConnection
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 struct KubeHistory: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,10 +1,10 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
-internal import ObjectClient
-internal import ObjectSources
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 struct NamespaceOptions: ParsableArguments {
   @Option(

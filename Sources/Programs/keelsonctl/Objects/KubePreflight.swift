@@ -1,13 +1,13 @@
 internal import ArgumentParser
-internal import Encryption
 internal import KeelsonClient
-internal import ObjectPrinting
-internal import Primitives
-internal import Recovery
-internal import Serialization
-internal import SourceClients
-internal import StoreMigration
-internal import TakeoverPreflight
+internal import KeelsonEncryption
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
+internal import KeelsonStoreMigration
+internal import KeelsonTakeoverPreflight
 
 struct KubePreflight: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,15 +1,15 @@
-internal import APIMachinery
-internal import Archive
 internal import ArgumentParser
-internal import Encryption
+internal import KeelsonAPIMachinery
+internal import KeelsonArchive
 internal import KeelsonClient
-internal import ObjectClient
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
-internal import Recovery
-internal import Serialization
-internal import SourceClients
+internal import KeelsonEncryption
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 struct KubeRecover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

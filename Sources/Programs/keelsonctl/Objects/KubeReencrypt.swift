@@ -1,12 +1,12 @@
-internal import APIMachinery
-internal import Archive
 internal import ArgumentParser
-internal import Encryption
+internal import KeelsonAPIMachinery
+internal import KeelsonArchive
 internal import KeelsonClient
-internal import ObjectPrinting
-internal import Primitives
-internal import Serialization
-internal import SourceClients
+internal import KeelsonEncryption
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 struct KubeReencrypt: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,8 +1,8 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
 
 struct KubeResources: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,17 +1,17 @@
-internal import APIMachinery
-internal import AccessReview
 internal import ArgumentParser
-internal import Authorization
-internal import Documents
 internal import Glibc
+internal import KeelsonAPIMachinery
+internal import KeelsonAccessReview
+internal import KeelsonAuthorization
 internal import KeelsonClient
-internal import ObjectClient
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
-internal import Registry
-internal import Serialization
-internal import SourceClients
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 struct KubeRevoke: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

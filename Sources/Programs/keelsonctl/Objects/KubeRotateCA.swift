@@ -1,11 +1,11 @@
 internal import ArgumentParser
-internal import CARotation
+internal import KeelsonCARotation
 internal import KeelsonClient
-internal import ObjectClient
-internal import Primitives
-internal import Registry
-internal import Serialization
-internal import SourceClients
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 struct KubeRotateCA: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,11 +1,11 @@
 internal import ArgumentParser
-internal import Authorization
-internal import Identity
-internal import ObjectClient
-internal import Primitives
-internal import Registry
-internal import Serialization
-internal import SourceClients
+internal import KeelsonAuthorization
+internal import KeelsonIdentity
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 struct KubeRotateTokenKey: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

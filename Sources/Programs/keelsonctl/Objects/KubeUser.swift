@@ -1,10 +1,10 @@
 internal import ArgumentParser
-internal import Authorization
-internal import Certificates
-internal import Descriptors
 internal import Glibc
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonPrimitives
 
 struct KubeUser: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

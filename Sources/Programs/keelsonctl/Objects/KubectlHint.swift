@@ -1,5 +1,5 @@
-internal import APIMachinery
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
 
 /// Suggests alternatives for kubectl commands and flags that keelsonctl does not have.
 enum KubectlHint {

@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Prints objects as JSON or YAML as they arrive: a single object, a `List`, or a stream of documents.
 struct ListPrinter {

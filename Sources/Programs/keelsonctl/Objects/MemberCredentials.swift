@@ -1,5 +1,5 @@
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The credentials that a member reports in its metrics.
 struct MemberCredentials: Sendable {

@@ -1,8 +1,8 @@
-internal import Documents
-internal import ObjectClient
-internal import ObjectPrinting
-internal import Primitives
-internal import Serialization
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Prints objects in the requested format as they arrive from the store.
 ///

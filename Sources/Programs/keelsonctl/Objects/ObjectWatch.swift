@@ -1,10 +1,10 @@
-internal import APIMachinery
+internal import KeelsonAPIMachinery
 internal import KeelsonClient
-internal import ObjectClient
-internal import ObjectSources
-internal import Primitives
-internal import Serialization
-internal import SourceClients
+internal import KeelsonObjectClient
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 /// Prints the objects of a kind and then their changes, until the program is interrupted.
 struct ObjectWatch {

@@ -1,7 +1,7 @@
-internal import Documents
-internal import ManifestFolders
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonManifestFolders
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 /// The output format of `-o`.
 enum OutputStyle {

@@ -1,5 +1,5 @@
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension Session {
   /// Returns the names of the members that do not confirm within a few seconds that they have applied a revision.

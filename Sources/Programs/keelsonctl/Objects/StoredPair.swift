@@ -1,12 +1,12 @@
-internal import Documents
-internal import Encryption
-internal import EtcdProtocol
-internal import ObjectPrinting
-internal import Primitives
-internal import Recovery
-internal import Serialization
-internal import SnapshotFile
-internal import SourceClients
+internal import KeelsonDocuments
+internal import KeelsonEncryption
+internal import KeelsonEtcdProtocol
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonSerialization
+internal import KeelsonSnapshotFile
+internal import KeelsonSourceClients
 internal import SwiftProtobuf
 
 /// A key and its stored value.

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Documents
-internal import ObjectClient
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 /// Prints objects as tables: one per kind, or a single one with custom columns.
 ///

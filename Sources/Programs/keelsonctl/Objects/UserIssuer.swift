@@ -1,9 +1,9 @@
 internal import ArgumentParser
-internal import Authorization
-internal import Certificates
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
 internal import KeelsonClient
-internal import Primitives
-internal import SourceClients
+internal import KeelsonPrimitives
+internal import KeelsonSourceClients
 
 /// The flags that name the CAs for a new kubeconfig.
 struct SigningOptions: ParsableArguments {

@@ -1,5 +1,5 @@
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A lossless encoding of arbitrary argument bytes as a `String`.
 ///

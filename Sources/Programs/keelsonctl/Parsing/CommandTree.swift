@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Walks the command tree to detect unknown subcommands, for which the parser would only print the parent's help.
 enum CommandTree {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 enum Confirmation {
   /// Prints a question to standard error, and throws unless the next line of standard input is `y` or `yes`.

@@ -1,4 +1,4 @@
-internal import ServiceRecords
+internal import KeelsonServiceRecords
 
 /// Discovers endpoints through DNS SRV records: `--discovery-srv` and `--discovery-srv-name`.
 struct EndpointRecords {

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Prompts for passwords on the terminal, with echo off.
 enum PasswordPrompt {

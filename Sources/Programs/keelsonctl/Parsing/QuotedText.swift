@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Parses quoted strings in transactions and interactive commands. Never traps on malformed input.
 enum QuotedText {

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Parses the input of `txn`: conditions, success operations and failure operations, each section terminated by an
 /// empty line. Malformed input throws a `Failure`.

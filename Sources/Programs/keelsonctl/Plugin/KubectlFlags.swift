@@ -1,6 +1,6 @@
-internal import Documents
-internal import KubernetesConnection
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonKubernetesConnection
+internal import KeelsonPrimitives
 
 /// kubectl's global flags that keelsonctl lacks, or uses for the etcd API.
 struct KubectlFlags: Sendable {

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import KubernetesConnection
+internal import KeelsonKubernetesConnection
 
 /// The program under the name `kubectl-keelson`: keelsonctl's commands for objects, with kubectl's
 /// flags and choice of server.

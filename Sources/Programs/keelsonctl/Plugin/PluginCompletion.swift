@@ -1,11 +1,11 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
-internal import KubernetesConnection
-internal import ObjectClient
-internal import ObjectSources
-internal import Primitives
-internal import SourceClients
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKubernetesConnection
+internal import KeelsonObjectClient
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonSourceClients
 
 /// The program under the name `kubectl_complete-keelson`, which kubectl runs to complete a command line.
 struct PluginCompletion {

@@ -1,7 +1,7 @@
-internal import EtcdProtocol
 internal import FoundationEssentials
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonPrimitives
 
 /// Formats the responses about users and roles in the simple format.
 enum AuthText {

@@ -1,6 +1,6 @@
-internal import EtcdProtocol
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonPrimitives
 internal import SwiftProtobuf
 
 /// The result of a command, independent of the output format.

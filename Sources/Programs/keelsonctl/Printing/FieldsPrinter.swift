@@ -1,7 +1,7 @@
-internal import EtcdProtocol
 internal import FoundationEssentials
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonPrimitives
 
 /// Formats results as lines of `"Name" : value`, for scripts without a JSON parser.
 struct FieldsPrinter {

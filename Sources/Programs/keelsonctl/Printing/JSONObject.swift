@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Builds one JSON object with its fields in the order in which they are added.
 struct JSONObject {

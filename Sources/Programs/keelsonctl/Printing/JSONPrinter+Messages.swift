@@ -1,5 +1,5 @@
-internal import EtcdProtocol
 internal import FoundationEssentials
+internal import KeelsonEtcdProtocol
 internal import SwiftProtobuf
 
 /// The messages of the API as JSON.

@@ -1,5 +1,5 @@
-internal import EtcdProtocol
 internal import KeelsonClient
+internal import KeelsonEtcdProtocol
 internal import SwiftProtobuf
 
 /// Formats results as one line of JSON with etcdctl's field names. Keys and values are base64.

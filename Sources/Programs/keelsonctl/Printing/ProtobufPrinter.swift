@@ -1,4 +1,4 @@
-internal import EtcdProtocol
+internal import KeelsonEtcdProtocol
 internal import SwiftProtobuf
 
 /// Prints results as the protobuf message that the server sent.

@@ -1,7 +1,7 @@
-internal import EtcdProtocol
 internal import FoundationEssentials
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonPrimitives
 
 /// The default output format, with raw keys and values.
 struct SimplePrinter {

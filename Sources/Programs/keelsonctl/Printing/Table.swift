@@ -1,6 +1,6 @@
-internal import EtcdProtocol
 internal import KeelsonClient
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonPrimitives
 
 /// Formats results about members and snapshots as a framed table.
 struct Table {

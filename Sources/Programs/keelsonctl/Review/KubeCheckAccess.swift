@@ -1,8 +1,8 @@
-internal import AccessReview
 internal import ArgumentParser
-internal import Descriptors
-internal import Documents
-internal import Primitives
+internal import KeelsonAccessReview
+internal import KeelsonDescriptors
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 struct KubeCheckAccess: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

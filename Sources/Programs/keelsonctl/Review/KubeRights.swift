@@ -1,7 +1,7 @@
-internal import AccessReview
 internal import ArgumentParser
-internal import Authorization
-internal import Primitives
+internal import KeelsonAccessReview
+internal import KeelsonAuthorization
+internal import KeelsonPrimitives
 
 struct KubeRights: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

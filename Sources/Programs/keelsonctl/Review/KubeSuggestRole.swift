@@ -1,11 +1,11 @@
-internal import AccessReview
 internal import ArgumentParser
-internal import Authorization
-internal import Documents
 internal import Glibc
+internal import KeelsonAccessReview
+internal import KeelsonAuthorization
 internal import KeelsonClient
-internal import ManifestFolders
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonManifestFolders
+internal import KeelsonPrimitives
 
 struct KubeSuggestRole: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

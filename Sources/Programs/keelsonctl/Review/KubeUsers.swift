@@ -1,15 +1,15 @@
-internal import APIMachinery
-internal import AccessReview
 internal import ArgumentParser
-internal import Authorization
-internal import Certificates
-internal import Documents
-internal import Encryption
-internal import Identity
-internal import ObjectClient
-internal import ObjectSources
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAccessReview
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonEncryption
+internal import KeelsonIdentity
+internal import KeelsonObjectClient
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 struct KubeUsers: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

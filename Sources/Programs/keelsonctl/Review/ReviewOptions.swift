@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import AccessReview
 internal import ArgumentParser
-internal import Documents
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAccessReview
+internal import KeelsonDocuments
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 /// The flags that all commands of the access review have.
 struct ReviewOptions: ParsableArguments {

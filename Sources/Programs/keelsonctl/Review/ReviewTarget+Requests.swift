@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import AccessReview
-internal import Authorization
-internal import Documents
-internal import ObjectSources
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAccessReview
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 extension ReviewTarget {
   /// Parses `RESOURCE[/NAME]`, `RESOURCE/SUBRESOURCE` or `/PATH`. A slash after the name marks it as

@@ -1,12 +1,12 @@
-internal import APIMachinery
-internal import AccessReview
+internal import KeelsonAPIMachinery
+internal import KeelsonAccessReview
 internal import KeelsonClient
-internal import ObjectClient
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
-internal import Serialization
-internal import SourceClients
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 /// The cluster, snapshot or manifests that a review looks at.
 struct ReviewTarget {

@@ -1,6 +1,6 @@
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
 
 extension Completeness {
   /// Says on standard error what a list lacks, if anything.

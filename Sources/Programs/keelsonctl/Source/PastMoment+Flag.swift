@@ -1,8 +1,8 @@
-internal import Documents
-internal import Environment
-internal import LinuxEnvironment
-internal import ObjectClient
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
 
 extension PastMoment {
   /// Parses the value of `--at` or `--to-time`: a duration before now, or an RFC 3339 time.

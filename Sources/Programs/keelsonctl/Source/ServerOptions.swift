@@ -1,15 +1,15 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
-internal import Encryption
 internal import Glibc
+internal import KeelsonAPIMachinery
 internal import KeelsonClient
-internal import KubernetesConnection
-internal import ObjectClient
-internal import ObjectSources
-internal import Primitives
-internal import Serialization
-internal import SourceClients
+internal import KeelsonDocuments
+internal import KeelsonEncryption
+internal import KeelsonKubernetesConnection
+internal import KeelsonObjectClient
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 /// The flags that choose between the Kubernetes API and the etcd API.
 struct KubeconfigOptions: ParsableArguments {

@@ -1,13 +1,13 @@
-internal import Archive
 internal import ArgumentParser
-internal import ManifestFolders
-internal import Manifests
-internal import ObjectClient
-internal import ObjectPrinting
-internal import ObjectSources
-internal import Primitives
-internal import Recovery
-internal import SourceClients
+internal import KeelsonArchive
+internal import KeelsonManifestFolders
+internal import KeelsonManifests
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonSourceClients
 
 /// The flags that select where a command reads objects, and from when.
 struct SourceOptions: ParsableArguments {

@@ -1,9 +1,9 @@
 internal import ArgumentParser
-internal import Documents
 internal import KeelsonClient
-internal import Member
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonMember
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 struct UpgradeCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import Documents
 internal import KeelsonClient
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 struct UpgradeFinalize: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,13 +1,13 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Documents
-internal import Encryption
+internal import KeelsonAPIMachinery
 internal import KeelsonClient
-internal import MVCC
-internal import ObjectSources
-internal import Primitives
-internal import ReplicaCore
-internal import SourceClients
+internal import KeelsonDocuments
+internal import KeelsonEncryption
+internal import KeelsonMVCC
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonSourceClients
 
 struct BudgetCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,14 +1,14 @@
-internal import APIMachinery
 internal import ArgumentParser
-internal import Authorization
-internal import Documents
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
 internal import KeelsonClient
-internal import KubernetesConnection
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
-internal import SnapshotFile
-internal import SourceClients
+internal import KeelsonDocuments
+internal import KeelsonKubernetesConnection
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonSnapshotFile
+internal import KeelsonSourceClients
 
 struct Usage: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

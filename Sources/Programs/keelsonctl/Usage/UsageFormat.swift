@@ -1,8 +1,8 @@
 internal import ArgumentParser
-internal import Documents
-internal import MVCC
-internal import ObjectPrinting
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonMVCC
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
 
 /// Prints the JSON of a `UsageReport`.
 struct UsageFormat: ParsableArguments {

@@ -1,10 +1,10 @@
-internal import Access
-internal import HTTPTransport
-internal import Identity
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonHTTPTransport
+internal import KeelsonIdentity
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Authenticates and authorizes all calls of the etcd API. The caller is identified by a token or a certificate, and

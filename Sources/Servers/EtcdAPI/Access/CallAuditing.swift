@@ -1,7 +1,7 @@
-internal import Access
-internal import HTTPTransport
-internal import MVCC
-internal import Primitives
+internal import KeelsonAccess
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// Records the calls of the etcd API in the audit log.
 struct CallAuditing: Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The client certificates that were revoked in the store. It is asked on event loops, for every call.
 public protocol CertificateRevocations: Sendable {

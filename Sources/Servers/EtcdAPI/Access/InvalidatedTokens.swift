@@ -1,4 +1,4 @@
-internal import Access
+internal import KeelsonAccess
 internal import Synchronization
 
 /// Records which users' tokens were invalidated and when, so that running calls authorized by them can be ended. The

@@ -1,6 +1,6 @@
-internal import HTTPTransport
-internal import Member
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 /// Rejects the calls that a member cannot serve without data, without a leader, or as a learner.
 extension APIContext {

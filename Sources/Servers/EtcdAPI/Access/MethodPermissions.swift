@@ -1,4 +1,4 @@
-internal import Access
+internal import KeelsonAccess
 
 /// The permission that each method requires. A method that is not listed requires root.
 enum MethodPermissions {

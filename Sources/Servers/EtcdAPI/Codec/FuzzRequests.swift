@@ -1,5 +1,5 @@
-internal import MVCC
-public import Primitives
+internal import KeelsonMVCC
+public import KeelsonPrimitives
 
 /// The fuzzing entry point that decodes arbitrary bytes with each hand-written request codec. It must return for every
 /// input.

@@ -1,6 +1,6 @@
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 // Hand-written codecs for the hot path, which convert between protobuf bytes and store operations without a message
 // object. Tests check them against the generated code.

@@ -1,5 +1,5 @@
-internal import MVCC
-internal import Primitives
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// An `etcdserverpb.ResponseHeader`.
 struct ResponseHeader: Hashable, Sendable {

@@ -1,6 +1,6 @@
-internal import HTTPTransport
-internal import MVCC
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// A large watch response that is encoded from its records as the connection drains, so that all slow clients share one
 /// copy of each event.

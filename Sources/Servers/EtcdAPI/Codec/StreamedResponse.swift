@@ -1,6 +1,6 @@
-internal import HTTPTransport
-internal import MVCC
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// A large response that is encoded from its records as the connection drains, and never buffered whole.
 ///

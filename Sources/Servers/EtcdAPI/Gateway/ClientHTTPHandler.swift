@@ -1,5 +1,5 @@
-internal import HTTPTransport
-public import Primitives
+internal import KeelsonHTTPTransport
+public import KeelsonPrimitives
 
 /// The allowed origins and host names of a listener (`--cors`, `--host-whitelist`).
 public struct AccessRules: Sendable, Hashable {

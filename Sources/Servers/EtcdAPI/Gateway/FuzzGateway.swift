@@ -1,5 +1,5 @@
-internal import EtcdProtocol
-public import Primitives
+internal import KeelsonEtcdProtocol
+public import KeelsonPrimitives
 internal import SwiftProtobuf
 
 /// The fuzzing entry point that parses arbitrary bytes as a request body for every gateway path. It traps if an

@@ -1,7 +1,7 @@
-internal import HTTPTransport
-internal import Member
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// One JSON gateway request, executed as an in-process gRPC call.
 ///

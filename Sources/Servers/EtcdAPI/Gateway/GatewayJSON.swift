@@ -1,6 +1,6 @@
-internal import HTTPTransport
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import SwiftProtobuf
 
 /// Converts between protobuf and the JSON of etcd's gateway: proto field names, 64-bit integers as strings, bytes in

@@ -1,4 +1,4 @@
-internal import EtcdProtocol
+internal import KeelsonEtcdProtocol
 
 extension GatewayMethod {
   /// All paths of etcd's gateway.

@@ -1,5 +1,5 @@
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import SwiftProtobuf
 
 /// One path of the JSON gateway, with its gRPC method and JSON conversions.

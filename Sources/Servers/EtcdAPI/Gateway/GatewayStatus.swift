@@ -1,5 +1,5 @@
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 // Maps gRPC statuses to HTTP statuses and to etcd's two JSON error bodies. Both bodies have the fields of etcd 3.7 and
 // of 3.5.

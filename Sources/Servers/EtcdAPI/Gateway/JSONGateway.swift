@@ -1,6 +1,6 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 
 /// The JSON gateway: etcd's API over plain HTTP and JSON.
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Removes unnecessary escapes from JSON strings, for example `\u003d` for an equals sign.
 ///

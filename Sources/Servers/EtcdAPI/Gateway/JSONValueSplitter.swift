@@ -1,5 +1,5 @@
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// Splits a body into consecutive JSON values, which is how the gateway receives a request stream.
 ///

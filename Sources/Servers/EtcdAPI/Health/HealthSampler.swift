@@ -1,6 +1,6 @@
-internal import LinuxEnvironment
-internal import Member
-internal import ReplicaCore
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMember
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Samples the metrics and makes a linearizable read every few seconds, and reports what they show.

@@ -1,5 +1,5 @@
-internal import Member
-internal import Primitives
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 /// Finds the learners that do not catch up, in successive samples of the leader's state.
 struct LearnerLag {

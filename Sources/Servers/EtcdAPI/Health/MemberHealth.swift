@@ -1,8 +1,8 @@
-package import Member
-internal import Primitives
-internal import ReplicaCore
+package import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// The current problems of a member. Probes, web page, `keelson_problem` and log show this list.
 package final class MemberHealth: Sendable {

@@ -1,4 +1,4 @@
-internal import Member
+internal import KeelsonMember
 
 /// Finds problems in successive samples of the metrics. The bounds are those of the alerts.
 struct MetricThresholds {

@@ -1,5 +1,5 @@
-package import Member
-internal import Primitives
+package import KeelsonMember
+internal import KeelsonPrimitives
 
 /// A lasting condition of a member that an operator should know about.
 package struct Problem: Hashable, Sendable {

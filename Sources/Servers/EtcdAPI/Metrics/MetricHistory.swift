@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A bounded time series of recent metric samples.
 struct MetricHistory: Sendable {

@@ -1,7 +1,7 @@
 internal import Glibc
-internal import Primitives
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// Keeps half an hour of the most important metrics, so that an operator who opens the web page after an incident can
 /// see how it started.

@@ -1,8 +1,8 @@
-internal import HTTPTransport
-internal import Member
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 // etcd's request and compaction metrics, in addition to the gRPC metrics.
 

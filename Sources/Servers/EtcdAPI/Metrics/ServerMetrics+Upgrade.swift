@@ -1,6 +1,6 @@
-internal import Member
-internal import Primitives
-internal import Telemetry
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 
 extension ServerMetrics {
   func registerUpgrade(in registry: MetricRegistry) {

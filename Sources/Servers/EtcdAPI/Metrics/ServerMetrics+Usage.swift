@@ -1,8 +1,8 @@
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
-internal import Telemetry
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 
 extension ServerMetrics {
   /// Each metric has the groups of one report, which bounds its series.

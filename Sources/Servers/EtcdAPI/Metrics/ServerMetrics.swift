@@ -1,11 +1,11 @@
-internal import Access
-internal import HTTPTransport
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// The metrics of a member under etcd's names, so that existing alerts and dashboards find them.
 struct ServerMetrics {

@@ -1,6 +1,6 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
+internal import KeelsonTelemetry
 internal import NIOCore
-internal import Telemetry
 
 /// The metrics that the services record themselves, for events that are much rarer than KV requests.
 struct ServiceCounters: Sendable {

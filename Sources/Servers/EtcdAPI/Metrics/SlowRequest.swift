@@ -1,10 +1,10 @@
-internal import HTTPTransport
-internal import MVCC
-internal import Member
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import NIOCore
-internal import Primitives
-internal import ReplicaCore
-internal import Telemetry
 
 /// A request that exceeded the slow request threshold, with a breakdown of its latency.
 public struct SlowRequest: Sendable {

@@ -1,6 +1,6 @@
-internal import Primitives
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// Counts slow requests by method and by their longest stage, which shows whether the disk, the peers or the CPU are
 /// the cause. The methods and stages bound the cardinality.

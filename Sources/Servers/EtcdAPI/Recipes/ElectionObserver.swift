@@ -1,6 +1,6 @@
-internal import EtcdProtocol
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import SwiftProtobuf
 
 /// Serves one `Election.Observe` call: streams each leader and each proclaimed value in order. A slow client may miss

@@ -1,6 +1,6 @@
-internal import EtcdProtocol
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import SwiftProtobuf
 
 /// The KV, Watch and Lease methods that the Lock and Election services call.

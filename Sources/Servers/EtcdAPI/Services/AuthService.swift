@@ -1,11 +1,11 @@
-internal import Access
-internal import EtcdProtocol
-internal import HTTPTransport
-internal import Identity
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonIdentity
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import SwiftProtobuf
 
 /// `etcdserverpb.Auth`, except for `Authenticate`, which is in `Login`. Changes go through the log. Passwords are

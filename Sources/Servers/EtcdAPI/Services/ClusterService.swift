@@ -1,10 +1,10 @@
-internal import EtcdProtocol
-internal import HTTPTransport
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import SwiftProtobuf
-internal import Telemetry
 
 /// `etcdserverpb.Cluster`: lists and changes the membership.
 struct ClusterService: Sendable {

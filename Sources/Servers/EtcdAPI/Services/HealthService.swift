@@ -1,8 +1,8 @@
-internal import EtcdProtocol
-internal import HTTPTransport
-internal import Member
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
 internal import NIOCore
-internal import Primitives
 internal import SwiftProtobuf
 
 /// `grpc.health.v1.Health`, for load balancers and client libraries.

@@ -1,11 +1,11 @@
-internal import Access
-internal import Environment
-internal import EtcdProtocol
-internal import HTTPTransport
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonEnvironment
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import SwiftProtobuf
 
 /// `keelson.v1.History`: reports the store's timeline ID, the authors of changes, and maps between revisions and times.

@@ -1,10 +1,10 @@
-internal import Access
-internal import HTTPTransport
-internal import MVCC
-internal import Member
+internal import KeelsonAccess
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import NIOCore
-internal import Primitives
-internal import ReplicaCore
 
 /// `etcdserverpb.KV`, the hot path. Requests are decoded directly into operations, and responses are encoded directly
 /// from records.

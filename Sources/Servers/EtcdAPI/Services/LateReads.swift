@@ -1,6 +1,6 @@
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 /// Moves the large reads of a write, which only affect its response, out of the apply path.
 ///

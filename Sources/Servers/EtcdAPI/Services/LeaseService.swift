@@ -1,13 +1,13 @@
-internal import Access
-internal import EtcdProtocol
-internal import HTTPTransport
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import SwiftProtobuf
 internal import Synchronization
-internal import Telemetry
 
 /// `etcdserverpb.Lease`.
 struct LeaseService: Sendable {

@@ -1,10 +1,10 @@
-internal import Access
-internal import EtcdProtocol
-internal import HTTPTransport
-internal import Identity
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonIdentity
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import SwiftProtobuf
 
 /// One `Authenticate` call: verifies the password off the event loop, and issues a token. A simple token is replicated

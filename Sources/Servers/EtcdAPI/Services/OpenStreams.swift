@@ -1,4 +1,4 @@
-internal import HTTPTransport
+internal import KeelsonHTTPTransport
 internal import Synchronization
 
 /// Tracks long-lived streams, so that a stopping server can end them instead of waiting for them.

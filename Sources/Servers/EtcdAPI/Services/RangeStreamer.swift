@@ -1,8 +1,8 @@
-internal import Access
-internal import HTTPTransport
-internal import MVCC
-internal import Member
-internal import Primitives
+internal import KeelsonAccess
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 /// Serves one `RangeStream` call: a range at one revision, in chunks that are read as the client consumes them, so that
 /// only one chunk is in memory.

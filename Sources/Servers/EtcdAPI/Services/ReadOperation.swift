@@ -1,6 +1,6 @@
-internal import HTTPTransport
-internal import MVCC
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// An operation that bypasses the Raft log: a range, or a read-only transaction.
 enum ReadOperation: Sendable {

@@ -1,8 +1,8 @@
-internal import Access
-internal import HTTPTransport
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonAccess
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 // Request validation, in the same order as in etcd.
 

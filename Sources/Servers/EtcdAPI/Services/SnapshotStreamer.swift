@@ -1,11 +1,11 @@
-internal import Access
-internal import HTTPTransport
-internal import Member
+internal import KeelsonAccess
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
+internal import KeelsonTelemetry
 internal import NIOCore
-internal import Primitives
-internal import SnapshotFile
 internal import Synchronization
-internal import Telemetry
 
 /// Serves one `Maintenance.Snapshot` call: etcd's snapshot file, in chunks that are produced as the client consumes
 /// them, so that only one chunk is in memory.

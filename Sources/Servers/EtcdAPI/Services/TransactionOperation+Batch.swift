@@ -1,6 +1,6 @@
-internal import HTTPTransport
-internal import MVCC
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 extension TransactionOperation {
   private static let notBatch = CallStatus(

@@ -1,6 +1,6 @@
-internal import HTTPTransport
-internal import Member
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
 internal import SwiftProtobuf
 
 /// `keelson.v1.Upgrade`: reports the feature level, and finalizes an upgrade.

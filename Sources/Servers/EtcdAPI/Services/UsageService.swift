@@ -1,8 +1,8 @@
-internal import HTTPTransport
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import SwiftProtobuf
 
 /// `keelson.v1.Usage`: reports the largest groups of keys, and predicts the refusals of budgets.

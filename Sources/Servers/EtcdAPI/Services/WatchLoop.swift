@@ -1,6 +1,6 @@
-internal import HTTPTransport
-internal import MVCC
-internal import Primitives
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// The state that the watches of one event loop share. `@unchecked Sendable`: confined to that loop.
 final class WatchLoop: @unchecked Sendable {

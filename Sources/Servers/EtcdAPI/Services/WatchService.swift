@@ -1,12 +1,12 @@
-internal import Access
-internal import EtcdProtocol
-internal import HTTPTransport
-internal import MVCC
-internal import Member
+internal import KeelsonAccess
+internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPTransport
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonTelemetry
 internal import NIOCore
-internal import Primitives
 internal import SwiftProtobuf
-internal import Telemetry
 
 /// `etcdserverpb.Watch`.
 struct WatchService: Sendable {

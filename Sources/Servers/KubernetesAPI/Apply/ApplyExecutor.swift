@@ -1,6 +1,6 @@
 internal import Dispatch
-internal import Member
-internal import Primitives
+internal import KeelsonMember
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// A thread on which a member plans applies, apart from the readers: a plan can take minutes.

@@ -1,13 +1,13 @@
-internal import APIMachinery
-internal import Authorization
-internal import KubernetesAuthentication
-internal import KubernetesRuntime
-internal import MVCC
-internal import Manifests
-internal import Member
-internal import ObjectClient
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonManifests
+internal import KeelsonMember
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 internal import Synchronization
 
 /// Tells a client that deletes the parent of an apply set which members it releases.

@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Environment
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import ObjectClient
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonEnvironment
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// A member's history, with the values as they are stored. Reads block, so use it on the `ApplyExecutor`.
 struct MemberHistory: RecordHistory {

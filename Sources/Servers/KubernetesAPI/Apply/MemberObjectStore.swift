@@ -1,13 +1,13 @@
-internal import APIMachinery
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import ObjectClient
-internal import Primitives
-internal import Registry
-internal import ReplicaCore
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonReplicaCore
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// A member's store, for the duration of one apply. Reads block, so use it on the `ApplyExecutor`.

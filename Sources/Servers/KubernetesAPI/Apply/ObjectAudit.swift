@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import ObjectClient
-internal import ObjectRecovery
-internal import Primitives
-internal import Registry
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonObjectRecovery
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
 internal import Synchronization
 
 /// Audits each object or collection that a request reads or writes as a request of its own, so

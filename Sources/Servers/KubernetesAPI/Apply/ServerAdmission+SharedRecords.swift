@@ -1,14 +1,14 @@
-internal import APIMachinery
-internal import Admission
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import ObjectClient
-internal import Primitives
-internal import Registry
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 internal import Synchronization
 
 extension ServerAdmission {

@@ -1,14 +1,14 @@
-internal import APIMachinery
-internal import Admission
-internal import Authorization
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import KubernetesWebhooks
-internal import ObjectClient
-internal import Primitives
-internal import Registry
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonAuthorization
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonKubernetesWebhooks
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// Treats each object of a plan as the request that `kubectl apply` would send for it.

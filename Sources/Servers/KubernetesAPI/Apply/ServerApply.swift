@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Authorization
-internal import Environment
-internal import KubernetesRuntime
-internal import LinuxEnvironment
-internal import Manifests
-internal import ObjectClient
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonEnvironment
+internal import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
+internal import KeelsonManifests
+internal import KeelsonObjectClient
 
 /// An atomic apply by a member, on behalf of a user.
 struct ServerApply: Sendable {

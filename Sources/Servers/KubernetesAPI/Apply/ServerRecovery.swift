@@ -1,14 +1,14 @@
-internal import APIMachinery
-internal import Archive
-internal import Authorization
-internal import Encryption
-internal import KubernetesRuntime
-internal import Member
-internal import ObjectClient
-internal import ObjectRecovery
-internal import Primitives
-internal import Recovery
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonArchive
+internal import KeelsonAuthorization
+internal import KeelsonEncryption
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMember
+internal import KeelsonObjectClient
+internal import KeelsonObjectRecovery
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonSerialization
 
 /// A recovery by a member, with its own keys and backup target.
 struct ServerRecovery: Sendable {

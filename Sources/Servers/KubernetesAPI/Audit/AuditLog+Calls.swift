@@ -1,11 +1,11 @@
-internal import APIMachinery
-public import Access
-internal import Authorization
-internal import Documents
-internal import KubernetesKeyAccess
-internal import KubernetesRuntime
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+public import KeelsonAccess
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKubernetesKeyAccess
+internal import KeelsonKubernetesRuntime
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Audits calls to the etcd API with the same policy as requests to the Kubernetes API.
 extension AuditLog: CallAudit {

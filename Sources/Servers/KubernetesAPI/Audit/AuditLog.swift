@@ -1,10 +1,10 @@
-public import Authorization
 internal import Glibc
-internal import KubernetesRuntime
-public import Member
-internal import Primitives
+public import KeelsonAuthorization
+internal import KeelsonKubernetesRuntime
+public import KeelsonMember
+internal import KeelsonPrimitives
+public import KeelsonTelemetry
 internal import Synchronization
-public import Telemetry
 
 /// The audit log of a member.
 ///

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Authorization
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Who sent a request, from where, and when.
 struct AuditOrigin: Sendable {

@@ -1,11 +1,11 @@
-internal import Encoding
-internal import Serialization
-internal import Primitives
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import HTTPTransport
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Emits the audit events of one request. The last one is emitted on `deinit`, when the response is complete.
 ///

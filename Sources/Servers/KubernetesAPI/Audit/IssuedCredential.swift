@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Authorization
-internal import Certificates
-internal import Documents
-internal import Identity
-internal import KubernetesRuntime
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonIdentity
+internal import KeelsonKubernetesRuntime
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// A new certificate or token, as the audit log describes it. It holds nothing that authenticates.
 struct IssuedCredential {

@@ -1,15 +1,15 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import HTTPTransport
-internal import KubernetesAuthentication
-internal import KubernetesCaches
-internal import KubernetesMetrics
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesMetrics
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// What reauthorization needs, and updates for as long as a stream lasts. Only this file can change it.
 struct AuthorizationState {

@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Encoding
-internal import HTTPTransport
-internal import KubernetesAuthentication
-internal import KubernetesMetrics
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesMetrics
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Chooses the response format from the `Accept` header and the query.
 extension KubernetesCall {

@@ -1,13 +1,13 @@
-internal import APIMachinery
-internal import Authorization
-internal import Compression
-internal import Encoding
-internal import HTTPTransport
-internal import KubernetesMetrics
-internal import KubernetesRuntime
-internal import Member
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonCompression
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesMetrics
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 extension KubernetesCall {
   /// The response size in bytes from which compression is scheduled as slow work, apart from short reads.

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import HTTPTransport
-internal import KubernetesRuntime
-internal import Member
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 /// Where a request's work runs. Whatever is too long for the event loop waits for a reader thread
 /// in its user's turn, and is dropped if the client has left by then.

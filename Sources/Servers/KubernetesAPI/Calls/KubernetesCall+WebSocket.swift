@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Compression
-internal import Encoding
-internal import HTTPTransport
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonCompression
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Watches over WebSocket, in which each event is one message.
 extension KubernetesCall {

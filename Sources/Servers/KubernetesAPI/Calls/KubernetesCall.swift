@@ -1,18 +1,18 @@
-internal import APIMachinery
-internal import Compression
-internal import Encoding
-internal import Environment
-internal import HTTPTransport
-internal import KubernetesAuthentication
-internal import KubernetesCaches
-internal import KubernetesMetrics
-internal import KubernetesRuntime
-internal import KubernetesWebhooks
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonCompression
+internal import KeelsonEncoding
+internal import KeelsonEnvironment
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesMetrics
+internal import KeelsonKubernetesRuntime
+internal import KeelsonKubernetesWebhooks
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonRequests
 
 /// The state of one request to the Kubernetes API, shared by `RequestPipeline` and the handlers.
 ///

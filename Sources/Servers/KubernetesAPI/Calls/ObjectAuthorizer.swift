@@ -1,5 +1,5 @@
-internal import APIMachinery
-internal import Authorization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
 
 /// Authorizes each object or collection of a request that is about several.
 struct ObjectAuthorizer: Sendable {

@@ -1,14 +1,14 @@
-internal import APIMachinery
-internal import Authorization
-internal import Encoding
-internal import HTTPTransport
-internal import KubernetesCaches
-internal import KubernetesMetrics
-internal import MVCC
-internal import Primitives
-internal import Registry
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesMetrics
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// How a stage of `RequestPipeline` ends, with its result for the later stages.
 enum StageOutcome {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Fits warnings into response headers as kube-apiserver does: without duplicates, and truncated if their total is too
 /// long.

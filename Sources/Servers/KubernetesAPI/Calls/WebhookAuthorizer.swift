@@ -1,13 +1,13 @@
-internal import APIMachinery
-internal import Authorization
 internal import Dispatch
-internal import Documents
-internal import KubernetesAuthentication
-internal import KubernetesCaches
-internal import KubernetesMetrics
-internal import KubernetesRuntime
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesMetrics
+internal import KeelsonKubernetesRuntime
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 internal import Synchronization
 
 /// A chain of authorizers with webhooks among them, for one request.

@@ -1,7 +1,7 @@
-internal import Admission
-internal import Kinds
-internal import Member
-internal import Primitives
+internal import KeelsonAdmission
+internal import KeelsonKinds
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 extension KubernetesContext {
   /// The settings for a write. Any member must be able to update what another has stored, so

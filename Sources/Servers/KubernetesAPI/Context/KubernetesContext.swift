@@ -1,20 +1,20 @@
-internal import Admission
-internal import Encryption
-internal import APIMachinery
-internal import Authorization
-internal import HTTPTransport
-internal import KubernetesAuthentication
-internal import KubernetesCaches
-internal import KubernetesKeyAccess
-internal import KubernetesMetrics
-internal import KubernetesRuntime
-internal import KubernetesWebhooks
-internal import MVCC
-internal import Member
-public import Primitives
-internal import Proxy
-internal import Registry
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonAuthorization
+internal import KeelsonEncryption
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesKeyAccess
+internal import KeelsonKubernetesMetrics
+internal import KeelsonKubernetesRuntime
+internal import KeelsonKubernetesWebhooks
+internal import KeelsonMVCC
+internal import KeelsonMember
+public import KeelsonPrimitives
+internal import KeelsonProxy
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// The authorization modes. `RBAC`, `AlwaysDeny` and `AlwaysAllow` are kube-apiserver's names.

@@ -1,11 +1,11 @@
-public import APIMachinery
-public import Admission
-package import Archive
-public import Controllers
-package import Documents
-public import Primitives
-package import Proxy
-public import Registry
+public import KeelsonAPIMachinery
+public import KeelsonAdmission
+package import KeelsonArchive
+public import KeelsonControllers
+package import KeelsonDocuments
+public import KeelsonPrimitives
+package import KeelsonProxy
+public import KeelsonRegistry
 
 /// The settings that kube-apiserver has flags for, other than those of authentication.
 public struct KubernetesOptions: Sendable {

@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import Member
-internal import Primitives
-internal import Proxy
-internal import ReplicaCore
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonProxy
+internal import KeelsonReplicaCore
+internal import KeelsonSerialization
 
 extension ReverseProxy {
   convenience init(_ options: ProxyOptions, _ member: Member, _ auditLog: AuditLog?) {

@@ -1,9 +1,9 @@
-package import Authorization
-package import KubernetesAuthentication
-internal import KubernetesCaches
-internal import KubernetesMetrics
-internal import Member
-internal import Primitives
+package import KeelsonAuthorization
+package import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesMetrics
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 /// An entry of `--authorization-config`, or of an `--authorization-mode` that has a webhook.
 package typealias AuthorizerEntry = AuthorizationConfiguration.Entry<

@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Controllers
-internal import KubernetesRuntime
-internal import MVCC
-internal import Primitives
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonControllers
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// Watches all objects, and selects the changes that a controller needs to reconcile.
 ///

@@ -1,4 +1,4 @@
-internal import Member
+internal import KeelsonMember
 internal import Synchronization
 
 /// Orders the start and the stop of the controllers.

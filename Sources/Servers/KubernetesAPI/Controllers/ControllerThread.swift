@@ -1,20 +1,20 @@
-internal import Authorization
-internal import Encryption
-internal import Certificates
-internal import APIMachinery
-internal import Controllers
 internal import DequeModule
-internal import Environment
-internal import KubernetesAuthentication
-internal import KubernetesMetrics
-internal import KubernetesRuntime
-internal import LinuxEnvironment
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Proxy
-internal import Registry
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonCertificates
+internal import KeelsonControllers
+internal import KeelsonEncryption
+internal import KeelsonEnvironment
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesMetrics
+internal import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonProxy
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// Runs the controllers on a dedicated thread while this member is the leader.

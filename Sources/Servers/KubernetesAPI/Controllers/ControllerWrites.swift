@@ -1,6 +1,6 @@
-internal import Controllers
-internal import Primitives
-internal import Registry
+internal import KeelsonControllers
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
 
 /// Executes the controllers' writes: in order for each controller, and concurrently across controllers.
 ///

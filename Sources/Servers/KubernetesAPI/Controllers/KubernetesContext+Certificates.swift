@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Authorization
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 extension KubernetesContext {
   /// The records of certificates may take this fraction of the quota: about 50,000 by default.

@@ -1,6 +1,6 @@
-internal import MVCC
-internal import Primitives
-internal import Serialization
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// A polled watch on key prefixes. Only one thread may poll it at a time.
 final class PrefixWatch: Sendable {

@@ -1,10 +1,10 @@
-internal import Controllers
-internal import Encryption
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonControllers
+internal import KeelsonEncryption
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Keeps this member's `ServerRecord` in the store while it is ready. Renewing a lease writes no revision.

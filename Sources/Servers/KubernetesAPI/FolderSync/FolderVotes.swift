@@ -1,12 +1,12 @@
-internal import APIMachinery
-internal import Documents
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Registry
-internal import ReplicaCore
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonReplicaCore
+internal import KeelsonSerialization
 
 /// The digest of each member's manifests folder, in format 1 (ADR 25).
 ///

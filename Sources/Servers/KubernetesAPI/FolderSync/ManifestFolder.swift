@@ -1,8 +1,8 @@
-internal import Certificates
-internal import Documents
-internal import ManifestFolders
-internal import Manifests
-package import Primitives
+internal import KeelsonCertificates
+internal import KeelsonDocuments
+internal import KeelsonManifestFolders
+internal import KeelsonManifests
+package import KeelsonPrimitives
 
 /// The folder of `--manifests-dir`. It is polled, because inotify misses the swap of a link above it.
 package struct ManifestFolder: Sendable {

@@ -1,16 +1,16 @@
-internal import APIMachinery
-internal import Authorization
-internal import Controllers
-internal import Documents
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import MVCC
-internal import Manifests
-package import Member
-internal import ObjectClient
-package import Primitives
-internal import Registry
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonControllers
+internal import KeelsonDocuments
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonManifests
+package import KeelsonMember
+internal import KeelsonObjectClient
+package import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// Keeps the store in step with a folder of manifests, and deletes the versions of deleted apply sets.

@@ -1,5 +1,5 @@
-internal import ObjectClient
-internal import Primitives
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
 
 /// The objects that have left the manifests folder, and are pruned if they stay away.
 struct PendingPrunes {

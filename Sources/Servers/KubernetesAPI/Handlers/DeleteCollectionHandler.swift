@@ -1,15 +1,15 @@
-internal import APIMachinery
-internal import Documents
-internal import Encoding
-internal import HTTPTransport
-internal import KubernetesRuntime
-internal import KubernetesWebhooks
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Registry
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesRuntime
+internal import KeelsonKubernetesWebhooks
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Serves `deletecollection`: deletes the matching objects one at a time, and responds with a list of them.
 ///

@@ -1,9 +1,9 @@
-internal import Encryption
-internal import HTTPTransport
-internal import KubernetesMetrics
-internal import KubernetesRuntime
-internal import Primitives
-internal import Requests
+internal import KeelsonEncryption
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesMetrics
+internal import KeelsonKubernetesRuntime
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 internal import Synchronization
 
 /// `/healthz`, `/livez` and `/readyz`, their individual checks, and the metrics.

@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import HTTPTransport
-internal import KubernetesRuntime
-internal import Primitives
-internal import Registry
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesRuntime
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
 
 extension KubernetesCall {
   /// Decodes the body of a request that stores nothing.

@@ -1,12 +1,12 @@
-internal import APIMachinery
-internal import Documents
-internal import HTTPTransport
-internal import KubernetesAuthentication
-internal import KubernetesRuntime
-internal import Manifests
-internal import Primitives
-internal import Recovery
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesRuntime
+internal import KeelsonManifests
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonRequests
 
 extension KubernetesCall {
   /// Serves `AtomicRequest.path`. POST applies the body, and GET lists the versions of an apply set.

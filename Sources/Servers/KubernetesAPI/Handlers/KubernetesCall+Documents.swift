@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Encoding
-internal import HTTPTransport
-internal import KubernetesCaches
-internal import Primitives
-internal import Proxy
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesCaches
+internal import KeelsonPrimitives
+internal import KeelsonProxy
+internal import KeelsonRequests
 
 extension KubernetesCall {
   func serve(_ document: APIDocument) {

@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Encoding
-internal import HTTPTransport
-internal import Primitives
-internal import Proxy
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonProxy
+internal import KeelsonRequests
 
 /// Requests for the API groups of extension API servers.
 extension KubernetesCall {

@@ -1,12 +1,12 @@
-internal import APIMachinery
-internal import Encoding
-internal import KubernetesRuntime
-internal import KubernetesWebhooks
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonEncoding
+internal import KeelsonKubernetesRuntime
+internal import KeelsonKubernetesWebhooks
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 extension KubernetesCall {
   /// Reads one object.

@@ -1,15 +1,15 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import HTTPTransport
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Proxy
-internal import Registry
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonProxy
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// The subresources that are proxied to a kubelet or a pod.
 extension KubernetesCall {

@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import HTTPTransport
-internal import KubernetesRuntime
-internal import Primitives
-internal import Proxy
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesRuntime
+internal import KeelsonPrimitives
+internal import KeelsonProxy
+internal import KeelsonRequests
 
 extension KubernetesCall {
   /// Passes an authorized and admitted request to the proxy. Callable from any thread.

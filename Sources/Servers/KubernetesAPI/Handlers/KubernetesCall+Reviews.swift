@@ -1,16 +1,16 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Encoding
-internal import HTTPTransport
-internal import KubernetesAuthentication
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Registry
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Virtual resources, which are not stored.
 extension KubernetesCall {

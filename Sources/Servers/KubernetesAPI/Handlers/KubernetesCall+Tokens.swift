@@ -1,15 +1,15 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Encoding
-internal import HTTPTransport
-internal import Identity
-internal import KubernetesAuthentication
-internal import KubernetesRuntime
-internal import Member
-internal import Primitives
-internal import Registry
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonIdentity
+internal import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
 
 /// Service account tokens, and the OIDC discovery documents that other services verify them with.
 extension KubernetesCall {

@@ -1,13 +1,13 @@
-internal import APIMachinery
-internal import Authorization
-internal import Encoding
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import KubernetesWebhooks
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonEncoding
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonKubernetesWebhooks
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Serves `list`: the objects of a resource at one revision.
 ///

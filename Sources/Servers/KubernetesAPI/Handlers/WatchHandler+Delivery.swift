@@ -1,12 +1,12 @@
-internal import APIMachinery
-internal import HTTPTransport
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import KubernetesWebhooks
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonKubernetesWebhooks
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 // Takes a batch of events to the client: it is authorized, decrypted, converted and encoded.
 extension WatchHandler {

@@ -1,13 +1,13 @@
-internal import APIMachinery
-internal import Authorization
-internal import Encoding
-internal import HTTPTransport
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 // Finds the revision from which a watch follows the store, and sends the initial events.
 extension WatchHandler {

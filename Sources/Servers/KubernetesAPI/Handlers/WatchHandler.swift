@@ -1,16 +1,16 @@
-internal import APIMachinery
-internal import Authorization
-internal import Compression
-internal import Encoding
-internal import HTTPTransport
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import KubernetesWebhooks
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Registry
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonCompression
+internal import KeelsonEncoding
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonKubernetesWebhooks
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
 
 /// Serves `watch`: the initial objects, if requested, and then each change.
 ///

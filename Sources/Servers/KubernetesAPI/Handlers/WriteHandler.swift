@@ -1,14 +1,14 @@
-internal import APIMachinery
-internal import Documents
-internal import Encoding
-internal import FieldManager
-internal import HTTPTransport
-internal import KubernetesRuntime
-internal import Member
-internal import Primitives
-internal import Registry
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonEncoding
+internal import KeelsonFieldManager
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// The stages of `create`, `update`, `patch` and `delete` of one object.
 struct WriteHandler {

@@ -1,16 +1,16 @@
-internal import APIMachinery
-internal import Archive
 internal import DequeModule
-internal import Documents
-internal import Environment
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import ObjectClient
-internal import Primitives
-internal import Recovery
-internal import Serialization
-internal import SnapshotFile
+internal import KeelsonAPIMachinery
+internal import KeelsonArchive
+internal import KeelsonDocuments
+internal import KeelsonEnvironment
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonSerialization
+internal import KeelsonSnapshotFile
 
 /// The history that the store has compacted, from the member's backup target. Reads wait for the
 /// target, so they run on the `ApplyExecutor`.

@@ -1,15 +1,15 @@
-internal import APIMachinery
-internal import Documents
-internal import Environment
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import ObjectClient
-internal import ObjectPrinting
-internal import Primitives
-internal import Recovery
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonEnvironment
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 extension Inspection {
   /// Returns the timeline; with `at`, a list as it was; with `name`, an object's versions; and with

@@ -1,13 +1,13 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import MVCC
-internal import ObjectPrinting
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 extension Inspection {
   /// Finds objects by a part of their name, or by their owner's UID, in the resources that the user

@@ -1,14 +1,14 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import Environment
-internal import KubernetesRuntime
-internal import MVCC
-internal import Manifests
-internal import Member
-internal import ObjectPrinting
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonEnvironment
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonManifests
+internal import KeelsonMember
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 extension Inspection {
   /// A new version of an apply set, whose batch has one revision for each write.

@@ -1,13 +1,13 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import MVCC
-internal import ObjectClient
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// One request for history or search, on a reader thread. It stops after a time slice, and its
 /// response says where to continue.

@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Authorization
-internal import Documents
-internal import HTTPTransport
-internal import Member
-internal import Primitives
-internal import ReplicaCore
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonRequests
 
 extension KubernetesCall {
   /// Serves history, search, health and usage on a reader thread.

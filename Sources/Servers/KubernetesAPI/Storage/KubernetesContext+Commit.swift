@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Registry
-internal import ReplicaCore
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonReplicaCore
+internal import KeelsonSerialization
 
 /// The commit of single writes, applies and recoveries.
 extension KubernetesContext {

@@ -1,13 +1,13 @@
-internal import APIMachinery
-internal import Admission
-internal import Encryption
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import MVCC
-internal import Member
-internal import Primitives
-internal import Registry
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonEncryption
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// The reads of a `WriteMachine`.

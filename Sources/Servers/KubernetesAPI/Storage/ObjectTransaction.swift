@@ -1,18 +1,18 @@
-internal import APIMachinery
-internal import Admission
-internal import Authorization
-internal import Controllers
-internal import HTTPTransport
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import KubernetesWebhooks
-internal import MVCC
-internal import Member
-internal import ObjectPrinting
-internal import Primitives
-internal import Registry
-internal import ReplicaCore
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonAuthorization
+internal import KeelsonControllers
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonKubernetesWebhooks
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonReplicaCore
+internal import KeelsonSerialization
 
 /// Drives a `WriteMachine` in a member, without blocking the thread that starts the write.
 ///

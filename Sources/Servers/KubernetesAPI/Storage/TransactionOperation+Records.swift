@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import KubernetesRuntime
-internal import MVCC
-internal import Primitives
-internal import Registry
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
 
 extension TransactionOperation {
   /// Creates the store's transaction for a write. Values are encrypted here, before they enter the Raft log.

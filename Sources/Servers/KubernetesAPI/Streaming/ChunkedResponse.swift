@@ -1,10 +1,10 @@
-internal import APIMachinery
-internal import Compression
-internal import Environment
-internal import HTTPTransport
-internal import KubernetesRuntime
-internal import Member
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonCompression
+internal import KeelsonEnvironment
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMember
+internal import KeelsonPrimitives
 
 enum ResponseProgress {
   /// There is too little to send until more is read.

@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import CPrefetch
-internal import Encoding
-internal import KubernetesRuntime
-internal import MVCC
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import CKeelsonPrefetch
+internal import KeelsonAPIMachinery
+internal import KeelsonEncoding
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Encodes a list, or the selected records of a page.
 struct ListChunks: ResponseChunks {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import KubernetesRuntime
-internal import MVCC
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// Supplies the records of a list in batches.
 enum ListSource: Sendable {

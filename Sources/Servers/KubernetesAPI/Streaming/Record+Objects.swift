@@ -1,9 +1,9 @@
-internal import Encoding
-internal import KubernetesRuntime
-internal import MVCC
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonEncoding
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 extension ObjectSelector {
   func matches(_ record: Record) -> Bool { selectsAll || record.withValueSpan(matches(stored:)) }

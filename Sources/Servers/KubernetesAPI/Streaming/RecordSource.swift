@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import KubernetesWebhooks
-internal import MVCC
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonKubernetesWebhooks
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// Supplies the records of a large response in batches, converted to the client's API version.
 struct RecordSource: Sendable {

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Access
-internal import Authorization
-internal import MVCC
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAccess
+internal import KeelsonAuthorization
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// The keys of a resource that a filtered list or watch may show.
 struct VisibleKeys: Sendable {

@@ -1,4 +1,4 @@
-internal import MVCC
+internal import KeelsonMVCC
 
 /// Collects the records that a batch of watch events can expose to the client, so that they are converted together.
 struct VisibleRecords {

@@ -1,11 +1,11 @@
-internal import APIMachinery
-internal import Encoding
-internal import KubernetesCaches
-internal import KubernetesRuntime
-internal import MVCC
-internal import Primitives
-internal import Requests
-internal import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonEncoding
+internal import KeelsonKubernetesCaches
+internal import KeelsonKubernetesRuntime
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
 
 /// Encodes store events as Kubernetes watch events.
 struct WatchEventEncoder {

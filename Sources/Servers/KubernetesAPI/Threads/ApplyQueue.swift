@@ -1,5 +1,5 @@
-internal import KubernetesRuntime
-internal import Primitives
+internal import KeelsonKubernetesRuntime
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Runs each user's applies one at a time, and bounds the bodies of those that wait or run.

@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Documents
-internal import HTTPTransport
-internal import KubernetesRuntime
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonKubernetesRuntime
+internal import KeelsonPrimitives
 
 extension HTTPResponder {
   /// Runs work that has no side effects within a `WorkBudget`. On a reader thread, it stops when the

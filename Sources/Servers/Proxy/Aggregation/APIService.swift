@@ -1,9 +1,9 @@
-internal import APIMachinery
-internal import Controllers
-internal import Documents
-package import Primitives
-internal import Requests
-package import Serialization
+internal import KeelsonAPIMachinery
+internal import KeelsonControllers
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+internal import KeelsonRequests
+package import KeelsonSerialization
 
 /// An APIService that names an extension API server.
 package struct APIService: Hashable, Sendable {

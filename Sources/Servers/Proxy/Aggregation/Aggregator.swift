@@ -1,11 +1,11 @@
-package import APIMachinery
-package import Controllers
-internal import Documents
-package import Encoding
-package import HTTPTransport
-package import Primitives
-internal import Requests
-package import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonControllers
+internal import KeelsonDocuments
+package import KeelsonEncoding
+package import KeelsonHTTPTransport
+package import KeelsonPrimitives
+internal import KeelsonRequests
+package import KeelsonSerialization
 internal import Synchronization
 
 /// Probes the extension API servers, and routes requests to them.

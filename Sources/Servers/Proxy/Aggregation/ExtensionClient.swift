@@ -1,8 +1,8 @@
-internal import APIMachinery
-internal import Documents
-internal import HTTPTransport
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// Sends a member's own requests to one server of an extension.
 struct ExtensionClient: Sendable {

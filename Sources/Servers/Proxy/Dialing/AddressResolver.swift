@@ -1,9 +1,9 @@
 internal import Dispatch
-internal import Documents
 internal import Glibc
-internal import HTTPTransport
-internal import Primitives
-internal import ServiceRecords
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonServiceRecords
 internal import Synchronization
 
 /// Turns a host into the IP addresses to connect to. It resolves a name once and checks the result,

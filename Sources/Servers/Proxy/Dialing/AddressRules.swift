@@ -1,5 +1,5 @@
-internal import Documents
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
 
 /// Decides where a member may connect for a client. Users write the addresses of Nodes, pods and
 /// Services, and must not reach through them what trusts the member's machine.

@@ -1,6 +1,6 @@
-internal import Documents
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonDocuments
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 
 /// A server to which requests are proxied.
 struct Backend: Hashable, Sendable {

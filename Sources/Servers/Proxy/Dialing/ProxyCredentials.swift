@@ -1,8 +1,8 @@
-internal import Authorization
-package import Certificates
 internal import Glibc
-internal import HTTPTransport
-internal import Primitives
+internal import KeelsonAuthorization
+package import KeelsonCertificates
+internal import KeelsonHTTPTransport
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The TLS contexts of the proxy. The member's own client certificates are issued on first use, and

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Rewrites the URLs in the tags of an HTML stream, and leaves all other bytes as they are.
 ///

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Authorization
-package import HTTPTransport
-package import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+package import KeelsonHTTPTransport
+package import KeelsonPrimitives
 
 extension HTTPRequest {
   /// The query with its question mark, or an empty string.

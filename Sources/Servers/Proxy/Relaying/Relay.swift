@@ -1,7 +1,7 @@
-package import APIMachinery
-package import HTTPTransport
-internal import Primitives
-internal import Requests
+package import KeelsonAPIMachinery
+package import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// The client's side of a proxied request. All members are used on the responder's event loop.
 package protocol ProxyClient: Sendable {

@@ -1,7 +1,7 @@
-internal import APIMachinery
-internal import Documents
-internal import Primitives
-internal import Requests
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// The query of a request to a kubelet. It is built from validated options, and never copied.
 struct KubeletQuery {

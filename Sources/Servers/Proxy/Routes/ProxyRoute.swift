@@ -1,5 +1,5 @@
-internal import APIMachinery
-internal import Primitives
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
 
 /// Where a request is sent, and how the response is treated.
 package struct ProxyRoute: Sendable {

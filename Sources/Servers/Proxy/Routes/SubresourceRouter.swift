@@ -1,9 +1,9 @@
-package import APIMachinery
-package import Documents
-package import HTTPTransport
-package import Primitives
-package import Requests
-package import Serialization
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonHTTPTransport
+package import KeelsonPrimitives
+package import KeelsonRequests
+package import KeelsonSerialization
 
 /// Finds the kubelet or the pod behind a subresource of a pod, a Service or a Node.
 package struct SubresourceRouter {

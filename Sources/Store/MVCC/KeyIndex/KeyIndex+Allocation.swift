@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 extension KeyIndex {
   /// A slab allocator for nodes of one size, whose blocks grow with the tree. Freed nodes are reused first, so memory

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 /// Rebalancing: full nodes are split, and underfull nodes borrow from a sibling or merge with it.
 extension KeyIndex {

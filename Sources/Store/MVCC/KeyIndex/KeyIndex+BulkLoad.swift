@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 extension KeyIndex {
   /// The number of entries per node in a bulk load, which leaves room for later writes.

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 /// Lazy range deletion, at a few nanoseconds per key: keys are marked as deleted at once, and their tombstones are
 /// written later, one leaf at a time.

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 extension KeyIndex {
   /// Traps unless key order, separator bounds, node sizes, links and counts are valid. Cost: O(n), reading every key.

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 extension KeyIndex {
   /// A pointer to a tree node in a slab. It is valid as long as the tree links to the node.

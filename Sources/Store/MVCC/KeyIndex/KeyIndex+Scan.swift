@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 extension KeyIndex {
   /// A slot of a leaf, or the end of the leaf.

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 extension KeyIndex.Node {
   /// Returns the eight bytes of `key` after its first `prefix` bytes as a zero-padded big-endian integer. A smaller

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 extension KeyIndex {
   /// A record that was in the index, and its replacement: the same version with or without the value.

@@ -1,4 +1,4 @@
-import Primitives
+import KeelsonPrimitives
 
 /// The ordered map from each key to its newest record: a live version, or a tombstone that older readers
 /// still need. It counts live keys exactly, in any range, in O(log n).

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Sorts records by their keys, eight bytes at a time.
 ///

@@ -1,5 +1,5 @@
-internal import Engine
-internal import Primitives
+internal import KeelsonEngine
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// A parallel for loop: runs `body` for each number in `0..<count`, in any order and on any threads, and waits for all.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The newest record of each key during loading: an open-addressing hash table that does not copy the keys.
 struct NewestRecords {

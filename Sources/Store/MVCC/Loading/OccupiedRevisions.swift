@@ -1,5 +1,5 @@
-public import Engine
-public import Primitives
+public import KeelsonEngine
+public import KeelsonPrimitives
 
 /// The ranges of revisions in which an engine has records, used to split a scan into equal parts.
 ///

@@ -1,5 +1,5 @@
-internal import Engine
-internal import Primitives
+internal import KeelsonEngine
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Rebuilds the store's in-memory state from an engine. Chunks of revisions are decoded in parallel. Then key

@@ -1,5 +1,5 @@
 internal import DequeModule
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A `Deque` for millions of elements, indexed from 0 for the oldest. It grows and shrinks by chunks, because a single
 /// buffer would be copied under the store's lock, and would never be freed.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A FIFO queue in which a gap can be reserved, and filled after later elements have been appended.
 struct PlaceholderQueue<Element: Sendable>: Sendable {

@@ -1,5 +1,5 @@
-internal import Engine
-internal import Primitives
+internal import KeelsonEngine
+internal import KeelsonPrimitives
 
 /// Versions that compaction has dropped but the engine still stores, grouped by intervals of revisions.
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The revisions, without the values, of one key's older versions that compaction has not dropped.
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The store's latest changes in revision order, shared by watches and by reads of recent revisions. Bounded in bytes,

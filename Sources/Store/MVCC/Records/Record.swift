@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// One immutable version of one key. The key index, responses and watch events share records without copying.
 ///

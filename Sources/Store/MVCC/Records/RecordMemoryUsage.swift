@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The memory usage of the newest records of all keys.
 struct RecordMemoryUsage: Equatable, Sendable {

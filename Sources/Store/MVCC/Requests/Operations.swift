@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct RangeOperation: Hashable, Sendable {
   public enum SortOrder: UInt8, Hashable, Sendable { case none, ascending, descending }

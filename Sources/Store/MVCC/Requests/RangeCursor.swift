@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// Reads a range in chunks, all at one revision, so that the sender needs memory for only one chunk at a time.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension RangeOperation {
   /// Whether this reads one key at the current revision, which is by far the most frequent read.

@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// Keeps some keys readable at one revision until it is released, even if that is compacted.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// Counts the changes to keys with certain prefixes, so that a cache of those keys can be validated without reading the

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// A memory budget for records that were read from the engine, which responses hold until clients have received them.

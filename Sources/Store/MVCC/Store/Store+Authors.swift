@@ -1,6 +1,6 @@
 internal import DequeModule
-package import Engine
-public import Primitives
+package import KeelsonEngine
+public import KeelsonPrimitives
 internal import Synchronization
 
 package struct AuthoredRevision: Sendable {

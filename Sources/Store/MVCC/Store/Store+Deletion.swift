@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// Large range deletions, which take effect at once and write their tombstones in the background.

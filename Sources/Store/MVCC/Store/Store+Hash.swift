@@ -1,5 +1,5 @@
-internal import Engine
-public import Primitives
+internal import KeelsonEngine
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// Hashing the store's history, to detect members that have diverged.

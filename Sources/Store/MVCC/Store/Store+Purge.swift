@@ -1,5 +1,5 @@
-internal import Engine
-internal import Primitives
+internal import KeelsonEngine
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Purging compacted versions from the engine.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The superseded versions that compaction has saved for a `RetainedRead`.

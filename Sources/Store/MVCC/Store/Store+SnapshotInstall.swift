@@ -1,5 +1,5 @@
-public import Engine
-internal import Primitives
+public import KeelsonEngine
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Installing a snapshot: replacing the whole state with a later state of the same store.

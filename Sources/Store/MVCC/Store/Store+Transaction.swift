@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Write transactions. Comparisons are evaluated, and everything that could fail is checked, before the first write.

@@ -1,5 +1,5 @@
-internal import Engine
-internal import Primitives
+internal import KeelsonEngine
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Evicted values: current values that are only in the engine, after a large store starts or when memory is short.

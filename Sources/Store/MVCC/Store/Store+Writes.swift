@@ -1,5 +1,5 @@
-internal import Engine
-internal import Primitives
+internal import KeelsonEngine
+internal import KeelsonPrimitives
 
 /// Executing individual commands, with the store lock held.
 extension Store {

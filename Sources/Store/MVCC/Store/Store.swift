@@ -1,5 +1,5 @@
-public import Engine
-public import Primitives
+public import KeelsonEngine
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// The multi-version key-value store: etcd's revisions, ranges, transactions, leases and compaction.

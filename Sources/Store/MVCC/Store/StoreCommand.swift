@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A mutation of the store, as carried by a log entry.
 public enum StoreCommand: Hashable, Sendable {

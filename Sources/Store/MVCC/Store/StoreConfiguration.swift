@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 public struct StoreConfiguration: Sendable {
   /// The size limit of the recent changes in memory. Records not yet written to the engine may exceed it.

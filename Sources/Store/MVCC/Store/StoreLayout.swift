@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The layout of the store's data in an engine, for programs that build or read one offline.
 ///

@@ -1,5 +1,5 @@
-internal import Engine
-internal import Primitives
+internal import KeelsonEngine
+internal import KeelsonPrimitives
 
 /// The store's own entries in the engine's `meta` table, decoded and validated.
 struct StoreMeta {

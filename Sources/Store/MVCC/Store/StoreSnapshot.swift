@@ -1,5 +1,5 @@
-public import Engine
-public import Primitives
+public import KeelsonEngine
+public import KeelsonPrimitives
 
 /// A point-in-time view of a store, used for backups. It is released on deinit.
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The part of a range that was read under one acquisition of the store lock.
 struct RangeSlice: Sendable {

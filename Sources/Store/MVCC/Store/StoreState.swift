@@ -1,6 +1,6 @@
 internal import DequeModule
-internal import Engine
-internal import Primitives
+internal import KeelsonEngine
+internal import KeelsonPrimitives
 
 /// Everything that the store's lock guards.
 struct StoreState: ~Copyable {

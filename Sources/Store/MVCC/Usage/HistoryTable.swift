@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The size of the old versions of one group. Only the store accesses it, under its lock.
 final class HistoryCounter: @unchecked Sendable {

@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// A set of keys whose size is counted: a resource, a namespace, a resource in one namespace, or a
 /// key prefix.

@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 internal import Synchronization
 
 extension Store {

@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// The usage of each `StorageGroup`.
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A set of half-open key ranges with integer payloads, for finding the ranges that contain a key.
 ///

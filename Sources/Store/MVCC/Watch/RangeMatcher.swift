@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Finds the subscribers whose key ranges contain a key.
 ///

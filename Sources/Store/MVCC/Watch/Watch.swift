@@ -1,5 +1,5 @@
 internal import DequeModule
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Identifies a watch within its stream. The generation distinguishes watches that reuse a slot.
 struct WatchHandle: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// One change to one key, shared by all watches on it.
 public struct WatchEvent: Sendable {

@@ -1,5 +1,5 @@
 internal import DequeModule
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The watch streams served by one thread. New events wake that thread once for all streams, and an event that many of

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Finds the watches that are interested in an event, by key range and by partition.
 ///

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Assigns records to partitions, for example by the value of a label. Equal classifiers must give equal results.
 public protocol RecordClassifier: Hashable, Sendable {

@@ -1,5 +1,5 @@
 internal import DequeModule
-public import Primitives
+public import KeelsonPrimitives
 
 public struct WatchRequest: Hashable, Sendable {
   /// The keys to watch. A range whose end is not after its key is rejected.

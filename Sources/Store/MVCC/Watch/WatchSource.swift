@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The source of watch events: the store's recent records in memory, and its history in the engine.
 ///

@@ -1,5 +1,5 @@
 internal import DequeModule
-internal import Primitives
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// The watches of one client stream. Output is pulled, by one caller at a time.

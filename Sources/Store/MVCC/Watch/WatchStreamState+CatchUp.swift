@@ -1,5 +1,5 @@
 internal import DequeModule
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Catch-up: reading missed events for unsynced watches.
 extension WatchStreamState {

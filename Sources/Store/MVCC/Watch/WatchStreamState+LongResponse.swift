@@ -1,5 +1,5 @@
 internal import DequeModule
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A very large transaction must be sent as one response, which is slow to build. So a thread that may block builds it,
 /// without holding the stream lock.

@@ -1,5 +1,5 @@
 internal import DequeModule
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension WatchStreamState {
   /// Returns the next output. `published` must have been read with the lock held, so that every event up to it is

@@ -1,5 +1,5 @@
 internal import DequeModule
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A stream's watches and their pending output. All methods require the stream lock.
 struct WatchStreamState: Sendable {

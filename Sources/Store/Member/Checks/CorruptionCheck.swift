@@ -1,7 +1,7 @@
-internal import Environment
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// The leader's periodic comparison of the members' history hashes: at the compacted revision after each compaction

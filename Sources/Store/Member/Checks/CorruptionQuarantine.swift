@@ -1,7 +1,7 @@
-internal import Environment
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Keeps a possibly corrupt member from serving until its history hash matches the majority's. The quarantine starts

@@ -1,6 +1,6 @@
-internal import CFutex
+internal import CKeelsonFutex
 internal import Glibc
-package import Primitives
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// Breaks a crash loop: work on a key that has crashed this member twice is skipped.

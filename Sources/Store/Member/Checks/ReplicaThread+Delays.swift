@@ -1,6 +1,6 @@
-internal import Environment
-internal import Raft
-internal import ReplicaCore
+internal import KeelsonEnvironment
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 extension ReplicaThread {

@@ -1,8 +1,8 @@
-internal import Environment
 internal import Glibc
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+public import KeelsonTelemetry
 internal import Synchronization
-public import Telemetry
 
 /// How long the engine thread took to compact history and to reclaim disk space.
 public final class CompactionDurations: Sendable {

@@ -1,7 +1,7 @@
-internal import Environment
-internal import LinuxEnvironment
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Backpressure for writes: they wait here while the engine is behind, because its backlog is held in memory.

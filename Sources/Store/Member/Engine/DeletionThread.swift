@@ -1,6 +1,6 @@
-internal import Environment
 internal import Glibc
-internal import MVCC
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
 
 /// Writes the tombstones of large range deletions in batches, and triggers the notification of watches. It also admits
 /// or times out the writes that backpressure has delayed.

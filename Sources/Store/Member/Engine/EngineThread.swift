@@ -1,10 +1,10 @@
-internal import Engine
-internal import Environment
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonEngine
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// The engine thread writes applied changes to the engine in the background, flushes it, compacts history in short
 /// steps and reclaims disk space, so that none of this blocks the replica thread.

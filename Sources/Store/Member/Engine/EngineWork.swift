@@ -1,9 +1,9 @@
-internal import Engine
-internal import MVCC
-internal import Primitives
-internal import Storage
+internal import KeelsonEngine
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonStorage
+internal import KeelsonWriteAheadLog
 internal import Synchronization
-internal import WriteAheadLog
 
 /// The pending work of the engine thread.
 final class EngineWork: Sendable {

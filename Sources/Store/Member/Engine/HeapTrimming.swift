@@ -1,6 +1,6 @@
-internal import CFutex
-internal import Environment
-internal import LinuxEnvironment
+internal import CKeelsonFutex
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
 internal import Synchronization
 
 /// Returns freed heap memory to the operating system, because glibc keeps free pages between allocated blocks.

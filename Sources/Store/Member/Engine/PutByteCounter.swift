@@ -1,5 +1,5 @@
-internal import MVCC
-internal import Primitives
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 internal import Synchronization
 
 /// Counts the bytes of keys and values that were put through any member since this one started.

@@ -1,5 +1,5 @@
-internal import LinuxEnvironment
-internal import MVCC
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
 internal import Synchronization
 
 /// Detects when keys and leases leave too little memory for the rest of the process, or for a restart.

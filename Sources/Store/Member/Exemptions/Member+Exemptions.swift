@@ -1,6 +1,6 @@
-package import MVCC
-internal import Primitives
-package import ReplicaCore
+package import KeelsonMVCC
+internal import KeelsonPrimitives
+package import KeelsonReplicaCore
 internal import Synchronization
 
 /// Admitting a write by its purpose, after the leader has refused it for a lack of space.

@@ -1,5 +1,5 @@
-package import MVCC
-package import Primitives
+package import KeelsonMVCC
+package import KeelsonPrimitives
 
 /// What an update does to a Kubernetes object, if it stores no new data of a user.
 package struct UpdateEffect: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import ReplicaCore
+internal import KeelsonReplicaCore
 
 /// Why a write is made. It decides which limits of space the write may exceed (ADR 31).
 package enum WritePurpose: String, Sendable {

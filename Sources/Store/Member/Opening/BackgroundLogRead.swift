@@ -1,6 +1,6 @@
-internal import Storage
+internal import KeelsonStorage
+internal import KeelsonWriteAheadLog
 internal import Synchronization
-internal import WriteAheadLog
 
 /// Reads the log on a background thread while the caller opens the engine.
 ///

@@ -1,7 +1,7 @@
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
-internal import Storage
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonStorage
 
 extension DataDirectory {
   /// Creates the directory of a member without data, as `machine` decides.

@@ -1,6 +1,6 @@
-internal import Environment
-internal import SnapshotFile
-public import Storage
+internal import KeelsonEnvironment
+internal import KeelsonSnapshotFile
+public import KeelsonStorage
 
 /// The size of the engine's files before and after defragmentation, in bytes.
 public struct ReclaimedSpace: Hashable, Sendable {

@@ -1,8 +1,8 @@
-internal import Engine
-internal import MVCC
-public import Primitives
-public import SnapshotFile
-public import Storage
+internal import KeelsonEngine
+internal import KeelsonMVCC
+public import KeelsonPrimitives
+public import KeelsonSnapshotFile
+public import KeelsonStorage
 
 extension DataDirectory {
   /// Hashes the records in a directory that a restore has just created, as a member with the compacted revision `floor`

@@ -1,9 +1,9 @@
-internal import Engine
-internal import LinuxEnvironment
-public import Storage
-internal import WriteAheadLog
+internal import KeelsonEngine
+internal import KeelsonLinuxEnvironment
+public import KeelsonStorage
+internal import KeelsonWriteAheadLog
 
-public typealias DataDirectory = Storage.DataDirectory
+public typealias DataDirectory = KeelsonStorage.DataDirectory
 
 extension DataDirectory {
   /// Creates a data directory on the local file system, with RocksDB as the engine.

@@ -1,11 +1,11 @@
-public import Access
-internal import Engine
-internal import Environment
-internal import MVCC
-public import Primitives
-public import ReplicaCore
-public import SnapshotFile
-public import Storage
+public import KeelsonAccess
+internal import KeelsonEngine
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+public import KeelsonPrimitives
+public import KeelsonReplicaCore
+public import KeelsonSnapshotFile
+public import KeelsonStorage
 
 /// The identity of a restored member, and how the restore handles revisions that clients may have cached.
 public struct RestoreOptions: Sendable {

@@ -1,8 +1,8 @@
-internal import Descriptors
-internal import Environment
-internal import Primitives
-internal import ReplicaCore
-package import Storage
+internal import KeelsonDescriptors
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+package import KeelsonStorage
 
 /// The files by which a restore keeps the next start from doing something else than was intended.
 extension DataDirectory {

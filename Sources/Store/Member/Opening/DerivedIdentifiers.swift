@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Derives member and cluster IDs deterministically, so that repeating an interrupted bootstrap gives the same IDs.
 enum DerivedIdentifiers {

@@ -1,6 +1,6 @@
-internal import CFutex
+internal import CKeelsonFutex
 internal import Glibc
-internal import LinuxEnvironment
+internal import KeelsonLinuxEnvironment
 
 /// Grows the heap in large steps before bulk allocation.
 ///

@@ -1,6 +1,6 @@
-internal import Primitives
-internal import ReplicaCore
-internal import Storage
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonStorage
 
 /// The initial members of a cluster. Each member derives the same list independently.
 struct InitialCluster {

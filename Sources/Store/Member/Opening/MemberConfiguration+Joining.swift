@@ -1,6 +1,6 @@
-public import Primitives
-package import ReplicaCore
-internal import Storage
+public import KeelsonPrimitives
+package import KeelsonReplicaCore
+internal import KeelsonStorage
 
 extension MemberConfiguration {
   /// The ID that this member gets if it bootstraps a cluster.

@@ -1,8 +1,8 @@
-internal import LinuxEnvironment
-public import MVCC
-public import Primitives
-public import Raft
-public import ReplicaCore
+internal import KeelsonLinuxEnvironment
+public import KeelsonMVCC
+public import KeelsonPrimitives
+public import KeelsonRaft
+public import KeelsonReplicaCore
 
 /// An initial member of a cluster (`--initial-cluster`).
 public struct InitialMember: Hashable, Sendable {

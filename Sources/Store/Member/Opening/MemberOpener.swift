@@ -1,13 +1,13 @@
-internal import Engine
-internal import Environment
 internal import Glibc
-internal import LinuxEnvironment
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
-internal import Storage
+internal import KeelsonEngine
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonStorage
+internal import KeelsonWriteAheadLog
 internal import Synchronization
-internal import WriteAheadLog
 
 /// Opens the components of a member in dependency order.
 struct MemberOpener {

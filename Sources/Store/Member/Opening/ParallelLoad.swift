@@ -1,6 +1,6 @@
 internal import Glibc
-internal import LinuxEnvironment
-internal import MVCC
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
 internal import Synchronization
 
 /// Loads the chunks of a store in parallel.

@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// The content of the file of `--bootstrap-record`.
 ///

@@ -1,9 +1,9 @@
-internal import Access
-internal import Engine
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
-internal import SnapshotFile
+internal import KeelsonAccess
+internal import KeelsonEngine
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonSnapshotFile
 
 /// Applies the commands that were acknowledged after a restored snapshot directly to the engine, with etcd's apply
 /// rules.

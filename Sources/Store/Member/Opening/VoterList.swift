@@ -1,6 +1,6 @@
-package import Primitives
-package import ReplicaCore
-package import SnapshotFile
+package import KeelsonPrimitives
+package import KeelsonReplicaCore
+package import KeelsonSnapshotFile
 
 /// The voters of a cluster in the notation of `--initial-cluster`, as they are kept outside the
 /// data directories: in bootstrap records and in backup targets (ADR 15).

@@ -1,6 +1,6 @@
-internal import Environment
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Membership changes and leadership transfers, with etcd's safety checks.

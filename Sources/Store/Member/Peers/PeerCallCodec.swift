@@ -1,6 +1,6 @@
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 /// Encodes the calls between members, other than Raft messages. The caller reports an unknown error code as
 /// `connectionLost`.

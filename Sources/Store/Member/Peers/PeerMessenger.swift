@@ -1,6 +1,6 @@
-public import Primitives
-public import Raft
-public import ReplicaCore
+public import KeelsonPrimitives
+public import KeelsonRaft
+public import KeelsonReplicaCore
 
 /// The outbound side of the peer transport.
 ///

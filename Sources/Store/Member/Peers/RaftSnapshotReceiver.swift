@@ -1,5 +1,5 @@
-internal import ReplicaCore
-internal import Storage
+internal import KeelsonReplicaCore
+internal import KeelsonStorage
 
 /// Receives a snapshot from a peer, and passes it to the replica thread when it is complete.
 final class RaftSnapshotReceiver: RaftSnapshotSink {

@@ -1,5 +1,5 @@
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 extension SharedMemberState {

@@ -1,6 +1,6 @@
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 extension Command {
   /// Whether the command changes only a few keys, so that executing it costs little more than one log sync.

@@ -1,4 +1,4 @@
-internal import CFutex
+internal import CKeelsonFutex
 internal import Synchronization
 
 /// Wakes one thread that sleeps until there is work. It uses a raw futex, because a condition variable costs at least

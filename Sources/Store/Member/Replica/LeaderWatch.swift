@@ -1,5 +1,5 @@
-internal import Environment
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
 
 /// Detects the loss and the return of a leader, and reports each change once.
 struct LeaderWatch {

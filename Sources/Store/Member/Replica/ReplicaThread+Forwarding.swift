@@ -1,7 +1,7 @@
-internal import Environment
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Forwards the requests of a follower's clients to the leader.

@@ -1,6 +1,6 @@
-internal import Environment
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Running the replica's loop inline, on the thread that has queued the work.

@@ -1,7 +1,7 @@
-internal import Environment
-internal import Primitives
-internal import ReplicaCore
-internal import Storage
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
+internal import KeelsonStorage
 internal import Synchronization
 
 /// Determines when a started member can serve clients, and logs what it waits for until then.

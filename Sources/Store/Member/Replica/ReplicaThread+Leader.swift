@@ -1,7 +1,7 @@
-internal import Environment
-internal import Primitives
-internal import Raft
-internal import ReplicaCore
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 extension ReplicaThread {

@@ -1,10 +1,10 @@
-internal import Access
-internal import Environment
-internal import MVCC
-internal import Primitives
-internal import Raft
-internal import ReplicaCore
-internal import Storage
+internal import KeelsonAccess
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
+internal import KeelsonStorage
 internal import Synchronization
 
 extension ReplicaThread {

@@ -1,9 +1,9 @@
-internal import Environment
-internal import MVCC
-internal import Primitives
-internal import Raft
-internal import ReplicaCore
-internal import Storage
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
+internal import KeelsonStorage
 internal import Synchronization
 
 /// The replica thread's loop. Each iteration drains the queue, passes the contents to the replica as one batch, and

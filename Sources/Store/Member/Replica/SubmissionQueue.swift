@@ -1,8 +1,8 @@
-internal import Environment
-internal import Primitives
-internal import Raft
-internal import ReplicaCore
-internal import Storage
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonReplicaCore
+internal import KeelsonStorage
 internal import Synchronization
 
 enum PeerEvent: Sendable {

@@ -1,6 +1,6 @@
-internal import Environment
+internal import KeelsonEnvironment
+internal import KeelsonTelemetry
 internal import Synchronization
-internal import Telemetry
 
 /// The durations of log syncs, measured from the first write of each batch, because direct I/O writes also wait for the
 /// disk.

@@ -1,5 +1,5 @@
-internal import Environment
-public import ReplicaCore
+internal import KeelsonEnvironment
+public import KeelsonReplicaCore
 
 /// The times at which a write passed each stage on this member.
 ///

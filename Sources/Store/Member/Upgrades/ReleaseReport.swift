@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A member's response to the peer method `release`.
 struct ReleaseReport: Hashable, Sendable {

@@ -1,7 +1,7 @@
-internal import Descriptors
-internal import Environment
 internal import Glibc
-internal import Primitives
+internal import KeelsonDescriptors
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
 
 /// Counts how long a member has run this release on a store of an earlier feature level.
 ///

@@ -1,7 +1,7 @@
-internal import Environment
-internal import MVCC
-internal import Primitives
-internal import ReplicaCore
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonReplicaCore
 internal import Synchronization
 
 /// Keeps an existing store at its feature level until the upgrade is finalized (ADR 34).

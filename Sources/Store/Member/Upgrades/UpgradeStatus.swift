@@ -1,5 +1,5 @@
-package import Primitives
-internal import ReplicaCore
+package import KeelsonPrimitives
+internal import KeelsonReplicaCore
 
 /// The cluster's feature level, the members' releases, and when the level will rise.
 package struct UpgradeStatus: Sendable {

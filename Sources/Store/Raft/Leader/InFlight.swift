@@ -1,5 +1,5 @@
 internal import DequeModule
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A sliding window of unacknowledged batches of entries and their sizes, for flow control.
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A leader's replication state for one follower: "volatile state on leaders" in figure 2 of the Raft paper.
 struct Progress: Sendable {

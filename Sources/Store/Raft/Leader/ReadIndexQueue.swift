@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A leader's pending reads. Each waits for a heartbeat round that started after it arrived (section 6.4 of Ongaro's
 /// dissertation).

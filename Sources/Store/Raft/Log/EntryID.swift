@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Identifies an entry: no two entries of a group have the same index and term ("log matching", section 5.3 of the Raft
 /// paper).

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The `persist` effects that have not completed, with the messages that are held until they do.
 struct PendingPersists: Sendable {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A node's view of its log: the terms of all entries, an in-memory window of the latest entries, and the durable,
 /// committed and applied indexes.

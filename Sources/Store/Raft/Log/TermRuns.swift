@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The term of every entry in a log, without the entries: terms never decrease along a log, so a few
 /// runs describe millions of entries.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The bootstrap state of one of the cluster's initial members.
 struct Bootstrap: Sendable {

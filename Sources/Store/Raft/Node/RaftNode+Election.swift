@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Terms, votes and roles: section 5.2 of the Raft paper, with pre-vote (section 9.6 of the
 /// dissertation) and check-quorum (section 6.2).

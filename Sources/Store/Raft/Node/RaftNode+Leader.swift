@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Log replication on the leader (section 5.3 of the Raft paper), with pipelining, batching and flow control.
 extension RaftNode {

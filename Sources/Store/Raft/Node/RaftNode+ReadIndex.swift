@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Linearizable reads with ReadIndex (section 6.4 of Ongaro's dissertation). They do not depend on clocks: a round
 /// confirms only the reads that arrived before it started, however long a process pauses.

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Recovery of a member that may have lost its votes and acknowledged entries (ADR 15).
 ///

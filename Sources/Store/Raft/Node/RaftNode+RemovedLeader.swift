@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A removed leader's announcement that its removal is committed, which it must deliver before it stops.
 struct RemovalNotice: Sendable {

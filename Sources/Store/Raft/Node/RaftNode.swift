@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// One member's Raft state machine: events in, effects out. It is deterministic, does no I/O, and measures time only in
 /// ticks.

@@ -1,6 +1,6 @@
-internal import Environment
-package import MVCC
-internal import Primitives
+internal import KeelsonEnvironment
+package import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// The leader's decision whether a write may grow its groups.
 ///

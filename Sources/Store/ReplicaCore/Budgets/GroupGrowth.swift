@@ -1,5 +1,5 @@
-internal import MVCC
-internal import Primitives
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// What a command may do to the size of each group.
 struct GroupGrowth {

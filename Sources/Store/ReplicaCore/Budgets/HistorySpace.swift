@@ -1,4 +1,4 @@
-package import MVCC
+package import KeelsonMVCC
 
 /// The space that history can take before the store is full, or is compacted ahead of its retention.
 package struct HistorySpace: Sendable {

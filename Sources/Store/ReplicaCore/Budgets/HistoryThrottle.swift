@@ -1,5 +1,5 @@
-internal import Environment
-internal import MVCC
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
 
 /// Limits the write rate of groups with too much history, with a token bucket for each.
 struct HistoryThrottle {

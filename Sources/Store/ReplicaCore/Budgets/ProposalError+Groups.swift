@@ -1,4 +1,4 @@
-internal import MVCC
+internal import KeelsonMVCC
 
 /// The messages for writes that the limit of a group refuses.
 extension ProposalError {

@@ -1,5 +1,5 @@
-package import MVCC
-internal import Primitives
+package import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// Whether a store that reaches its quota refuses only its largest groups (`--quota-reserve`).
 public enum QuotaReserve: String, Sendable {

@@ -1,5 +1,5 @@
-public import MVCC
-package import Primitives
+public import KeelsonMVCC
+package import KeelsonPrimitives
 internal import Synchronization
 
 /// Reads the budgets that a store holds: of key prefixes, and of namespaces in ResourceQuotas.

@@ -1,5 +1,5 @@
-package import MVCC
-package import Primitives
+package import KeelsonMVCC
+package import KeelsonPrimitives
 
 /// Selects the groups of a `UsageReport`.
 package struct UsageQuery: Sendable {

@@ -1,5 +1,5 @@
-internal import Access
-internal import Primitives
+internal import KeelsonAccess
+internal import KeelsonPrimitives
 
 private enum ChangeTag: UInt8 {
   case enable = 1

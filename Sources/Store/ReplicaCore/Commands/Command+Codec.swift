@@ -1,8 +1,8 @@
-internal import Access
-internal import Environment
-internal import MVCC
-public import Primitives
-internal import Raft
+internal import KeelsonAccess
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+public import KeelsonPrimitives
+internal import KeelsonRaft
 
 /// The encoding of a log entry's payload: a version byte, the author, a kind byte, and the kind's fields in a fixed
 /// order. Integers are varints, and byte strings are length-prefixed. Version 1 has no author. Version 3 is an

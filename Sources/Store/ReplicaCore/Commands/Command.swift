@@ -1,8 +1,8 @@
-public import Access
-public import Environment
-public import MVCC
-public import Primitives
-public import Raft
+public import KeelsonAccess
+public import KeelsonEnvironment
+public import KeelsonMVCC
+public import KeelsonPrimitives
+public import KeelsonRaft
 
 /// A mutation of the replicated state, as carried by a log entry.
 public enum Command: Hashable, Sendable {

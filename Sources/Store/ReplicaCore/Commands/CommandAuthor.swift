@@ -1,5 +1,5 @@
-public import Access
-public import Primitives
+public import KeelsonAccess
+public import KeelsonPrimitives
 
 /// The user or member that proposed a command.
 public enum CommandAuthor: Hashable, Sendable {

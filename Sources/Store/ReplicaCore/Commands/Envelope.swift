@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The header of a command that a follower forwarded to the leader. It identifies the member that responds to the
 /// client after applying the entry, and that member's request number. Numbers are not reused across restarts.

@@ -1,5 +1,5 @@
-internal import MVCC
-internal import Primitives
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 extension ByteWriter {
   /// Appends a signed integer as a varint. Negative values take ten bytes.

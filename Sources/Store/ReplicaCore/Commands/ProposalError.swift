@@ -1,5 +1,5 @@
-public import Access
-public import MVCC
+public import KeelsonAccess
+public import KeelsonMVCC
 
 /// Why a proposal, lease renewal or query failed. The API layer maps each case to a gRPC status and message.
 public enum ProposalError: Error, Hashable, Sendable {

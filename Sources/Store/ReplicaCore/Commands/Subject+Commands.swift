@@ -1,6 +1,6 @@
-public import Access
-public import MVCC
-public import Primitives
+public import KeelsonAccess
+public import KeelsonMVCC
+public import KeelsonPrimitives
 
 /// The permissions that commands require. They are checked here for every API, when a command is proposed and again
 /// when it is applied.

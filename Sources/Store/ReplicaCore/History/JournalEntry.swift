@@ -1,6 +1,6 @@
-internal import Access
-public import Environment
-public import Primitives
+internal import KeelsonAccess
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// A change of the replicated state that has no history in the store: leases, users and roles.
 public enum StateChange: Hashable, Sendable {

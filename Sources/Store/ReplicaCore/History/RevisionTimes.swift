@@ -1,6 +1,6 @@
-package import Engine
-public import Environment
-public import Primitives
+package import KeelsonEngine
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 
 /// When revisions were written, by the leader's wall clock.
 ///

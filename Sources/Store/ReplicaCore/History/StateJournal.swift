@@ -1,6 +1,6 @@
 internal import DequeModule
-internal import Engine
-internal import Primitives
+internal import KeelsonEngine
+internal import KeelsonPrimitives
 
 /// The recent changes of leases, users and roles, from which a backup archive continues after a restart or a leader
 /// change (ADR 19).

@@ -1,5 +1,5 @@
-public import Environment
-public import Primitives
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// The ID of the store's history and the write times of its revisions. The replica writes them; any thread may read.

@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// Why a member does not serve, and what its operator can do.
 ///

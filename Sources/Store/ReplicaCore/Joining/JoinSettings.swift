@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// The flags that decide how a member finds its cluster.
 package struct JoinSettings: Hashable, Sendable {

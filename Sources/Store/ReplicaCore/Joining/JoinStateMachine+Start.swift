@@ -1,4 +1,4 @@
-package import Primitives
+package import KeelsonPrimitives
 
 /// The decisions of a start. Each throws the advice with which the process exits.
 extension JoinStateMachine {

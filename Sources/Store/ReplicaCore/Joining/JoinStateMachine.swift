@@ -1,6 +1,6 @@
-package import Environment
-package import Primitives
-package import Raft
+package import KeelsonEnvironment
+package import KeelsonPrimitives
+package import KeelsonRaft
 
 /// Decides which cluster a member belongs to, from its flags, its disk and its peers (ADR 15).
 ///

@@ -1,7 +1,7 @@
-internal import Environment
 internal import HeapModule
-internal import MVCC
-internal import Primitives
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// Tracks lease expiry on the leader, by its monotonic clock, so wall clock steps have no effect.
 ///
@@ -91,7 +91,7 @@ struct Lessor {
 
   /// Starts the timers of all stored leases in bulk. A new leader may have millions, and cannot serve until this is
   /// done.
-  mutating func start(_ stored: [MVCC.Lease], now: MonotonicTime) {
+  mutating func start(_ stored: [KeelsonMVCC.Lease], now: MonotonicTime) {
     leases.reserveCapacity(leases.count + stored.count)
     for lease in stored {
       start(

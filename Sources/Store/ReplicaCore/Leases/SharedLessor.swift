@@ -1,5 +1,5 @@
-public import Environment
-public import Primitives
+public import KeelsonEnvironment
+public import KeelsonPrimitives
 internal import Synchronization
 
 /// A thread-safe `Lessor`, shared by the replica and the threads that renew leases.

@@ -1,5 +1,5 @@
-public import Primitives
-public import Raft
+public import KeelsonPrimitives
+public import KeelsonRaft
 
 /// Decides which peers a member accepts, and where it reaches them (ADR 15).
 ///

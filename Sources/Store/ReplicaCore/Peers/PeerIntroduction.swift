@@ -1,5 +1,5 @@
-public import Primitives
-public import Raft
+public import KeelsonPrimitives
+public import KeelsonRaft
 
 /// The handshake data that a member sends to a peer when it connects, and whenever the data changes.
 public struct PeerIntroduction: Hashable, Sendable {

@@ -1,6 +1,6 @@
-internal import Access
-internal import MVCC
-internal import Primitives
+internal import KeelsonAccess
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
 
 /// Authorization at apply time, and applying changes to users and roles.
 extension Replica {

@@ -1,10 +1,10 @@
-internal import Access
-internal import Engine
-internal import Environment
-internal import MVCC
-internal import Primitives
-internal import Raft
-internal import WriteAheadLog
+internal import KeelsonAccess
+internal import KeelsonEngine
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonWriteAheadLog
 
 extension Replica {
   /// The maximum size of the entries that the startup replay reads at once.

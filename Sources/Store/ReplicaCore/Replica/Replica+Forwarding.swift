@@ -1,6 +1,6 @@
-internal import Environment
-public import Primitives
-internal import Raft
+internal import KeelsonEnvironment
+public import KeelsonPrimitives
+internal import KeelsonRaft
 
 /// A client's proposal that a follower forwards to the leader.
 public struct ForwardedProposal: Hashable, Sendable {

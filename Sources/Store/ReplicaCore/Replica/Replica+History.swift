@@ -1,8 +1,8 @@
-internal import Engine
-internal import Environment
-internal import MVCC
-internal import Primitives
-internal import Raft
+internal import KeelsonEngine
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRaft
 internal import Synchronization
 
 /// Assigning an ID to the store's history, and logging the times of its revisions (ADR 17).

@@ -1,6 +1,6 @@
-package import Environment
-package import MVCC
-package import WriteAheadLog
+package import KeelsonEnvironment
+package import KeelsonMVCC
+package import KeelsonWriteAheadLog
 
 extension Replica {
   /// Implements `--force-new-cluster`: treats the whole log as committed, removes the other members,

@@ -1,12 +1,12 @@
-internal import Environment
-internal import MVCC
-internal import Primitives
-public import Raft
-internal import WriteAheadLog
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+public import KeelsonRaft
+internal import KeelsonWriteAheadLog
 
 extension Replica {
   /// Passes an event to Raft, and executes the resulting effects until there are no more.
-  func stepRaft(_ event: Raft.Event, into effects: inout [ReplicaEffect]) {
+  func stepRaft(_ event: KeelsonRaft.Event, into effects: inout [ReplicaEffect]) {
     let before = (node.role, node.leader)
     stepNode(event, into: &effects)
     var next = 0
@@ -40,7 +40,7 @@ extension Replica {
   }
 
   /// Passes an event to Raft, and queues its effects in `raftEffects`.
-  func stepNode(_ event: Raft.Event, into effects: inout [ReplicaEffect]) {
+  func stepNode(_ event: KeelsonRaft.Event, into effects: inout [ReplicaEffect]) {
     let wasLeader = node.role == .leader
     let (hadLeader, term) = (node.leader != .none, node.currentTerm)
     node.step(event, into: &raftEffects)
@@ -49,7 +49,7 @@ extension Replica {
     if wasLeader, node.role != .leader { endServing(into: &effects) }
   }
 
-  private func execute(_ effect: Raft.Effect, into effects: inout [ReplicaEffect]) {
+  private func execute(_ effect: KeelsonRaft.Effect, into effects: inout [ReplicaEffect]) {
     switch effect {
     case .persist(let persist):
       if !effects.isEmpty, !mayBeRemovingItself { beforeSync?(&effects) }

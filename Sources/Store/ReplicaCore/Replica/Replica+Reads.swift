@@ -1,6 +1,6 @@
-internal import Environment
-internal import Primitives
-internal import Raft
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonRaft
 
 /// Requests that wait for Raft to confirm a read index, and then for that index to be applied.
 struct PendingReads {

@@ -1,5 +1,5 @@
-internal import Primitives
-internal import Raft
+internal import KeelsonPrimitives
+internal import KeelsonRaft
 
 /// The leader's handling of members that may have lost their state. A member that has never voted or acknowledged
 /// entries may vote at once. Any other is demoted, receives a snapshot, and is promoted again once it has caught up.

@@ -1,7 +1,7 @@
-internal import Environment
-internal import MVCC
-internal import Primitives
-internal import Raft
+internal import KeelsonEnvironment
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonRaft
 
 /// Admitting client requests, and the leader's own proposals.
 extension Replica {

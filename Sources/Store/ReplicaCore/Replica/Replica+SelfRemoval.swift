@@ -1,6 +1,6 @@
-internal import Primitives
-internal import Raft
-internal import WriteAheadLog
+internal import KeelsonPrimitives
+internal import KeelsonRaft
+internal import KeelsonWriteAheadLog
 
 /// The shutdown progress of a removed member.
 struct SelfRemoval: Sendable {

@@ -1,10 +1,10 @@
-public import Engine
-public import Environment
-public import MVCC
-public import Primitives
-public import Raft
+public import KeelsonEngine
+public import KeelsonEnvironment
+public import KeelsonMVCC
+public import KeelsonPrimitives
+public import KeelsonRaft
+public import KeelsonWriteAheadLog
 internal import Synchronization
-public import WriteAheadLog
 
 /// A member's deterministic core, which connects Raft, the log and the store. Events in, effects out.
 ///
@@ -121,7 +121,7 @@ public final class Replica {
   var hasReplicatedTimes: Bool
   /// When a time was last added to `history.appliedTimes`.
   var lastApplyTime: WallTime?
-  var raftEffects: [Raft.Effect] = []
+  var raftEffects: [KeelsonRaft.Effect] = []
   /// The members that have reported lost state to this leader.
   var recoveringMembers: [(member: MemberID, instance: MemberInstance)] = []
   /// The data directory IDs that this leader has proposed to record.

@@ -1,8 +1,8 @@
-public import Access
-public import Environment
-public import Primitives
-public import Raft
-public import WriteAheadLog
+public import KeelsonAccess
+public import KeelsonEnvironment
+public import KeelsonPrimitives
+public import KeelsonRaft
+public import KeelsonWriteAheadLog
 
 /// An opaque request ID, chosen by the replica's owner and returned with the response.
 public struct RequestID: RawRepresentable, Hashable, Sendable {

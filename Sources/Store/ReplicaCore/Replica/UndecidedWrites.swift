@@ -1,6 +1,6 @@
-internal import Environment
-internal import Primitives
-internal import Raft
+internal import KeelsonEnvironment
+internal import KeelsonPrimitives
+internal import KeelsonRaft
 
 /// The writes of this member's clients that another leader decides: those that it forwarded, and
 /// those that were in its log when it stepped down.

@@ -1,5 +1,5 @@
-public import Access
-public import Primitives
+public import KeelsonAccess
+public import KeelsonPrimitives
 
 /// Users and roles as etcd stores them: `authpb.User` and `authpb.Role`.
 public enum AccessCodec {

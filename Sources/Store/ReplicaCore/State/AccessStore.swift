@@ -1,4 +1,4 @@
-public import Access
+public import KeelsonAccess
 internal import Synchronization
 
 /// The replicated users and roles. One thread changes them, and any thread may read them.

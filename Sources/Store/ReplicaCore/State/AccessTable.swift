@@ -1,6 +1,6 @@
-public import Access
-public import Engine
-internal import Primitives
+public import KeelsonAccess
+public import KeelsonEngine
+internal import KeelsonPrimitives
 
 /// The layout of users and roles in the engine's meta table. Each is stored under its name as etcd's `authpb.User` or
 /// `authpb.Role`, so a change writes only what it touches, and snapshots copy the bytes unchanged.

@@ -1,5 +1,5 @@
-public import Primitives
-internal import Raft
+public import KeelsonPrimitives
+internal import KeelsonRaft
 
 /// The encoding of the cluster state. It is stored under one key of the engine's meta table, and written only on
 /// change.

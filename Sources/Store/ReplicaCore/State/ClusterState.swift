@@ -1,5 +1,5 @@
-public import Primitives
-public import Raft
+public import KeelsonPrimitives
+public import KeelsonRaft
 
 /// A member's entry in the replicated member list.
 public struct ClusterMember: Hashable, Sendable {

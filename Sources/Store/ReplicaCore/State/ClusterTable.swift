@@ -1,6 +1,6 @@
-public import Engine
-public import Primitives
-public import Raft
+public import KeelsonEngine
+public import KeelsonPrimitives
+public import KeelsonRaft
 
 /// The layout of the cluster state in the engine's meta table.
 public enum ClusterTable {

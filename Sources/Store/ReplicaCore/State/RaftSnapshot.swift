@@ -1,7 +1,7 @@
-public import Engine
-public import MVCC
-public import Primitives
-public import Raft
+public import KeelsonEngine
+public import KeelsonMVCC
+public import KeelsonPrimitives
+public import KeelsonRaft
 
 /// A checksummed chunk of a snapshot in transit, with records in key order.
 public struct RaftSnapshotChunk: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// A bucket to write, with the source of its key-value pairs.
 ///

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The constants and fixed structures of bbolt's file format, version 2. All integers are little-endian.
 enum Bolt {

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Decides which elements share a page. The layout pass and the writer both use it, so they agree.
 struct PageFill {

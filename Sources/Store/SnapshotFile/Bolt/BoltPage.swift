@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// A page of a bbolt file, including its overflow pages. Every access is bounds-checked.
 struct BoltPage {

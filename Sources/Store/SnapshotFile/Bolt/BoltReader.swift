@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Reads an untrusted bbolt database. A corrupt or malicious file throws `SnapshotError.corrupt` in bounded memory, and
 /// never causes a crash or an infinite loop.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Writes one B+tree page by page, bottom-up, from pairs in ascending order. Memory: one page and an index of
 /// the pages of one level.

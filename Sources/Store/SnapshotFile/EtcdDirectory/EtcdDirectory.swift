@@ -1,6 +1,6 @@
-internal import Descriptors
 internal import Glibc
-public import Primitives
+internal import KeelsonDescriptors
+public import KeelsonPrimitives
 
 /// The data directory of a stopped etcd: its database, and the WAL entries that the database has not applied.
 ///

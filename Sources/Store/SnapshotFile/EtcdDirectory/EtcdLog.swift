@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The part of etcd's WAL after an index. It is scanned once to locate the entries, which are then read on demand.
 ///

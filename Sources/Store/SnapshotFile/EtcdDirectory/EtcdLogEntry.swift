@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// An entry of etcd's Raft log.
 public struct EtcdLogEntry: Hashable, Sendable {

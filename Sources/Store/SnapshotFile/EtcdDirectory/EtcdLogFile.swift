@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// One file of etcd's log (`member/wal/SEQUENCE-INDEX.wal`): frames of a length field, a `walpb.Record` and padding.
 struct EtcdLogFile {

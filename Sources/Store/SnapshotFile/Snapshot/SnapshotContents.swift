@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// One version of a key, as stored in etcd's database.
 public struct SnapshotRecord: Hashable, Sendable {

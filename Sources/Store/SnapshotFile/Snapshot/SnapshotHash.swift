@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// etcd's HashKV over the history in a snapshot. It equals the hash of a member with the same data at the same
 /// revision.

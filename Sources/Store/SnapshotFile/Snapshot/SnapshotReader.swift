@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// Reads a snapshot file that etcd or Keelson wrote, or a database file (`member/snap/db`) of etcd's.
 public struct SnapshotReader {

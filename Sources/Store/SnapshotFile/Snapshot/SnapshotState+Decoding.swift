@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension SnapshotState {
   /// Decodes one pair of a bucket. Unknown buckets and keys are ignored, as in etcd.

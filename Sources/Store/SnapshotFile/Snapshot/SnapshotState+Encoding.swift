@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 /// The size of a record, for the pass that computes a snapshot's layout.
 public struct SnapshotRecordSize: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// The values that `etcdutl snapshot status` reports.
 public struct SnapshotStatus: Hashable, Sendable {

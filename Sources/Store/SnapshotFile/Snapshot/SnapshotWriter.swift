@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Writes a snapshot file: a bbolt database of the given buckets, followed by its SHA-256.
 ///

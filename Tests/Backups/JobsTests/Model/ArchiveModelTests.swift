@@ -1,10 +1,10 @@
-import Archive
-import Primitives
-import ProcessHarness
-import TestSupport
+import KeelsonArchive
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
-@testable import Jobs
+@testable import KeelsonJobs
 
 @Suite("The archive job on a simulated clock and target", .serialized)
 struct ArchiveModelTests {

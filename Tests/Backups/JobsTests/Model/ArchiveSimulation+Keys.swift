@@ -1,7 +1,7 @@
-import Archive
-import Primitives
+import KeelsonArchive
+import KeelsonPrimitives
 
-@testable import Jobs
+@testable import KeelsonJobs
 
 /// The faults of key files.
 extension ArchiveSimulation {

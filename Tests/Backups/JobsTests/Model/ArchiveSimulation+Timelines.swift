@@ -1,6 +1,6 @@
-import Archive
-import Environment
-import Primitives
+import KeelsonArchive
+import KeelsonEnvironment
+import KeelsonPrimitives
 
 /// Restores from a target with several timelines.
 extension ArchiveSimulation {

@@ -1,11 +1,11 @@
-import Archive
-import Environment
 import Glibc
-import Primitives
-import ProcessHarness
-import SnapshotFile
+import KeelsonArchive
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonSnapshotFile
 
-@testable import Jobs
+@testable import KeelsonJobs
 
 /// Draws faults, and compares what the jobs report with the model after each.
 final class ArchiveSimulation {

@@ -1,15 +1,15 @@
-import Archive
-import Engine
-import Environment
-import MVCC
-import Member
-import Primitives
-import ReplicaCore
-import SnapshotFile
+import KeelsonArchive
+import KeelsonEngine
+import KeelsonEnvironment
+import KeelsonMVCC
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonReplicaCore
+import KeelsonSnapshotFile
+import KeelsonTelemetry
 import Synchronization
-import Telemetry
 
-@testable import Jobs
+@testable import KeelsonJobs
 
 /// What a restore must return.
 struct Contents: Equatable {

@@ -1,6 +1,6 @@
-import Archive
-import Environment
-import Primitives
+import KeelsonArchive
+import KeelsonEnvironment
+import KeelsonPrimitives
 
 /// The time of a simulation. Like the other parts, it is used by one thread at a time.
 final class SimulatedTime: @unchecked Sendable {

@@ -1,14 +1,14 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Controllers
-@testable import Documents
-@testable import FieldManager
-@testable import Registry
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonControllers
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Quotas delay")
 struct QuotaDelayTests {

@@ -1,13 +1,13 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Controllers
-@testable import Documents
-@testable import Registry
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonControllers
+@testable import KeelsonDocuments
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Resource quotas")
 struct QuotaTests {

@@ -1,15 +1,15 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Controllers
-@testable import Documents
-@testable import FieldManager
-@testable import Registry
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonControllers
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 /// Webhook responses, and their effects.
 extension WebhookTests {

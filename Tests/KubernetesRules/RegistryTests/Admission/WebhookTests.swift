@@ -1,12 +1,12 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Documents
-@testable import FieldManager
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonRequests
 
 @Suite("Admission webhooks")
 struct WebhookTests {

@@ -1,11 +1,11 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Authorization
-@testable import Documents
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonRequests
 
 @Suite("An audit event")
 struct AuditRecordTests {

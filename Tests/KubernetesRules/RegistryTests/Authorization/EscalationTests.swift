@@ -1,10 +1,10 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import Documents
-@testable import FieldManager
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
 
 @Suite("Privilege escalation")
 struct EscalationTests {

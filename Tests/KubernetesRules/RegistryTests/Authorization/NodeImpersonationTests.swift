@@ -1,9 +1,9 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
 
 @Suite("A pod that impersonates its node")
 struct NodeImpersonationTests {

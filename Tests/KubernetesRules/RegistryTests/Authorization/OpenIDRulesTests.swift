@@ -1,8 +1,8 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
 
 @Suite("The user of an OpenID Connect token")
 struct OpenIDRulesTests {

@@ -1,15 +1,15 @@
-import KubernetesRecordings
-import Primitives
-import TestSupport
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import Documents
-@testable import FieldManager
-@testable import Registry
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 /// `KEELSON_TEST_DATA=FOLDER make check FILTER=RecordedAccessTests` replays kube-apiserver's authorization decisions.
 @Suite("Recorded decisions", .enabled(if: Recordings.folder != nil, "\(TestSettings.dataReason)"))

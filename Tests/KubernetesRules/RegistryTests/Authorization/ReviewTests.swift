@@ -1,10 +1,10 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import Documents
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonRequests
 
 @Suite("Authentication and authorization reviews")
 struct ReviewTests {

@@ -1,11 +1,11 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import Documents
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Service account tokens")
 struct ServiceAccountTokenTests {

@@ -1,10 +1,10 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Controllers
-@testable import Registry
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonControllers
+@testable import KeelsonRegistry
+@testable import KeelsonSerialization
 
 @Suite("Controllers: change filtering")
 struct ControllerConcernTests {

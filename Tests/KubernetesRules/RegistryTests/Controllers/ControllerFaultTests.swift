@@ -1,12 +1,12 @@
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Controllers
-@testable import Documents
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonControllers
+@testable import KeelsonDocuments
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Controllers: failures")
 struct ControllerFaultTests {

@@ -1,10 +1,10 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import Controllers
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonControllers
+@testable import KeelsonDocuments
 
 @Suite("Controllers: default RBAC roles")
 struct DefaultRoleTests {

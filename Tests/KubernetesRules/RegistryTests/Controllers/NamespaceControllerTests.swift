@@ -1,13 +1,13 @@
-import KubernetesRecordings
-import Primitives
-import TestSupport
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Controllers
-@testable import Documents
-@testable import Registry
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonControllers
+@testable import KeelsonDocuments
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
 
 @Suite("Controllers: namespace lifecycle")
 struct NamespaceControllerTests {

@@ -1,12 +1,12 @@
-import Certificates
-import Primitives
+import KeelsonCertificates
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Controllers
-@testable import Documents
-@testable import Kinds
-@testable import Registry
+@testable import KeelsonAPIMachinery
+@testable import KeelsonControllers
+@testable import KeelsonDocuments
+@testable import KeelsonKinds
+@testable import KeelsonRegistry
 
 @Suite("Certificate signing requests")
 struct SigningRequestTests {

@@ -1,11 +1,11 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Encoding
-@testable import Kinds
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonEncoding
+@testable import KeelsonKinds
+@testable import KeelsonSerialization
 
 /// Protobuf messages are encoded as responses in one pass, with a fallback where that is not possible. Both must give
 /// the same result.

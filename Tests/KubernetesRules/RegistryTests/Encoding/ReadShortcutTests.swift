@@ -1,13 +1,13 @@
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Encoding
-@testable import Kinds
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonEncoding
+@testable import KeelsonKinds
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Reads that decode only a part of an object")
 struct ReadShortcutTests {

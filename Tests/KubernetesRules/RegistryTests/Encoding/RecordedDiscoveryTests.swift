@@ -1,13 +1,13 @@
 import Foundation
-import KubernetesRecordings
-import Primitives
-import TestSupport
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Encoding
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonEncoding
+@testable import KeelsonRequests
 
 @Suite(
   "Discovery and OpenAPI documents",

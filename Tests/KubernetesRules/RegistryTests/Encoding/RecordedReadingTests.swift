@@ -1,13 +1,13 @@
-import KubernetesRecordings
-import Primitives
-import TestSupport
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Encoding
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonEncoding
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 /// Serves recorded requests from the objects in the recorded responses.
 struct ReadingServer {

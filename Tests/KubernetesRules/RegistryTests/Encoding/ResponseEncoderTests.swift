@@ -1,12 +1,12 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Encoding
-@testable import Kinds
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonEncoding
+@testable import KeelsonKinds
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Object responses")
 struct ResponseEncoderTests {

@@ -1,9 +1,9 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Encoding
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonEncoding
+@testable import KeelsonRequests
 
 @Suite("Response formats")
 struct ResponseFormatTests {

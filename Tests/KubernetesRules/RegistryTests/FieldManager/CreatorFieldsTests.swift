@@ -1,10 +1,10 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import FieldManager
-@testable import Kinds
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonKinds
 
 @Suite("The fields that a creator owns")
 struct CreatorFieldsTests {

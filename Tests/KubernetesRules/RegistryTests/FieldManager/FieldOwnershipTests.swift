@@ -1,9 +1,9 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import FieldManager
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
 
 @Suite("Field managers")
 struct FieldOwnershipTests {

@@ -1,12 +1,12 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Encoding
-@testable import FieldManager
-@testable import Kinds
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonEncoding
+@testable import KeelsonFieldManager
+@testable import KeelsonKinds
+@testable import KeelsonRequests
 
 @Suite("Patches of stored objects")
 struct PatchedObjectTests {

@@ -1,10 +1,10 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import FieldManager
-@testable import Kinds
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonKinds
 
 @Suite("Updates that take no field from another manager")
 struct RecordedFieldsTests {

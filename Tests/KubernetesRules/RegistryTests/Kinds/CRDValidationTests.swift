@@ -1,8 +1,8 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
 
 /// The expected causes are those of kube-apiserver 1.34, with which `CRDDifferentialTests` compares many more.
 @Suite("The validation of CRDs")

@@ -1,9 +1,9 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Kinds
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonKinds
 
 @Suite("Objects that are already stored")
 struct EarlierObjectTests {

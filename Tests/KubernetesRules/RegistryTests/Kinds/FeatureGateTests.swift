@@ -1,12 +1,12 @@
-import Primitives
-import TakeoverPreflight
+import KeelsonPrimitives
+import KeelsonTakeoverPreflight
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Documents
-@testable import Kinds
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonDocuments
+@testable import KeelsonKinds
+@testable import KeelsonSerialization
 
 @Suite("Feature gates")
 struct FeatureGateTests {

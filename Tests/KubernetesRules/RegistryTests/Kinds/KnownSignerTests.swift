@@ -1,8 +1,8 @@
-import Certificates
-import Primitives
+import KeelsonCertificates
+import KeelsonPrimitives
 import Testing
 
-@testable import Kinds
+@testable import KeelsonKinds
 
 /// The expected results are those of kube-controller-manager 1.34 for the same requests.
 @Suite("The built-in signers")

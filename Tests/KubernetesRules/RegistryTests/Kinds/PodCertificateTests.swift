@@ -1,13 +1,13 @@
-import Certificates
 import Foundation
-import Primitives
+import KeelsonCertificates
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import Documents
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Pod certificates and trust bundles")
 struct PodCertificateTests {

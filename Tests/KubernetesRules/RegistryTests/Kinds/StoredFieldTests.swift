@@ -1,11 +1,11 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Kinds
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonKinds
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Objects in which another server has set every field")
 struct StoredFieldTests {

@@ -1,6 +1,6 @@
-import APIMachinery
-import Documents
-import Primitives
+import KeelsonAPIMachinery
+import KeelsonDocuments
+import KeelsonPrimitives
 import Testing
 
 @Suite("Objects that were stored under laxer rules")

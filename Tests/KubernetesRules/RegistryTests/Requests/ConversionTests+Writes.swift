@@ -1,14 +1,14 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Documents
-@testable import FieldManager
-@testable import Kinds
-@testable import Registry
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonDocuments
+@testable import KeelsonFieldManager
+@testable import KeelsonKinds
+@testable import KeelsonRegistry
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 extension ConversionTests {
   @Test("objects are stored in one version, and returned in the requested one")

@@ -1,10 +1,10 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Request bodies")
 struct ObjectBodyTests {

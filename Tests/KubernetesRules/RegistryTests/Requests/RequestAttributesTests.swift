@@ -1,12 +1,12 @@
-import KubernetesRecordings
-import Primitives
-import TestSupport
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
+import KeelsonTestSupport
 import Testing
 
-@testable import APIMachinery
-@testable import Authorization
-@testable import Documents
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonRequests
 
 @Suite("Request attributes for authorization")
 struct RequestAttributesTests {

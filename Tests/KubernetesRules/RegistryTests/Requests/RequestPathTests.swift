@@ -1,8 +1,8 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Requests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonRequests
 
 @Suite("Paths")
 struct RequestPathTests {

@@ -1,9 +1,9 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import Requests
-@testable import Serialization
+@testable import KeelsonRequests
+@testable import KeelsonSerialization
 
 @Suite("Webhook addresses")
 struct WebhookAddressTests {

@@ -1,6 +1,6 @@
-import APITypes
-import Documents
-import Primitives
+import KeelsonAPITypes
+import KeelsonDocuments
+import KeelsonPrimitives
 import Testing
 
 @Suite("Typed views")

@@ -1,9 +1,9 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Documents
-@testable import ObjectPrinting
+@testable import KeelsonDocuments
+@testable import KeelsonObjectPrinting
 
 @Suite("Paths and columns")
 struct JSONPathTests {

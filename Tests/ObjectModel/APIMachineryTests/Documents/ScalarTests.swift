@@ -1,8 +1,8 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Documents
+@testable import KeelsonDocuments
 
 @Suite("Scalars in YAML")
 struct ScalarTests {

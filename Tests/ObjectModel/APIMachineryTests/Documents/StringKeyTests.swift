@@ -1,5 +1,5 @@
-import Documents
-import Primitives
+import KeelsonDocuments
+import KeelsonPrimitives
 import Testing
 
 @Suite("The bytewise order of strings")

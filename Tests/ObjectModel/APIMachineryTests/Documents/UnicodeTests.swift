@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Documents
+@testable import KeelsonDocuments
 
 @Suite("File encodings")
 struct UnicodeTests {

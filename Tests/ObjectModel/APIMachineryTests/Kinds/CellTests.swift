@@ -1,12 +1,12 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Kinds
-@testable import ObjectClient
-@testable import ObjectPrinting
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonKinds
+@testable import KeelsonObjectClient
+@testable import KeelsonObjectPrinting
+@testable import KeelsonSerialization
 
 @Suite("Table cells")
 struct CellTests {

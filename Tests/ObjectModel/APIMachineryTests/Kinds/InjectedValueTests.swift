@@ -1,10 +1,10 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Kinds
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonKinds
+@testable import KeelsonSerialization
 
 @Suite("Values that the server injects into all pods")
 struct InjectedValueTests {

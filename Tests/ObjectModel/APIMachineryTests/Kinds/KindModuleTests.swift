@@ -1,7 +1,7 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import Kinds
+@testable import KeelsonKinds
 
 @Suite("The modules of kinds")
 struct KindModuleTests {
@@ -17,7 +17,7 @@ struct KindModuleTests {
       // The strategy of Events serves two groups, and follows the first.
       guard let kind = type(of: strategy).kinds.first else { continue }
       let group = ByteString(kind.prefix { $0 != "/" })
-      #expect(Self.module(ofGroup: group) == module, "\(kind)")
+      #expect("Keelson" + Self.module(ofGroup: group) == module, "\(kind)")
     }
   }
 }

@@ -1,11 +1,11 @@
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Documents
-@testable import Kinds
-@testable import Serialization
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonDocuments
+@testable import KeelsonKinds
+@testable import KeelsonSerialization
 
 /// A hand-built protobuf message.
 private struct Message {

@@ -1,12 +1,12 @@
 import Foundation
-import Primitives
+import KeelsonPrimitives
 import Testing
 
-@testable import APIMachinery
-@testable import Admission
-@testable import Authorization
-@testable import Documents
-@testable import Manifests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonAdmission
+@testable import KeelsonAuthorization
+@testable import KeelsonDocuments
+@testable import KeelsonManifests
 
 /// Objects that an API server rejects are rejected for the same reason, at the same field.
 @Suite("Validation of built-in kinds")

@@ -1,10 +1,10 @@
-import Primitives
+import KeelsonPrimitives
 import Synchronization
 import Testing
 
-@testable import APIMachinery
-@testable import Documents
-@testable import Manifests
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
+@testable import KeelsonManifests
 
 /// How an API server prepares objects beyond defaulting, and which fields are immutable.
 @Suite("Create and update strategies")

@@ -1,10 +1,10 @@
 import Foundation
-import HTTPTransport
-import Primitives
-import ProcessHarness
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonProcessHarness
 
-@testable import APIMachinery
-@testable import Documents
+@testable import KeelsonAPIMachinery
+@testable import KeelsonDocuments
 
 /// Checks a user's authorization on a server through every available method.
 struct AccessChecks {

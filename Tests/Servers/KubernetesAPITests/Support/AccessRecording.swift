@@ -1,8 +1,8 @@
 import Foundation
-import Primitives
-import TestSupport
+import KeelsonPrimitives
+import KeelsonTestSupport
 
-@testable import Documents
+@testable import KeelsonDocuments
 
 /// Recorded authorization decisions of a kube-apiserver, in a folder that the environment names.
 enum AccessRecording {

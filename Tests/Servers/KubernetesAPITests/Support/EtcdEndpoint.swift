@@ -1,15 +1,15 @@
-import Certificates
-import EtcdAPI
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import Identity
-import KubernetesAPI
-import Member
-import Primitives
-import ProcessHarness
+import KeelsonCertificates
+import KeelsonEtcdAPI
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonIdentity
+import KeelsonKubernetesAPI
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTelemetry
 import SwiftProtobuf
-import Telemetry
 
 /// The etcd API of a test's member, with client certificates and RBAC on the keys of objects.
 final class EtcdEndpoint {

@@ -1,10 +1,10 @@
-import Member
-import Primitives
-import ProcessHarness
-import Raft
-import ReplicaCore
+import KeelsonMember
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import Synchronization
-import TestSupport
 
 /// Three members in one process. One can be made to lag by holding back its incoming messages.
 final class LaggingCluster {

@@ -1,5 +1,5 @@
+import KeelsonProcessHarness
 import NIOHTTP1
-import ProcessHarness
 
 /// An HTTP request, used to check whether its sender is authorized.
 struct PlainRequest: Sendable {

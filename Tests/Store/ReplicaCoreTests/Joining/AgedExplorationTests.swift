@@ -1,4 +1,4 @@
-import TestSupport
+import KeelsonTestSupport
 import Testing
 
 @Suite("All sequences of disasters in a cluster that has changed since its first day")

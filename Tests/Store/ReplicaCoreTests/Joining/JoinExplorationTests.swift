@@ -1,7 +1,7 @@
-import TestSupport
+import KeelsonTestSupport
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 @Suite("All sequences of events around joining a cluster")
 struct JoinExplorationTests {

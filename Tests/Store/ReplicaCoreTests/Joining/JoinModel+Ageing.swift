@@ -1,8 +1,8 @@
-import Environment
-import Primitives
-import Raft
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 /// A cluster of three that has changed as docs/clusters.md says. No machine's flags are updated
 /// for a change of another.

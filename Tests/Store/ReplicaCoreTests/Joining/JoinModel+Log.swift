@@ -1,8 +1,8 @@
-import Environment
-import Primitives
-import Raft
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 /// The abstract log, and the invariants.
 extension JoinModel {

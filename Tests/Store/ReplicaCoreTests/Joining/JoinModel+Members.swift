@@ -1,8 +1,8 @@
-import Environment
-import Primitives
-import Raft
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 /// What the server does around the state machine: it starts members and connects them.
 extension JoinModel {

@@ -1,8 +1,8 @@
-import Environment
-import Primitives
-import Raft
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 /// Up to five machines that run the real `JoinStateMachine` and `PeerDirectory` over an abstract log.
 ///

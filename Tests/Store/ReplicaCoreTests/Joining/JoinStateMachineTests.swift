@@ -1,9 +1,9 @@
-import Environment
-import Primitives
-import Raft
+import KeelsonEnvironment
+import KeelsonPrimitives
+import KeelsonRaft
 import Testing
 
-@testable import ReplicaCore
+@testable import KeelsonReplicaCore
 
 /// What the exploration leaves out: timing, earlier releases, and peers that cannot be trusted.
 @Suite("A member that proposes a cluster")

@@ -1,7 +1,7 @@
 import Foundation
-import HTTPTransport
-import ProcessHarness
-import TestSupport
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 
 /// A headless Chromium, driven through W3C WebDriver. It connects only to loopback.
 final class Browser: Sendable {

@@ -1,7 +1,7 @@
 import Foundation
-import HTTPTransport
-import ProcessHarness
-import TestSupport
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 /// The page that a browser shows at the client port.

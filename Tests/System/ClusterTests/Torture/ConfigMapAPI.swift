@@ -1,7 +1,7 @@
 import Foundation
-import HTTPTransport
-import Primitives
-import ProcessHarness
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import Synchronization
 
 /// The ConfigMaps of the namespace `default`, through the Kubernetes API of each machine.

@@ -1,7 +1,7 @@
-import ClientHistory
 import Foundation
-import Primitives
-import ProcessHarness
+import KeelsonClientHistory
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import Synchronization
 
 /// Reads, updates and watches ConfigMaps, and records this as operations on their keys in the store. So one history covers both

@@ -1,9 +1,9 @@
-import ClientHistory
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import Primitives
-import ProcessHarness
+import KeelsonClientHistory
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import SwiftProtobuf
 
 /// The requests that a round itself sends to one member. Each has a new connection, because the member may have restarted.

@@ -1,4 +1,4 @@
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// A fault, a repair or an operator's action.
 enum TortureStep: CaseIterable {

@@ -1,7 +1,7 @@
-import ClientHistory
-import EtcdProtocol
 import Foundation
-import ProcessHarness
+import KeelsonClientHistory
+import KeelsonEtcdProtocol
+import KeelsonProcessHarness
 import SwiftProtobuf
 
 /// The liveness check between steps, and the check of the whole history at the end.

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// Lost, damaged and rolled-back disks, within the assumptions of docs/replication.md and ADR 15.
 extension TortureRound {

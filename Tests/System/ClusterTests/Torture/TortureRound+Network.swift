@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// Partitions between members. Clients reach both sides, so an isolated leader gets requests that it must not serve.
 extension TortureRound {

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// Gives the founders the data of an earlier cluster, before the round starts them.
 extension TortureRound {

@@ -1,6 +1,6 @@
-import ClientHistory
 import Foundation
-import ProcessHarness
+import KeelsonClientHistory
+import KeelsonProcessHarness
 
 /// Starts, signals and supervises the members' processes.
 extension TortureRound {

@@ -1,4 +1,4 @@
-import EtcdProtocol
+import KeelsonEtcdProtocol
 import SwiftProtobuf
 
 /// Steps that burden a member with expensive requests.

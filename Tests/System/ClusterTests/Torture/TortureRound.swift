@@ -1,7 +1,7 @@
-import ClientHistory
-import EtcdProtocol
 import Foundation
-import ProcessHarness
+import KeelsonClientHistory
+import KeelsonEtcdProtocol
+import KeelsonProcessHarness
 
 /// One cluster under load, from its bootstrap through a seeded series of steps to the check of its history.
 ///

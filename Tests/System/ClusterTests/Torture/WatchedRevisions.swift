@@ -1,8 +1,8 @@
-import ClientHistory
-import EtcdProtocol
 import Foundation
-import Primitives
-import ProcessHarness
+import KeelsonClientHistory
+import KeelsonEtcdProtocol
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import Synchronization
 
 /// What each revision wrote, according to etcd watches on all keys. The watches move from member to member, and each of them is

@@ -1,6 +1,6 @@
-import ClientHistory
-import Primitives
-import ProcessHarness
+import KeelsonClientHistory
+import KeelsonPrimitives
+import KeelsonProcessHarness
 
 /// The throttled clients and watches of both APIs that run during a round.
 final class Workload {

@@ -1,8 +1,8 @@
-import Documents
+import KeelsonDocuments
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import NIOHTTP1
 import NIOSSL
-import Primitives
-import ProcessHarness
 
 /// A persistent connection to a test's own Kubernetes API, as the user whose token is `secret`.
 final class APIConnection: Sendable {

@@ -1,11 +1,11 @@
-import Documents
-import EtcdProtocol
 import Foundation
+import KeelsonDocuments
+import KeelsonEtcdProtocol
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import NIOHTTP1
-import Primitives
-import ProcessHarness
 import SwiftProtobuf
-import TestSupport
 
 /// One of the two servers that the differential test compares, with direct access to its store.
 struct ComparedServer: Sendable {

@@ -1,9 +1,9 @@
-import Documents
 import Foundation
+import KeelsonDocuments
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import NIOHTTP1
-import Primitives
-import ProcessHarness
-import TestSupport
 import Testing
 
 @Suite(

@@ -1,5 +1,5 @@
-import Documents
-import Primitives
+import KeelsonDocuments
+import KeelsonPrimitives
 
 /// The cases in which Keelson deliberately accepts or records more than kube-apiserver 1.34.
 enum IntendedDifference: String {

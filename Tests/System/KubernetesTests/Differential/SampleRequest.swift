@@ -1,6 +1,6 @@
-import Documents
+import KeelsonDocuments
+import KeelsonPrimitives
 import NIOHTTP1
-import Primitives
 
 /// A random request about a custom resource of the kind `Sample`.
 struct SampleRequest: Sendable {

@@ -1,5 +1,5 @@
-import Documents
-import Primitives
+import KeelsonDocuments
+import KeelsonPrimitives
 
 /// The values from which random schemas and objects are drawn.
 enum SampleValues {

@@ -1,6 +1,6 @@
-import APIMachinery
-import Documents
-import Primitives
+import KeelsonAPIMachinery
+import KeelsonDocuments
+import KeelsonPrimitives
 
 extension SchemaGenerator {
   /// Draws a value of the schema's type. Most values are valid.

@@ -1,7 +1,7 @@
-import APIMachinery
-import Documents
-import Primitives
-import ProcessHarness
+import KeelsonAPIMachinery
+import KeelsonDocuments
+import KeelsonPrimitives
+import KeelsonProcessHarness
 
 /// Draws structural schemas with all keywords, and changes them. A few are invalid, and kube-apiserver rejects these.
 struct SchemaGenerator {

@@ -1,8 +1,8 @@
-import Documents
 import Foundation
-import Primitives
-import ProcessHarness
-import TestSupport
+import KeelsonDocuments
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite(

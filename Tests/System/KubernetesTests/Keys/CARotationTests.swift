@@ -1,7 +1,7 @@
 import Foundation
-import KMSPluginMock
-import ProcessHarness
-import TestSupport
+import KeelsonKMSPluginMock
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite("Replacing the CA", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))

@@ -1,11 +1,11 @@
-import HTTPTransport
-import Documents
-import Encryption
 import Foundation
-import KMSPluginMock
-import Primitives
-import ProcessHarness
-import TestSupport
+import KeelsonDocuments
+import KeelsonEncryption
+import KeelsonHTTPTransport
+import KeelsonKMSPluginMock
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite(

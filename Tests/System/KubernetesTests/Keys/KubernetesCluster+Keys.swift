@@ -1,6 +1,6 @@
 import Foundation
-import KMSPluginMock
-import ProcessHarness
+import KeelsonKMSPluginMock
+import KeelsonProcessHarness
 import Testing
 
 /// An EncryptionConfiguration file that a test replaces while members run.

@@ -1,8 +1,8 @@
-import Encryption
-import KMSPluginMock
-import Primitives
-import ProcessHarness
-import TestSupport
+import KeelsonEncryption
+import KeelsonKMSPluginMock
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite(

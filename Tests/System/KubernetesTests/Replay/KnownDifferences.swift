@@ -1,4 +1,4 @@
-import KubernetesRecordings
+import KeelsonKubernetesRecordings
 
 /// A known difference between the responses of a member and of kube-apiserver.
 struct KnownDifference {

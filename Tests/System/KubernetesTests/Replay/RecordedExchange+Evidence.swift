@@ -1,9 +1,9 @@
 import Foundation
-import KubernetesRecordings
+import KeelsonKubernetesRecordings
 
-import APIMachinery
-import Documents
-import Primitives
+import KeelsonAPIMachinery
+import KeelsonDocuments
+import KeelsonPrimitives
 
 /// What an exchange reveals about the recorded server's store.
 extension RecordedExchange {

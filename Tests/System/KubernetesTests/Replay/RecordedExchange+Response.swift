@@ -1,8 +1,8 @@
-import KubernetesRecordings
-import Primitives
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
 
-import Documents
-import Serialization
+import KeelsonDocuments
+import KeelsonSerialization
 
 /// Responses as documents, whatever their encoding.
 extension RecordedExchange {

@@ -1,5 +1,5 @@
-import APIMachinery
-import Primitives
+import KeelsonAPIMachinery
+import KeelsonPrimitives
 
 /// A parsed Kubernetes API path.
 struct RecordedPath {

@@ -1,7 +1,7 @@
-import KubernetesRecordings
-import Primitives
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
 
-import Documents
+import KeelsonDocuments
 
 /// Facts about the recorded sessions that the recordings do not contain.
 enum RecordedSessions {

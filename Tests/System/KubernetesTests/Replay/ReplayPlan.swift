@@ -1,9 +1,9 @@
-import KubernetesRecordings
-import Primitives
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
 
-import APIMachinery
-import Documents
-import Serialization
+import KeelsonAPIMachinery
+import KeelsonDocuments
+import KeelsonSerialization
 
 /// The writes that other clients made between the exchanges of a recording, at their original revisions. Replaying them
 /// lets each exchange find the same objects, and gives its own writes the same revisions.

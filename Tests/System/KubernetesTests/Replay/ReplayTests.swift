@@ -1,12 +1,12 @@
 import Foundation
-import KubernetesRecordings
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import NIOHTTP1
-import Primitives
-import ProcessHarness
-import TestSupport
 import Testing
 
-import Documents
+import KeelsonDocuments
 
 /// Replays recorded kube-apiserver requests against a member.
 ///

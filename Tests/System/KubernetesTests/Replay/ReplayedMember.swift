@@ -1,12 +1,12 @@
 import Foundation
-import KubernetesRecordings
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import NIOHTTP1
 import NIOSSL
-import Primitives
-import ProcessHarness
-import TestSupport
 
-import Documents
+import KeelsonDocuments
 
 /// A member, accessed through both the etcd API and the Kubernetes API.
 struct ReplayedMember: Sendable {

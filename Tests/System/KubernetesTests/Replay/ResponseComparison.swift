@@ -1,7 +1,7 @@
-import KubernetesRecordings
-import Primitives
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
 
-import Documents
+import KeelsonDocuments
 
 /// A difference between a response and the recorded one.
 struct ResponseDifference: Hashable, CustomStringConvertible {

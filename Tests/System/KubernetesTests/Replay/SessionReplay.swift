@@ -1,12 +1,12 @@
 import Foundation
-import KubernetesRecordings
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import NIOHTTP1
 import NIOSSL
-import Primitives
-import ProcessHarness
-import TestSupport
 
-import Documents
+import KeelsonDocuments
 
 /// Sends recorded requests to a member, and compares its responses.
 struct SessionReplay {

@@ -1,7 +1,7 @@
 import Foundation
 
-import Documents
-import Primitives
+import KeelsonDocuments
+import KeelsonPrimitives
 
 /// Adapts recorded objects to another server and time. This is needed because events expire after an hour, the latest
 /// field manager is listed last, and a server writes its own port into the service `kubernetes`.

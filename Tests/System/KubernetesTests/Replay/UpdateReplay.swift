@@ -1,11 +1,11 @@
 import Foundation
-import KubernetesRecordings
-import Primitives
-import ProcessHarness
+import KeelsonKubernetesRecordings
+import KeelsonPrimitives
+import KeelsonProcessHarness
 
-import APIMachinery
-import Documents
-import Serialization
+import KeelsonAPIMachinery
+import KeelsonDocuments
+import KeelsonSerialization
 
 /// Replays recorded updates against a member, and compares the results.
 ///

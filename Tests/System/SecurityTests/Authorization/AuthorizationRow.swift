@@ -1,6 +1,6 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
 import SwiftProtobuf
 
 /// One row of the table: a call on a certain range, which every kind of caller makes.

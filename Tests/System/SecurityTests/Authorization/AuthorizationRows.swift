@@ -1,5 +1,5 @@
-import EtcdProtocol
 import Foundation
+import KeelsonEtcdProtocol
 import SwiftProtobuf
 
 /// Every method of the API, on every kind of range that affects authorization.

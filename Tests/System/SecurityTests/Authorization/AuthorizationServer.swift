@@ -1,10 +1,10 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import Primitives
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import SwiftProtobuf
-import TestSupport
 
 /// A real server with users of every kind, and their clients.
 final class AuthorizationServer {

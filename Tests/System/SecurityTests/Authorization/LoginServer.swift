@@ -1,8 +1,8 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import Primitives
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonPrimitives
+import KeelsonProcessHarness
 import SwiftProtobuf
 
 /// A member with password authentication. Root may do everything, and the other users may read and write all keys. Each

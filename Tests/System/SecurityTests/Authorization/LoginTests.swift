@@ -1,10 +1,10 @@
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import ProcessHarness
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import SwiftProtobuf
 import Synchronization
-import TestSupport
 import Testing
 
 /// The validity and lifetime of login tokens, and the effect of other clients on logins.

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 /// Files in directories that other users can read or write.

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 
 /// A cgroup with a memory limit (cgroups(7)).
 struct MemoryGroup {

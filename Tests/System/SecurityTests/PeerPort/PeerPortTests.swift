@@ -1,18 +1,18 @@
-import Access
-import EtcdProtocol
 import Foundation
-import HTTPTransport
-import ProcessHarness
-import Raft
-import ReplicaCore
+import KeelsonAccess
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonRaft
+import KeelsonReplicaCore
+import KeelsonTestSupport
 import SwiftProtobuf
 import Synchronization
-import TestSupport
 import Testing
 
-@testable import Member
-@testable import PeerTransport
-@testable import Primitives
+@testable import KeelsonMember
+@testable import KeelsonPeerTransport
+@testable import KeelsonPrimitives
 
 /// A member whose peer port uses TLS, with the same CA that signs client certificates.
 private final class PeerPort: Sendable {

@@ -1,7 +1,7 @@
 import Foundation
-import HTTPTransport
-import ProcessHarness
-import TestSupport
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 /// Client certificate authentication, tested against real processes with openssl as the client.

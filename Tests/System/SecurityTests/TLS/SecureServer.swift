@@ -1,6 +1,6 @@
 import Foundation
-import HTTPTransport
-import ProcessHarness
+import KeelsonHTTPTransport
+import KeelsonProcessHarness
 import Testing
 
 /// A Keelson member that serves TLS, and its clients.

@@ -1,5 +1,5 @@
 import Foundation
-import ProcessHarness
+import KeelsonProcessHarness
 import Testing
 
 /// `--auth-token jwt` with every family of algorithms, in a running member and beside a running etcd.

@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension FieldDescriptions {
   /// Kubernetes' conformance tests match the first words for `apiVersion`, `metadata` and `creationTimestamp`.

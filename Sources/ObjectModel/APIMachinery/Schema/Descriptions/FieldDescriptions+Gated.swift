@@ -1,4 +1,4 @@
-internal import Primitives
+internal import KeelsonPrimitives
 
 extension FieldDescriptions {
   /// Fields whose feature gates are off by default, so that only objects from another server have them.

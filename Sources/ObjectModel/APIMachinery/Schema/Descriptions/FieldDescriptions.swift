@@ -1,4 +1,4 @@
-public import Primitives
+public import KeelsonPrimitives
 
 /// Short documentation of the most common kinds and fields.
 public struct FieldDescriptions: Sendable {
