@@ -161,11 +161,10 @@ let package = Package(
     module("Base/Primitives", ["CKeelsonChecksum", "CKeelsonSearch"]),
     module("Base/Descriptors", ["Primitives"]),
     module("Base/Environment", ["Primitives"]),
-    module("Base/LinuxEnvironment", ["Descriptors", "Environment"]),
+    module("Base/LinuxEnvironment", ["Descriptors", "Environment", "Primitives"]),
     module(
       "Base/Simulation",
       ["Primitives", "Environment", heap]),
-    module("Base/Processes", ["Descriptors", "LinuxEnvironment", "Primitives"]),
     module("Base/ClientHistory", ["Primitives"]),
     module(
       "Base/Telemetry",
@@ -378,12 +377,12 @@ let package = Package(
       ]),
     module(
       "Libraries/KubernetesConnection",
-      ["Primitives", "Descriptors", "Processes", "Documents", "HTTPTransport", "URLs"]),
+      ["Descriptors", "Documents", "HTTPTransport", "LinuxEnvironment", "Primitives", "URLs"]),
     module(
       "Libraries/KeelsonKubernetes",
       [
-        "Primitives", "Processes", "Documents", "APITypes", "HTTPTransport", "URLs",
-        "KubernetesConnection",
+        "APITypes", "Documents", "HTTPTransport", "KubernetesConnection", "LinuxEnvironment",
+        "Primitives", "URLs",
       ]),
 
     // Adapters: access to files and other services, for servers and commands.
@@ -401,7 +400,7 @@ let package = Package(
       ]),
     module(
       "Adapters/ManifestFolders",
-      ["Primitives", "Descriptors", "Processes", "Documents", "Manifests"]),
+      ["Descriptors", "Documents", "LinuxEnvironment", "Manifests", "Primitives"]),
     module(
       "Adapters/Recovery",
       [
@@ -474,22 +473,15 @@ let package = Package(
         "Requests", "Serialization", "URLs",
       ]),
     module(
-      "Servers/KubernetesKeyAccess",
-      [
-        "APIMachinery", "Access", "Authorization", "Documents", "Encryption", "KubernetesCaches",
-        "KubernetesRuntime", "Member", "Primitives", "Serialization",
-      ]),
-    module(
       "Servers/KubernetesAPI",
       [
         "APIMachinery", "Access", "Admission", "Archive", "Authorization", "CKeelsonPrefetch",
         "Certificates", "Compression", "Controllers", "Documents", "Encoding", "Encryption",
         "Environment", "FieldManager", "HTTPTransport", "Identity", "Kinds",
-        "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess", "KubernetesMetrics",
-        "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC", "ManifestFolders",
-        "Manifests", "Member", "ObjectClient", "ObjectPrinting", "ObjectRecovery", "Primitives",
-        "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests", "Serialization", "SnapshotFile",
-        "Telemetry", deque,
+        "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime",
+        "KubernetesWebhooks", "LinuxEnvironment", "MVCC", "ManifestFolders", "Manifests", "Member",
+        "ObjectClient", "ObjectPrinting", "ObjectRecovery", "Primitives", "Proxy", "Recovery",
+        "Registry", "ReplicaCore", "Requests", "Serialization", "SnapshotFile", "Telemetry", deque,
       ]),
     module(
       "Servers/JobObjects",
@@ -506,11 +498,10 @@ let package = Package(
         "APIMachinery", "Access", "Admission", "Archive", "Authorization", "CKeelsonBuildCommit",
         "Certificates", "Controllers", "Descriptors", "Documents", "Encryption", "Environment",
         "EtcdAPI", "HTTPTransport", "Identity", "JobObjects", "Jobs", "KeelsonClient",
-        "KubernetesAPI", "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess",
-        "KubernetesMetrics", "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member",
-        "PeerTransport", "Primitives", "Processes", "Proxy", "Registry", "ReplicaCore", "Requests",
-        "S3", "ServiceRecords", "Storage", "Telemetry", "URLs",
-        .product(name: "Logging", package: "swift-log"),
+        "KubernetesAPI", "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics",
+        "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member", "PeerTransport", "Primitives",
+        "Proxy", "Registry", "ReplicaCore", "Requests", "S3", "ServiceRecords", "Storage",
+        "Telemetry", "URLs", .product(name: "Logging", package: "swift-log"),
       ], settings: unoptimized),
     module(
       "Programs/CommandRuntime",
@@ -522,28 +513,22 @@ let package = Package(
         "CommandRuntime",
       ], settings: unoptimized),
     module(
-      "Programs/CARotation",
-      [
-        "Primitives", "Certificates", "Documents", "APIMachinery", "Serialization", "Authorization",
-        "CommandRuntime",
-      ], settings: unoptimized),
-    module(
       "Programs/PodBootstrap",
       [
-        "Primitives", "Descriptors", "Environment", "LinuxEnvironment", "Processes", "Storage",
-        "Documents", "KeelsonClient", "KubernetesConnection", "CommandRuntime",
+        "CommandRuntime", "Descriptors", "Documents", "Environment", "KeelsonClient",
+        "KubernetesConnection", "LinuxEnvironment", "Primitives", "Storage",
       ], settings: unoptimized),
     program(
       "Programs/keelsonctl",
       [
-        "APIMachinery", "AccessReview", "Archive", "Authorization", "CARotation", "CKeelsonConsole",
+        "APIMachinery", "AccessReview", "Archive", "Authorization", "CKeelsonConsole",
         "Certificates", "Ciphers", "CommandRuntime", "Descriptors", "Documents", "Encryption",
         "Environment", "EtcdProtocol", "EtcdReplay", "HTTPTransport", "Identity", "Jobs",
         "KeelsonClient", "Kinds", "KubernetesConnection", "LinuxEnvironment", "MVCC",
         "ManifestFolders", "Manifests", "Member", "ObjectClient", "ObjectPrinting", "ObjectSources",
-        "PodBootstrap", "Primitives", "Processes", "Recovery", "Registry", "ReplicaCore",
-        "Requests", "S3", "Serialization", "ServiceRecords", "SnapshotFile", "SourceClients",
-        "Storage", "StoreMigration", "TakeoverPreflight", "URLs", protobuf,
+        "PodBootstrap", "Primitives", "Recovery", "Registry", "ReplicaCore", "Requests", "S3",
+        "Serialization", "ServiceRecords", "SnapshotFile", "SourceClients", "Storage",
+        "StoreMigration", "TakeoverPreflight", "URLs", protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
     program(
@@ -651,9 +636,9 @@ let package = Package(
         "APIMachinery", "Access", "Admission", "Authorization", "Certificates", "Controllers",
         "Documents", "Encoding", "Environment", "EtcdAPI", "EtcdProtocol", "FieldManager",
         "HTTPTransport", "Identity", "KubernetesAPI", "KubernetesAuthentication",
-        "KubernetesCaches", "KubernetesKeyAccess", "KubernetesMetrics", "KubernetesRuntime",
-        "KubernetesWebhooks", "MVCC", "Member", "ObjectClient", "Primitives", "ProcessHarness",
-        "Raft", "Registry", "ReplicaCore", "Requests", "Serialization", "Telemetry", protobuf,
+        "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime", "KubernetesWebhooks", "MVCC",
+        "Member", "ObjectClient", "Primitives", "ProcessHarness", "Raft", "Registry", "ReplicaCore",
+        "Requests", "Serialization", "Telemetry", protobuf,
       ], exclude: ["Golden"]),
     tests("Network/ServiceRecords", ["ServiceRecords"]),
     tests(

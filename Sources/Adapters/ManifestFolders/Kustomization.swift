@@ -1,9 +1,9 @@
 internal import Glibc
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
+internal import KeelsonLinuxEnvironment
 internal import KeelsonManifests
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 
 /// A kustomization file, and what it refers to. All paths but `path` are canonical.
 package struct Kustomization {

@@ -1,7 +1,7 @@
 internal import KeelsonDocuments
 internal import KeelsonKubernetesConnection
+internal import KeelsonLinuxEnvironment
 public import KeelsonPrimitives
-internal import KeelsonProcesses
 
 /// A client of the Kubernetes API of Keelson or kube-apiserver. Copies share their connections.
 public struct KubernetesClient: Sendable {

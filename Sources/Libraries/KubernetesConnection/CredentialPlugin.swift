@@ -1,7 +1,7 @@
 internal import Glibc
 internal import KeelsonDocuments
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 
 /// The `exec` entry of a kubeconfig's user: a program that prints credentials.
 ///

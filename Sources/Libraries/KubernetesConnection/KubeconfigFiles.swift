@@ -1,8 +1,8 @@
 internal import Glibc
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 
 /// One kubeconfig, or the merged files of `KUBECONFIG`. The first file that has a name or a value wins.
 package struct KubeconfigFiles {

@@ -1,8 +1,8 @@
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
 package import KeelsonHTTPTransport
+internal import KeelsonLinuxEnvironment
 package import KeelsonPrimitives
-internal import KeelsonProcesses
 package import KeelsonURLs
 
 /// How to reach an API server, and as which user.

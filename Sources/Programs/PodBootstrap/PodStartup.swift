@@ -1,7 +1,7 @@
 package import KeelsonClient
 internal import KeelsonCommandRuntime
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 
 /// One attempt to prepare a pod's member: it has data, joins, bootstraps, or must wait.
 package struct PodStartup: Sendable {

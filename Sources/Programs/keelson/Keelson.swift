@@ -5,7 +5,6 @@ internal import KeelsonHTTPTransport
 internal import KeelsonLinuxEnvironment
 internal import KeelsonMember
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 internal import KeelsonTelemetry
 internal import Logging
 internal import NIOCore

@@ -4,7 +4,6 @@ internal import KeelsonHTTPTransport
 internal import KeelsonIdentity
 internal import KeelsonKubernetesAPI
 internal import KeelsonKubernetesAuthentication
-internal import KeelsonKubernetesKeyAccess
 internal import KeelsonLinuxEnvironment
 internal import KeelsonMVCC
 internal import KeelsonMember

@@ -1,6 +1,6 @@
 internal import Glibc
 internal import KeelsonClient
-internal import KeelsonProcesses
+internal import KeelsonLinuxEnvironment
 
 /// The settings, client and output format of a command.
 struct Session {

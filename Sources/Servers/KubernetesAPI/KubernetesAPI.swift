@@ -6,7 +6,6 @@ public import KeelsonEncryption
 public import KeelsonHTTPTransport
 public import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesCaches
-public import KeelsonKubernetesKeyAccess
 public import KeelsonKubernetesMetrics
 public import KeelsonKubernetesRuntime
 internal import KeelsonMVCC

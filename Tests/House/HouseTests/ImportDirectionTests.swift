@@ -20,7 +20,7 @@ struct ImportDirectionTests {
 
   /// The modules that serve the Kubernetes API in a member.
   static let kubernetesServer = [
-    "KubernetesAPI", "KubernetesAuthentication", "KubernetesCaches", "KubernetesKeyAccess",
+    "KubernetesAPI", "KubernetesAuthentication", "KubernetesCaches",
     "KubernetesMetrics", "KubernetesRuntime", "KubernetesWebhooks",
   ]
 

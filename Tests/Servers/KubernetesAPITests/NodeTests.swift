@@ -7,7 +7,6 @@ import KeelsonProcessHarness
 import Testing
 
 @testable import KeelsonKubernetesAPI
-@testable import KeelsonKubernetesKeyAccess
 
 @Suite("The access of kubelets", .serialized)
 struct NodeTests {

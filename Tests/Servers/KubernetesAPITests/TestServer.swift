@@ -12,7 +12,6 @@ import Synchronization
 @testable import KeelsonControllers
 @testable import KeelsonKubernetesAPI
 @testable import KeelsonKubernetesAuthentication
-@testable import KeelsonKubernetesKeyAccess
 @testable import KeelsonKubernetesMetrics
 
 /// An HTTP response.

@@ -1,8 +1,8 @@
 internal import Dispatch
 internal import KeelsonEtcdAPI
+internal import KeelsonLinuxEnvironment
 internal import KeelsonMember
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 internal import KeelsonReplicaCore
 internal import Synchronization
 

@@ -3,8 +3,8 @@ internal import KeelsonEtcdAPI
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesAPI
 internal import KeelsonKubernetesAuthentication
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 internal import Logging
 
 /// The file of `--authentication-config`.

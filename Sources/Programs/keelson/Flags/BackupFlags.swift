@@ -4,9 +4,9 @@ internal import KeelsonJobObjects
 internal import KeelsonJobs
 internal import KeelsonKubernetesAPI
 internal import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
 internal import KeelsonMember
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 internal import KeelsonS3
 
 /// Parses the flags for backups.

@@ -10,7 +10,6 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonLinuxEnvironment
 internal import KeelsonMember
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 internal import KeelsonReplicaCore
 
 extension String {

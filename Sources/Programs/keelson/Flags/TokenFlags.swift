@@ -4,8 +4,8 @@ internal import KeelsonHTTPTransport
 internal import KeelsonIdentity
 internal import KeelsonKubernetesAPI
 internal import KeelsonKubernetesAuthentication
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 
 /// Parses the Kubernetes API's token flags: `--service-account-…`, `--api-audiences` and `--oidc-…`.
 enum TokenFlags {

@@ -3,8 +3,8 @@ internal import KeelsonDocuments
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesAPI
 internal import KeelsonKubernetesAuthentication
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 internal import KeelsonURLs
 
 /// Parses the flags and the kubeconfigs of the token and authorization webhooks.

@@ -10,7 +10,6 @@ internal import KeelsonJobs
 internal import KeelsonKubernetesAPI
 internal import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesCaches
-internal import KeelsonKubernetesKeyAccess
 internal import KeelsonKubernetesMetrics
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMember

@@ -1,7 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonKubernetesAPI
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 internal import Logging
 
 /// What differs when the program runs under the name `kube-apiserver`.

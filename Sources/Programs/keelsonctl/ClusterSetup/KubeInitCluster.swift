@@ -6,8 +6,8 @@ internal import KeelsonCiphers
 internal import KeelsonClient
 internal import KeelsonDocuments
 internal import KeelsonHTTPTransport
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 internal import KeelsonSerialization
 internal import KeelsonSourceClients
 internal import KeelsonURLs

@@ -6,7 +6,6 @@ internal import KeelsonKinds
 internal import KeelsonKubernetesConnection
 internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 internal import KeelsonStorage
 internal import KeelsonURLs
 

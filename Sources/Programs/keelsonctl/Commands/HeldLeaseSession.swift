@@ -1,7 +1,7 @@
 internal import Glibc
 internal import KeelsonClient
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 internal import Synchronization
 
 /// A lease that is kept alive while a command holds a lock, barrier, leadership or registration.

@@ -2,9 +2,9 @@ internal import ArgumentParser
 internal import Glibc
 internal import KeelsonDescriptors
 internal import KeelsonHTTPTransport
+internal import KeelsonLinuxEnvironment
 internal import KeelsonMember
 internal import KeelsonPodBootstrap
-internal import KeelsonProcesses
 
 struct PodCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -2,8 +2,8 @@ internal import ArgumentParser
 internal import Glibc
 internal import KeelsonClient
 internal import KeelsonDescriptors
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 
 /// The flags of a watch, on the command line and on lines of an interactive one.
 struct WatchArguments: ParsableArguments {

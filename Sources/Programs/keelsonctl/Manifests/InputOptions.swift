@@ -1,10 +1,10 @@
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
+internal import KeelsonLinuxEnvironment
 internal import KeelsonManifestFolders
 internal import KeelsonManifests
 internal import KeelsonPrimitives
-internal import KeelsonProcesses
 
 /// The flags with which `validate`, `diff` and `apply` read manifests.
 struct InputOptions: ParsableArguments {

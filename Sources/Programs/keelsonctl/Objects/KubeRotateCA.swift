@@ -1,5 +1,4 @@
 internal import ArgumentParser
-internal import KeelsonCARotation
 internal import KeelsonClient
 internal import KeelsonObjectClient
 internal import KeelsonPrimitives

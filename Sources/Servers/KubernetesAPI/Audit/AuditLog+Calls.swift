@@ -2,7 +2,6 @@ internal import KeelsonAPIMachinery
 public import KeelsonAccess
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
-internal import KeelsonKubernetesKeyAccess
 internal import KeelsonKubernetesRuntime
 internal import KeelsonPrimitives
 internal import KeelsonRequests

@@ -5,7 +5,6 @@ internal import KeelsonEncryption
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesCaches
-internal import KeelsonKubernetesKeyAccess
 internal import KeelsonKubernetesMetrics
 internal import KeelsonKubernetesRuntime
 internal import KeelsonKubernetesWebhooks

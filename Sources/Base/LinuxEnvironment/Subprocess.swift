@@ -1,6 +1,5 @@
 internal import Glibc
 internal import KeelsonDescriptors
-internal import KeelsonLinuxEnvironment
 package import KeelsonPrimitives
 internal import Synchronization
 
