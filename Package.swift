@@ -248,12 +248,20 @@ let package = Package(
         "Certificates",
       ]),
     module(
+      "KubernetesRules/Authentication",
+      [
+        "APIMachinery", "APITypes", "CEL", "Certificates", "Documents", "FieldManager", "Kinds",
+        "Primitives", "Requests", "Serialization",
+      ]),
+    module(
       "KubernetesRules/Authorization",
       [
-        "APITypes", "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds",
-        "Serialization",
-        "Requests", "FieldManager", "CEL",
+        "APIMachinery", "APITypes", "Authentication", "CEL", "Documents", "FieldManager", "Kinds",
+        "Primitives", "Requests", "Serialization",
       ]),
+    module(
+      "KubernetesRules/Audit",
+      ["APIMachinery", "APITypes", "Authorization", "Documents", "Kinds", "Primitives", "Requests"]),
     module(
       "KubernetesRules/Admission",
       [
@@ -270,11 +278,9 @@ let package = Package(
     module(
       "KubernetesRules/Controllers",
       [
-        "APITypes", "Certificates", "Primitives", "Documents", "APIMachinery", "Kinds",
-        "Serialization",
-        "Requests", "FieldManager", "Authorization", "Admission", "Registry",
-        deque,
-        heap,
+        "APIMachinery", "APITypes", "Admission", "Authentication", "Authorization", "Certificates",
+        "Documents", "FieldManager", "Kinds", "Primitives", "Registry", "Requests", "Serialization",
+        deque, heap,
       ]),
 
     // ObjectTools: manifests, recovery and the access review, without I/O.
@@ -309,8 +315,8 @@ let package = Package(
     module(
       "ObjectTools/ObjectSources",
       [
-        "APIMachinery", "Access", "Authorization", "Documents", "Kinds", "Manifests",
-        "ObjectClient", "ObjectPrinting", "Primitives", "Registry", "Requests", "Serialization",
+        "APIMachinery", "Access", "Documents", "Kinds", "Manifests", "ObjectClient",
+        "ObjectPrinting", "Primitives", "Registry", "Requests", "Serialization",
       ], settings: unoptimized),
     module(
       "ObjectTools/AccessReview",
@@ -389,8 +395,8 @@ let package = Package(
     module(
       "Adapters/Encryption",
       nio + [
-        "Primitives", "Descriptors", "Ciphers", "Documents", "CEL", "APIMachinery", "Authorization",
-        "HTTPTransport",
+        "APIMachinery", "Authentication", "CEL", "Ciphers", "Descriptors", "Documents",
+        "HTTPTransport", "Primitives", "Serialization",
       ]),
     module(
       "Adapters/S3",
@@ -411,10 +417,10 @@ let package = Package(
     module(
       "Adapters/SourceClients",
       [
-        "APIMachinery", "Access", "Authorization", "Documents", "Encryption", "KeelsonClient",
-        "KubernetesConnection", "Manifests", "ObjectClient", "ObjectPrinting", "ObjectSources",
-        "Primitives",
-        "Recovery", "Registry", "ReplicaCore", "Serialization", "SnapshotFile", "URLs",
+        "APIMachinery", "Access", "Authentication", "Authorization", "Documents", "Encryption",
+        "KeelsonClient", "KubernetesConnection", "Manifests", "ObjectClient", "ObjectPrinting",
+        "ObjectSources", "Primitives", "Recovery", "Registry", "ReplicaCore", "Serialization",
+        "SnapshotFile", "URLs",
       ], settings: unoptimized),
 
     // Servers: the APIs that a member serves.
@@ -434,8 +440,9 @@ let package = Package(
     module(
       "Servers/Proxy",
       [
-        "Primitives", "Certificates", "ServiceRecords", "Documents", "APIMachinery",
-        "Serialization", "Requests", "Encoding", "Authorization", "Controllers", "HTTPTransport",
+        "APIMachinery", "Audit", "Authentication", "Authorization", "Certificates", "Controllers",
+        "Documents", "Encoding", "HTTPTransport", "Primitives", "Requests", "Serialization",
+        "ServiceRecords",
       ]),
     module(
       "Servers/KubernetesRuntime",
@@ -452,10 +459,10 @@ let package = Package(
     module(
       "Servers/KubernetesCaches",
       [
-        "APIMachinery", "Admission", "Authorization", "Controllers", "Documents", "Encoding",
-        "Environment", "HTTPTransport", "Kinds", "KubernetesRuntime", "LinuxEnvironment", "MVCC",
-        "Member", "Primitives", "Compression", "Registry", "ReplicaCore", "Requests",
-        "Serialization", deque,
+        "APIMachinery", "Admission", "Authentication", "Authorization", "Compression",
+        "Controllers", "Documents", "Encoding", "Environment", "HTTPTransport", "Kinds",
+        "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member", "Primitives", "Registry",
+        "ReplicaCore", "Requests", "Serialization", deque,
       ]),
     module(
       "Servers/KubernetesWebhooks",
@@ -467,21 +474,22 @@ let package = Package(
     module(
       "Servers/KubernetesAuthentication",
       [
-        "APIMachinery", "Authorization", "Certificates", "Documents", "Encoding", "Encryption",
-        "Environment", "HTTPTransport", "Identity", "KubernetesCaches", "KubernetesMetrics",
-        "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member", "Primitives", "ReplicaCore",
-        "Requests", "Serialization", "URLs",
+        "APIMachinery", "Authentication", "Authorization", "Certificates", "Documents", "Encoding",
+        "Encryption", "Environment", "HTTPTransport", "Identity", "KubernetesCaches",
+        "KubernetesMetrics", "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member",
+        "Primitives", "ReplicaCore", "Requests", "Serialization", "URLs",
       ]),
     module(
       "Servers/KubernetesAPI",
       [
-        "APIMachinery", "Access", "Admission", "Archive", "Authorization", "CKeelsonPrefetch",
-        "Certificates", "Compression", "Controllers", "Documents", "Encoding", "Encryption",
-        "Environment", "FieldManager", "HTTPTransport", "Identity", "Kinds",
-        "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime",
-        "KubernetesWebhooks", "LinuxEnvironment", "MVCC", "ManifestFolders", "Manifests", "Member",
-        "ObjectClient", "ObjectPrinting", "ObjectRecovery", "Primitives", "Proxy", "Recovery",
-        "Registry", "ReplicaCore", "Requests", "Serialization", "SnapshotFile", "Telemetry", deque,
+        "APIMachinery", "Access", "Admission", "Archive", "Audit", "Authentication",
+        "Authorization", "CKeelsonPrefetch", "Certificates", "Compression", "Controllers",
+        "Documents", "Encoding", "Encryption", "Environment", "FieldManager", "HTTPTransport",
+        "Identity", "Kinds", "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics",
+        "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC", "ManifestFolders",
+        "Manifests", "Member", "ObjectClient", "ObjectPrinting", "ObjectRecovery", "Primitives",
+        "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests", "Serialization", "SnapshotFile",
+        "Telemetry", deque,
       ]),
     module(
       "Servers/JobObjects",
@@ -495,13 +503,14 @@ let package = Package(
     program(
       "Programs/keelson",
       nio + [
-        "APIMachinery", "Access", "Admission", "Archive", "Authorization", "CKeelsonBuildCommit",
-        "Certificates", "Controllers", "Descriptors", "Documents", "Encryption", "Environment",
-        "EtcdAPI", "HTTPTransport", "Identity", "JobObjects", "Jobs", "KeelsonClient",
-        "KubernetesAPI", "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics",
-        "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member", "PeerTransport", "Primitives",
-        "Proxy", "Registry", "ReplicaCore", "Requests", "S3", "ServiceRecords", "Storage",
-        "Telemetry", "URLs", .product(name: "Logging", package: "swift-log"),
+        "APIMachinery", "Access", "Admission", "Archive", "Audit", "Authentication",
+        "Authorization", "CKeelsonBuildCommit", "Certificates", "Controllers", "Descriptors",
+        "Documents", "Encryption", "Environment", "EtcdAPI", "HTTPTransport", "Identity",
+        "JobObjects", "Jobs", "KeelsonClient", "KubernetesAPI", "KubernetesAuthentication",
+        "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime", "LinuxEnvironment", "MVCC",
+        "Member", "PeerTransport", "Primitives", "Proxy", "Registry", "ReplicaCore", "Requests",
+        "S3", "ServiceRecords", "Storage", "Telemetry", "URLs",
+        .product(name: "Logging", package: "swift-log"),
       ], settings: unoptimized),
     module(
       "Programs/CommandRuntime",
@@ -509,8 +518,8 @@ let package = Package(
     module(
       "Programs/StoreMigration",
       [
-        "Primitives", "Authorization", "Controllers", "Encryption", "KeelsonClient",
-        "CommandRuntime",
+        "Authentication", "CommandRuntime", "Controllers", "Encryption", "KeelsonClient",
+        "Primitives",
       ], settings: unoptimized),
     module(
       "Programs/PodBootstrap",
@@ -521,10 +530,10 @@ let package = Package(
     program(
       "Programs/keelsonctl",
       [
-        "APIMachinery", "AccessReview", "Archive", "Authorization", "CKeelsonConsole",
-        "Certificates", "Ciphers", "CommandRuntime", "Descriptors", "Documents", "Encryption",
-        "Environment", "EtcdProtocol", "EtcdReplay", "HTTPTransport", "Identity", "Jobs",
-        "KeelsonClient", "Kinds", "KubernetesConnection", "LinuxEnvironment", "MVCC",
+        "APIMachinery", "AccessReview", "Archive", "Authentication", "Authorization",
+        "CKeelsonConsole", "Certificates", "Ciphers", "CommandRuntime", "Descriptors", "Documents",
+        "Encryption", "Environment", "EtcdProtocol", "EtcdReplay", "HTTPTransport", "Identity",
+        "Jobs", "KeelsonClient", "Kinds", "KubernetesConnection", "LinuxEnvironment", "MVCC",
         "ManifestFolders", "Manifests", "Member", "ObjectClient", "ObjectPrinting", "ObjectSources",
         "PodBootstrap", "Primitives", "Recovery", "Registry", "ReplicaCore", "Requests", "S3",
         "Serialization", "ServiceRecords", "SnapshotFile", "SourceClients", "Storage",
@@ -633,22 +642,21 @@ let package = Package(
     tests(
       "Servers/KubernetesAPI",
       [
-        "APIMachinery", "Access", "Admission", "Authorization", "Certificates", "Controllers",
-        "Documents", "Encoding", "Environment", "EtcdAPI", "EtcdProtocol", "FieldManager",
-        "HTTPTransport", "Identity", "KubernetesAPI", "KubernetesAuthentication",
-        "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime", "KubernetesWebhooks", "MVCC",
-        "Member", "ObjectClient", "Primitives", "ProcessHarness", "Raft", "Registry", "ReplicaCore",
-        "Requests", "Serialization", "Telemetry", protobuf,
+        "APIMachinery", "Access", "Admission", "Audit", "Authentication", "Authorization",
+        "Certificates", "Controllers", "Documents", "Encoding", "Environment", "EtcdAPI",
+        "EtcdProtocol", "FieldManager", "HTTPTransport", "Identity", "KubernetesAPI",
+        "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime",
+        "KubernetesWebhooks", "MVCC", "Member", "ObjectClient", "Primitives", "ProcessHarness",
+        "Raft", "Registry", "ReplicaCore", "Requests", "Serialization", "Telemetry", protobuf,
       ], exclude: ["Golden"]),
     tests("Network/ServiceRecords", ["ServiceRecords"]),
     tests(
       "Programs/Keelson",
       [
-        "KubernetesAuthentication", "keelson", "Member", "HTTPTransport", "Telemetry", "Jobs",
-        "ServiceRecords", "Certificates", "KubernetesAPI", "MVCC", "Primitives", "ProcessHarness",
-        "ReplicaCore", "EtcdAPI", "Documents", "Authorization", "APIMachinery", "Admission",
-        "Registry",
-        .product(name: "Logging", package: "swift-log"),
+        "APIMachinery", "Admission", "Authentication", "Authorization", "Certificates", "Documents",
+        "EtcdAPI", "HTTPTransport", "Jobs", "KubernetesAPI", "KubernetesAuthentication", "MVCC",
+        "Member", "Primitives", "ProcessHarness", "Registry", "ReplicaCore", "ServiceRecords",
+        "Telemetry", "keelson", .product(name: "Logging", package: "swift-log"),
       ]),
     tests(
       "ObjectModel/APIMachinery",
@@ -670,9 +678,10 @@ let package = Package(
     tests(
       "KubernetesRules/Registry",
       [
-        "APIMachinery", "Admission", "Authorization", "Certificates", "Controllers", "CoreKinds",
-        "Documents", "Encoding", "FieldManager", "Kinds", "KubernetesRecordings", "ObjectClient",
-        "Primitives", "Registry", "Requests", "Serialization", "TakeoverPreflight",
+        "APIMachinery", "Admission", "Audit", "Authentication", "Authorization", "Certificates",
+        "Controllers", "CoreKinds", "Documents", "Encoding", "FieldManager", "Kinds",
+        "KubernetesRecordings", "ObjectClient", "Primitives", "Registry", "Requests",
+        "Serialization", "TakeoverPreflight",
       ]),
     support("TestPeers", ["ProcessHarness", "TestSupport"]),
     tests(
@@ -758,8 +767,13 @@ let package = Package(
       exclude: ["Released"]),
     tests(
       "Adapters/Encryption",
-      ["Authorization", "Documents", "Encryption", "KMSPluginMock", "Primitives", "ProcessHarness"]),
-    tests("Servers/Proxy", ["Authorization", "Certificates", "Documents", "Primitives", "Proxy"]),
+      [
+        "Authentication", "Authorization", "Documents", "Encryption", "KMSPluginMock", "Primitives",
+        "ProcessHarness",
+      ]),
+    tests(
+      "Servers/Proxy",
+      ["Authentication", "Authorization", "Certificates", "Documents", "Primitives", "Proxy"]),
     tests("Adapters/S3", ["Archive", "HTTPTransport", "Primitives", "S3", "URLs"]),
     tests(
       "Servers/JobObjects", ["JobObjects", "Jobs", "Archive", "Documents", "Member", "Primitives"]),

@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 public import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// A resource as an EncryptionConfiguration names it: `secrets`, `widgets.example.com`, `*.apps`, `*.` or `*.*`.
 public struct ResourcePattern: Hashable, Sendable, ByteStringConvertible {

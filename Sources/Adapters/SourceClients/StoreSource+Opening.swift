@@ -1,6 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAccess
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonClient
 package import KeelsonEncryption
 package import KeelsonObjectClient

@@ -1,4 +1,4 @@
-package import KeelsonAuthorization
+package import KeelsonAuthentication
 public import KeelsonCertificates
 public import KeelsonPrimitives
 public import KeelsonRegistry

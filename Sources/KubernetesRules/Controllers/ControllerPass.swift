@@ -1,9 +1,9 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAPITypes
 internal import KeelsonAdmission
-internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonFieldManager
+internal import KeelsonKinds
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests

@@ -1,6 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAPITypes
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonDocuments
 public import KeelsonPrimitives
 internal import KeelsonRequests

@@ -1,8 +1,9 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAPITypes
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonCertificates
 internal import KeelsonDocuments
+internal import KeelsonKinds
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 

@@ -1,6 +1,5 @@
 internal import KeelsonAPIMachinery
 package import KeelsonAccess
-internal import KeelsonAuthorization
 internal import KeelsonDocuments
 package import KeelsonManifests
 package import KeelsonObjectClient

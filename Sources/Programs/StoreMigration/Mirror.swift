@@ -1,4 +1,4 @@
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 package import KeelsonClient
 internal import KeelsonCommandRuntime
 package import KeelsonPrimitives

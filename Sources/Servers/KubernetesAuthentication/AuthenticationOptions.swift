@@ -1,5 +1,5 @@
 package import KeelsonAPIMachinery
-public import KeelsonAuthorization
+public import KeelsonAuthentication
 public import KeelsonIdentity
 public import KeelsonPrimitives
 internal import Synchronization

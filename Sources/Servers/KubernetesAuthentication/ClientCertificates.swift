@@ -1,5 +1,5 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonIdentity
 internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime

@@ -1,4 +1,5 @@
 package import KeelsonAPIMachinery
+internal import KeelsonAuthentication
 internal import KeelsonAuthorization
 package import KeelsonEncoding
 package import KeelsonHTTPTransport

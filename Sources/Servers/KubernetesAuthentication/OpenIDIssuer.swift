@@ -1,5 +1,5 @@
 internal import KeelsonAPIMachinery
-public import KeelsonAuthorization
+public import KeelsonAuthentication
 internal import KeelsonDocuments
 internal import KeelsonEnvironment
 public import KeelsonHTTPTransport

@@ -1,6 +1,6 @@
 internal import Glibc
 package import KeelsonAPIMachinery
-package import KeelsonAuthorization
+package import KeelsonAuthentication
 internal import KeelsonDocuments
 package import KeelsonHTTPTransport
 internal import KeelsonIdentity

@@ -1,4 +1,4 @@
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonEncryption
 internal import KeelsonIdentity
 internal import KeelsonKubernetesCaches

@@ -1,5 +1,5 @@
 package import KeelsonAPIMachinery
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 package import KeelsonIdentity
 internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime

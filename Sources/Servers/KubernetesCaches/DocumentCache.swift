@@ -1,5 +1,5 @@
 package import KeelsonAPIMachinery
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonCompression
 package import KeelsonEncoding
 internal import KeelsonHTTPTransport

@@ -1,4 +1,4 @@
-package import KeelsonAuthorization
+package import KeelsonAuthentication
 package import KeelsonPrimitives
 
 package struct ProxyOptions: Sendable {

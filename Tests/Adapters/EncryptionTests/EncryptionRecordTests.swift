@@ -1,3 +1,4 @@
+import KeelsonAuthentication
 import KeelsonAuthorization
 import KeelsonEncryption
 import KeelsonKMSPluginMock

@@ -33,7 +33,7 @@ struct KubernetesStructureTests {
   /// `ResourceType` against constants such as `.pods`. All others must use `ResourceStrategy`.
   private static let resourceSpecificModules =
     kindModules + [
-      "Admission", "Authorization", "Controllers", "Manifests", "AccessReview", "ObjectClient",
+      "Admission", "Audit", "Authentication", "Authorization", "Controllers", "Manifests", "AccessReview", "ObjectClient",
       "ObjectPrinting", "ObjectRecovery", "TakeoverPreflight",
     ]
 
@@ -127,7 +127,7 @@ struct KubernetesStructureTests {
     "types outside the schema":
       "AuditRecord HPAConversion ServiceAccountClaims StorageVersion WebhookCall WebhookVerdict",
     "configuration files":
-      "AuditPolicy AuditRule AuthenticationConfiguration AuthorizationConfiguration AuthorizationWebhookRules ConfigurationField Kubeconfig PodSecurityConfiguration",
+      "AuditPolicy AuditRule AuthenticationConfiguration AuthorizationConfiguration AuthorizationWebhookRules Kubeconfig PodSecurityConfiguration",
     "Keelson's own records": "IssuedCertificate ServerRecord StoredCA",
   ]
 
@@ -150,7 +150,7 @@ struct KubernetesStructureTests {
     let fields = Set(
       try Self.captures(#"^\S+\t(\S+)"#, in: String(contentsOf: table, encoding: .utf8)))
     let files = try Self.sources().filter {
-      try (Self.kindModules + ["Admission", "Authorization", "Controllers"]).contains($0.module)
+      try (Self.kindModules + ["Admission", "Audit", "Authentication", "Authorization", "Controllers"]).contains($0.module)
         && !fields.isDisjoint(with: Self.fieldStrings(in: $0.code))
     }
     let allowed = Self.untypedDocuments.values.flatMap { $0.split(separator: " ") }.map(String.init)

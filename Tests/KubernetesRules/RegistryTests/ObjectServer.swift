@@ -3,6 +3,7 @@ import Testing
 
 @testable import KeelsonAPIMachinery
 @testable import KeelsonAdmission
+@testable import KeelsonAuthentication
 @testable import KeelsonAuthorization
 @testable import KeelsonDocuments
 @testable import KeelsonEncoding

@@ -3,6 +3,7 @@ import KeelsonKubernetesAPI
 import KeelsonPrimitives
 import Testing
 
+@testable import KeelsonAuthentication
 @testable import KeelsonAuthorization
 @testable import KeelsonDocuments
 @testable import KeelsonKubernetesAuthentication

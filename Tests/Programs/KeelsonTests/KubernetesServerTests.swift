@@ -11,6 +11,7 @@ import KeelsonTestSupport
 import Synchronization
 import Testing
 
+@testable import KeelsonAuthentication
 @testable import KeelsonAuthorization
 @testable import keelson
 

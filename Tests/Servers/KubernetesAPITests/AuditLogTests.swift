@@ -8,6 +8,7 @@ import SwiftProtobuf
 import Synchronization
 import Testing
 
+@testable import KeelsonAudit
 @testable import KeelsonAuthorization
 @testable import KeelsonDocuments
 @testable import KeelsonKubernetesAPI

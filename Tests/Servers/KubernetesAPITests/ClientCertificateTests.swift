@@ -5,6 +5,7 @@ import KeelsonPrimitives
 import Testing
 
 @testable import KeelsonAPIMachinery
+@testable import KeelsonAuthentication
 @testable import KeelsonAuthorization
 @testable import KeelsonKubernetesAPI
 @testable import KeelsonKubernetesAuthentication

@@ -3,6 +3,7 @@ import KeelsonPrimitives
 import KeelsonTestSupport
 import Testing
 
+@testable import KeelsonAuthentication
 @testable import KeelsonAuthorization
 @testable import KeelsonKubernetesAPI
 

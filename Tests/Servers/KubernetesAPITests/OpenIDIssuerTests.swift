@@ -8,6 +8,7 @@ import KeelsonTestSupport
 import Synchronization
 import Testing
 
+@testable import KeelsonAuthentication
 @testable import KeelsonAuthorization
 @testable import KeelsonKubernetesAPI
 @testable import KeelsonKubernetesAuthentication

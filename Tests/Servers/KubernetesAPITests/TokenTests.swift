@@ -7,6 +7,7 @@ import KeelsonTestSupport
 import Synchronization
 import Testing
 
+@testable import KeelsonAuthentication
 @testable import KeelsonAuthorization
 @testable import KeelsonDocuments
 @testable import KeelsonKubernetesAPI

@@ -1,5 +1,4 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
 public import KeelsonDocuments
 public import KeelsonPrimitives
 public import KeelsonRequests

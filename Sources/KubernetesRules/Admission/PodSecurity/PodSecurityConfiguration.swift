@@ -1,5 +1,4 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
 package import KeelsonPrimitives
 
 /// The standards of namespaces without labels, and the pods that no standard applies to.

@@ -1,6 +1,6 @@
 internal import KeelsonAPITypes
-internal import KeelsonAuthorization
 internal import KeelsonDocuments
+internal import KeelsonKinds
 internal import KeelsonPrimitives
 
 /// The controls of the Pod Security Standards. Clients match on the messages, so they are those of kube-apiserver.

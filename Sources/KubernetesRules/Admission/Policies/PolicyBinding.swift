@@ -1,6 +1,5 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAPITypes
-internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonKinds
 internal import KeelsonPrimitives

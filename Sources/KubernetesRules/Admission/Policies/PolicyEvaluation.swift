@@ -1,5 +1,4 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonRequests

@@ -1,5 +1,4 @@
 internal import KeelsonAPITypes
-internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonKinds
 internal import KeelsonPrimitives

@@ -1,9 +1,9 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAPITypes
-internal import KeelsonAuthorization
 internal import KeelsonCEL
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
+internal import KeelsonRequests
 
 /// A `ValidatingAdmissionPolicy`, compiled once for all requests.
 ///

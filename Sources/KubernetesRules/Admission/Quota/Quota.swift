@@ -1,7 +1,7 @@
 public import KeelsonAPIMachinery
 internal import KeelsonAPITypes
-internal import KeelsonAuthorization
 public import KeelsonDocuments
+internal import KeelsonKinds
 package import KeelsonPrimitives
 internal import KeelsonRequests
 public import KeelsonSerialization

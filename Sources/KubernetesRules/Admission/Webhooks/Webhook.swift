@@ -1,7 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAPITypes
-internal import KeelsonAuthorization
 internal import KeelsonDocuments
+internal import KeelsonKinds
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 

@@ -1,3 +1,4 @@
+package import KeelsonAPIMachinery
 package import KeelsonPrimitives
 
 /// The file of `--authorization-config`.

@@ -1,6 +1,7 @@
 public import KeelsonAPIMachinery
 internal import KeelsonAPITypes
 internal import KeelsonDocuments
+internal import KeelsonKinds
 public import KeelsonPrimitives
 public import KeelsonRequests
 

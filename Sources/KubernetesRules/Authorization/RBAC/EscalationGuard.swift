@@ -1,6 +1,7 @@
 public import KeelsonAPIMachinery
 internal import KeelsonAPITypes
 public import KeelsonDocuments
+internal import KeelsonKinds
 internal import KeelsonPrimitives
 public import KeelsonRequests
 

@@ -1,5 +1,6 @@
 internal import KeelsonAPITypes
 public import KeelsonDocuments
+internal import KeelsonKinds
 public import KeelsonPrimitives
 internal import KeelsonRequests
 
@@ -101,7 +102,7 @@ public struct PolicyRule: Hashable, Sendable {
   }
 
   /// Whether a non-resource URL pattern matches a path, or covers another pattern.
-  static func covers(_ pattern: ByteString, path: ByteString) -> Bool {
+  package static func covers(_ pattern: ByteString, path: ByteString) -> Bool {
     if pattern == path { return true }
     guard pattern.utf8.last == UInt8(ascii: "*") else { return false }
     var start = pattern.utf8[...]

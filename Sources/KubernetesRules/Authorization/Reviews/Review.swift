@@ -1,5 +1,6 @@
 public import KeelsonAPIMachinery
 internal import KeelsonAPITypes
+public import KeelsonAuthentication
 public import KeelsonDocuments
 internal import KeelsonFieldManager
 internal import KeelsonKinds

@@ -1,5 +1,4 @@
 package import KeelsonAPIMachinery
-internal import KeelsonAuthorization
 package import KeelsonDocuments
 package import KeelsonObjectClient
 package import KeelsonPrimitives

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import KeelsonAuthorization
+internal import KeelsonAudit
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonTelemetry

@@ -1,4 +1,4 @@
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonEtcdAPI
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesAPI

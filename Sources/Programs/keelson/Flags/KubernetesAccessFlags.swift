@@ -1,4 +1,4 @@
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonDocuments
 internal import KeelsonIdentity
 internal import KeelsonKubernetesAPI

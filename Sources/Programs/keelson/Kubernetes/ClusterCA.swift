@@ -1,5 +1,5 @@
 internal import KeelsonAccess
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonCertificates
 internal import KeelsonEncryption
 internal import KeelsonEnvironment

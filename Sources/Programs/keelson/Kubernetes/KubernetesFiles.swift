@@ -1,5 +1,5 @@
 internal import Glibc
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonCertificates
 internal import KeelsonDescriptors
 internal import KeelsonDocuments

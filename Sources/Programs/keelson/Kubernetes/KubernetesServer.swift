@@ -1,6 +1,6 @@
 internal import Glibc
 internal import KeelsonAdmission
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonCertificates
 internal import KeelsonControllers
 internal import KeelsonEncryption

@@ -1,4 +1,4 @@
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonClient
 internal import KeelsonControllers
 internal import KeelsonPrimitives

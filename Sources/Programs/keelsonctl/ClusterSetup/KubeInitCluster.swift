@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonCertificates
 internal import KeelsonCiphers
 internal import KeelsonClient

@@ -1,5 +1,5 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonCertificates
 internal import KeelsonCommandRuntime
 internal import KeelsonDocuments

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonDocuments
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesConnection

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Glibc
 internal import KeelsonAPIMachinery
 internal import KeelsonAccessReview
+internal import KeelsonAuthentication
 internal import KeelsonAuthorization
 internal import KeelsonClient
 internal import KeelsonDocuments

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonIdentity
 internal import KeelsonObjectClient
 internal import KeelsonPrimitives

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import Glibc
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonCertificates
 internal import KeelsonClient
 internal import KeelsonDescriptors

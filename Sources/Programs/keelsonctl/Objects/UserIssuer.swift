@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonCertificates
 internal import KeelsonClient
 internal import KeelsonPrimitives

@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonAccessReview
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonCertificates
 internal import KeelsonDocuments
 internal import KeelsonEncryption

@@ -1,5 +1,4 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
 internal import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
@@ -8,6 +7,7 @@ internal import KeelsonMember
 internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRequests
+internal import KeelsonSerialization
 internal import Synchronization
 
 /// Tells a client that deletes the parent of an apply set which members it releases.

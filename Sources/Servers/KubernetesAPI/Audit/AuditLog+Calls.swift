@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 public import KeelsonAccess
-internal import KeelsonAuthorization
+internal import KeelsonAudit
+internal import KeelsonAuthentication
 internal import KeelsonDocuments
 internal import KeelsonKubernetesRuntime
 internal import KeelsonPrimitives

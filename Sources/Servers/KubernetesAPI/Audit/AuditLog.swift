@@ -1,5 +1,5 @@
 internal import Glibc
-public import KeelsonAuthorization
+public import KeelsonAudit
 internal import KeelsonKubernetesRuntime
 public import KeelsonMember
 internal import KeelsonPrimitives

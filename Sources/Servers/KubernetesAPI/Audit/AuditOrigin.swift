@@ -1,5 +1,5 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
+internal import KeelsonAudit
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 

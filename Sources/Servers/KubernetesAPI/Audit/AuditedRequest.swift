@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonAudit
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonEncoding

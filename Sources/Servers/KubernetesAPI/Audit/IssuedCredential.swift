@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
+internal import KeelsonAudit
+internal import KeelsonAuthentication
 internal import KeelsonCertificates
 internal import KeelsonDocuments
 internal import KeelsonIdentity

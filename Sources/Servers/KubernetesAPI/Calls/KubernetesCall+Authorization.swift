@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonAuthentication
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonHTTPTransport

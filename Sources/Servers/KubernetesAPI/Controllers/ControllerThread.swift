@@ -1,6 +1,6 @@
 internal import DequeModule
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
+internal import KeelsonAuthentication
 internal import KeelsonCertificates
 internal import KeelsonControllers
 internal import KeelsonEncryption

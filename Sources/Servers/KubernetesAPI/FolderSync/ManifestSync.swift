@@ -1,5 +1,4 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
 internal import KeelsonControllers
 internal import KeelsonDocuments
 internal import KeelsonKubernetesCaches

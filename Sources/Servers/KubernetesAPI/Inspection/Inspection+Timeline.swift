@@ -1,5 +1,4 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonEnvironment
 internal import KeelsonKubernetesRuntime
@@ -9,6 +8,7 @@ internal import KeelsonMember
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRequests
+internal import KeelsonSerialization
 
 extension Inspection {
   /// A new version of an apply set, whose batch has one revision for each write.

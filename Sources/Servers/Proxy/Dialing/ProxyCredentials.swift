@@ -1,4 +1,5 @@
 internal import Glibc
+internal import KeelsonAuthentication
 internal import KeelsonAuthorization
 package import KeelsonCertificates
 internal import KeelsonHTTPTransport

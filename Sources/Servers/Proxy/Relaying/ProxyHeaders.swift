@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAuthorization
+internal import KeelsonAudit
+internal import KeelsonAuthentication
 package import KeelsonHTTPTransport
 package import KeelsonPrimitives
 

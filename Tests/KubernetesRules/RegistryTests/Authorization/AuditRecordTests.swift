@@ -3,6 +3,7 @@ import Testing
 
 @testable import KeelsonAPIMachinery
 @testable import KeelsonAdmission
+@testable import KeelsonAudit
 @testable import KeelsonAuthorization
 @testable import KeelsonDocuments
 @testable import KeelsonRequests

@@ -2,6 +2,7 @@ import KeelsonPrimitives
 import Testing
 
 @testable import KeelsonAPIMachinery
+@testable import KeelsonAuthentication
 @testable import KeelsonAuthorization
 
 @Suite("The user of an OpenID Connect token")

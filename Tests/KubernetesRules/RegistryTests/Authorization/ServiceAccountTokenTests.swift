@@ -2,6 +2,7 @@ import KeelsonPrimitives
 import Testing
 
 @testable import KeelsonAPIMachinery
+@testable import KeelsonAuthentication
 @testable import KeelsonAuthorization
 @testable import KeelsonDocuments
 @testable import KeelsonRequests

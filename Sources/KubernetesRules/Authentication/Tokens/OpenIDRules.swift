@@ -1,5 +1,6 @@
 public import KeelsonAPIMachinery
 internal import KeelsonDocuments
+internal import KeelsonKinds
 public import KeelsonPrimitives
 
 /// Maps the claims of OpenID Connect tokens to users, by `--oidc-*` or `--authentication-config`.

@@ -3,9 +3,9 @@ public import KeelsonPrimitives
 
 /// The audit annotations that admission adds to one request. Like the request, it is used by one thread at a time.
 public final class AuditAnnotations: @unchecked Sendable {
-  private(set) var strings: [ByteString: ByteString] = [:]
+  package private(set) var strings: [ByteString: ByteString] = [:]
   /// The failed validations of policy bindings with the `Audit` action.
-  private(set) var failures: [Value] = []
+  package private(set) var failures: [Value] = []
 
   public init() {}
 
@@ -33,12 +33,12 @@ public final class AuditAnnotations: @unchecked Sendable {
   public func removeAll() { (strings, failures) = ([:], []) }
 
   /// An estimate of the memory in use.
-  var byteCount: Int {
+  package var byteCount: Int {
     strings.reduce(failures.count * 1_024) { $0 + 64 + $1.key.utf8.count + $1.value.utf8.count }
   }
 
   /// All annotations, sorted by name.
-  var all: [(name: ByteString, text: ByteString)] {
+  package var all: [(name: ByteString, text: ByteString)] {
     var all = strings
     if !failures.isEmpty {
       let text = ByteString(decoding: Value.array(failures).json)

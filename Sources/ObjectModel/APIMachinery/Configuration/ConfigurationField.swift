@@ -1,4 +1,4 @@
-internal import KeelsonCEL
+package import KeelsonCEL
 internal import KeelsonDocuments
 package import KeelsonPrimitives
 
@@ -7,10 +7,12 @@ package import KeelsonPrimitives
 package struct ConfigurationField {
   package struct Failure: Error, ByteStringConvertible {
     package let description: ByteString
+
+    package init(description: ByteString) { self.description = description }
   }
 
   let value: Value?
-  var path = ""
+  package var path = ""
 
   package var isSet: Bool { value?.isNull == false }
 
@@ -49,7 +51,7 @@ package struct ConfigurationField {
     return elements.enumerated().map { Self(value: $1, path: "\(path)[\($0)]") }
   }
 
-  func boolean(or standard: Bool) throws(Failure) -> Bool {
+  package func boolean(or standard: Bool) throws(Failure) -> Bool {
     guard isSet else { return standard }
     guard let flag = value?.boolValue else { throw failure("must be true or false") }
     return flag
@@ -64,14 +66,14 @@ package struct ConfigurationField {
     return text
   }
 
-  func code(over variable: ExpressionVariable) throws(Failure) -> Expression {
+  package func code(over variable: ExpressionVariable) throws(Failure) -> Expression {
     let source = try required()
     do throws(ExpressionIssues) { return try Expression(source, variables: [variable]) } catch {
       throw failure("does not compile: \(error.text)")
     }
   }
 
-  func condition(over variable: ExpressionVariable) throws(Failure) -> Expression {
+  package func condition(over variable: ExpressionVariable) throws(Failure) -> Expression {
     let code = try code(over: variable)
     guard code.type == .bool else { throw failure("must evaluate to bool") }
     return code

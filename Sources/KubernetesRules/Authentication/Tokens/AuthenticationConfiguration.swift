@@ -1,4 +1,4 @@
-internal import KeelsonAPIMachinery
+package import KeelsonAPIMachinery
 internal import KeelsonCEL
 internal import KeelsonDocuments
 package import KeelsonPrimitives

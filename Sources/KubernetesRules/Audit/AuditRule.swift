@@ -1,5 +1,7 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
 internal import KeelsonDocuments
+internal import KeelsonKinds
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 
