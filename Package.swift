@@ -328,11 +328,18 @@ let package = Package(
 
     // Network: transports and protocol encodings, without API semantics.
     module("Network/ServiceRecords", ["CKeelsonResolver"]),
-    module("Network/Compression", ["Primitives", "CKeelsonISAL"]),
     module(
       "Network/HTTPTransport",
       nio + [
         "Primitives", "Certificates", "CKeelsonNGHTTP2", "CKeelsonZlib",
+        .product(name: "NIOHTTP1", package: "swift-nio"),
+        .product(name: "NIOTLS", package: "swift-nio"),
+        .product(name: "NIOSSL", package: "swift-nio-ssl"),
+      ]),
+    module(
+      "Network/HTTPServer",
+      nio + [
+        "CKeelsonISAL", "CKeelsonNGHTTP2", "Certificates", "HTTPTransport", "Primitives",
         .product(name: "NIOHTTP1", package: "swift-nio"),
         .product(name: "NIOTLS", package: "swift-nio"),
         .product(name: "NIOWebSocket", package: "swift-nio"),
@@ -427,22 +434,22 @@ let package = Package(
     module(
       "Servers/PeerTransport",
       nio + [
-        "Primitives", "Raft", "ReplicaCore", "Member", "HTTPTransport", "Telemetry",
+        "HTTPServer", "HTTPTransport", "Member", "Primitives", "Raft", "ReplicaCore", "Telemetry",
         deque,
       ]),
     module(
       "Servers/EtcdAPI",
       nio + [
-        "Primitives", "MVCC", "ReplicaCore", "Member", "HTTPTransport", "EtcdProtocol",
-        "SnapshotFile", "Telemetry", "Access", "Identity", "CKeelsonWebPage", "Environment",
-        "LinuxEnvironment", protobuf,
+        "Access", "CKeelsonWebPage", "Environment", "EtcdProtocol", "HTTPServer", "HTTPTransport",
+        "Identity", "LinuxEnvironment", "MVCC", "Member", "Primitives", "ReplicaCore",
+        "SnapshotFile", "Telemetry", protobuf,
       ]),
     module(
       "Servers/Proxy",
       [
         "APIMachinery", "Audit", "Authentication", "Authorization", "Certificates", "Controllers",
-        "Documents", "Encoding", "HTTPTransport", "Primitives", "Requests", "Serialization",
-        "ServiceRecords",
+        "Documents", "Encoding", "HTTPServer", "HTTPTransport", "Primitives", "Requests",
+        "Serialization", "ServiceRecords",
       ]),
     module(
       "Servers/KubernetesRuntime",
@@ -453,16 +460,16 @@ let package = Package(
     module(
       "Servers/KubernetesMetrics",
       [
-        "APIMachinery", "Admission", "Environment", "HTTPTransport", "KubernetesRuntime",
-        "LinuxEnvironment", "Member", "Primitives", "Requests", "Telemetry",
+        "APIMachinery", "Admission", "Environment", "HTTPServer", "HTTPTransport",
+        "KubernetesRuntime", "LinuxEnvironment", "Member", "Primitives", "Requests", "Telemetry",
       ]),
     module(
       "Servers/KubernetesCaches",
       [
-        "APIMachinery", "Admission", "Authentication", "Authorization", "Compression",
-        "Controllers", "Documents", "Encoding", "Environment", "HTTPTransport", "Kinds",
-        "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member", "Primitives", "Registry",
-        "ReplicaCore", "Requests", "Serialization", deque,
+        "APIMachinery", "Admission", "Authentication", "Authorization", "Controllers", "Documents",
+        "Encoding", "Environment", "HTTPServer", "HTTPTransport", "Kinds", "KubernetesRuntime",
+        "LinuxEnvironment", "MVCC", "Member", "Primitives", "Registry", "ReplicaCore", "Requests",
+        "Serialization", deque,
       ]),
     module(
       "Servers/KubernetesWebhooks",
@@ -475,7 +482,7 @@ let package = Package(
       "Servers/KubernetesAuthentication",
       [
         "APIMachinery", "Authentication", "Authorization", "Certificates", "Documents", "Encoding",
-        "Encryption", "Environment", "HTTPTransport", "Identity", "KubernetesCaches",
+        "Encryption", "Environment", "HTTPServer", "HTTPTransport", "Identity", "KubernetesCaches",
         "KubernetesMetrics", "KubernetesRuntime", "LinuxEnvironment", "MVCC", "Member",
         "Primitives", "ReplicaCore", "Requests", "Serialization", "URLs",
       ]),
@@ -483,9 +490,9 @@ let package = Package(
       "Servers/KubernetesAPI",
       [
         "APIMachinery", "Access", "Admission", "Archive", "Audit", "Authentication",
-        "Authorization", "CKeelsonPrefetch", "Certificates", "Compression", "Controllers",
-        "Documents", "Encoding", "Encryption", "Environment", "FieldManager", "HTTPTransport",
-        "Identity", "Kinds", "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics",
+        "Authorization", "CKeelsonPrefetch", "Certificates", "Controllers", "Documents", "Encoding",
+        "Encryption", "Environment", "FieldManager", "HTTPServer", "HTTPTransport", "Identity",
+        "Kinds", "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics",
         "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC", "ManifestFolders",
         "Manifests", "Member", "ObjectClient", "ObjectPrinting", "ObjectRecovery", "Primitives",
         "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests", "Serialization", "SnapshotFile",
@@ -505,11 +512,11 @@ let package = Package(
       nio + [
         "APIMachinery", "Access", "Admission", "Archive", "Audit", "Authentication",
         "Authorization", "CKeelsonBuildCommit", "Certificates", "Controllers", "Descriptors",
-        "Documents", "Encryption", "Environment", "EtcdAPI", "HTTPTransport", "Identity",
-        "JobObjects", "Jobs", "KeelsonClient", "KubernetesAPI", "KubernetesAuthentication",
-        "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime", "LinuxEnvironment", "MVCC",
-        "Member", "PeerTransport", "Primitives", "Proxy", "Registry", "ReplicaCore", "Requests",
-        "S3", "ServiceRecords", "Storage", "Telemetry", "URLs",
+        "Documents", "Encryption", "Environment", "EtcdAPI", "HTTPServer", "HTTPTransport",
+        "Identity", "JobObjects", "Jobs", "KeelsonClient", "KubernetesAPI",
+        "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime",
+        "LinuxEnvironment", "MVCC", "Member", "PeerTransport", "Primitives", "Proxy", "Registry",
+        "ReplicaCore", "Requests", "S3", "ServiceRecords", "Storage", "Telemetry", "URLs",
         .product(name: "Logging", package: "swift-log"),
       ], settings: unoptimized),
     module(
@@ -532,20 +539,19 @@ let package = Package(
       [
         "APIMachinery", "AccessReview", "Archive", "Authentication", "Authorization",
         "CKeelsonConsole", "Certificates", "Ciphers", "CommandRuntime", "Descriptors", "Documents",
-        "Encryption", "Environment", "EtcdProtocol", "EtcdReplay", "HTTPTransport", "Identity",
-        "Jobs", "KeelsonClient", "Kinds", "KubernetesConnection", "LinuxEnvironment", "MVCC",
-        "ManifestFolders", "Manifests", "Member", "ObjectClient", "ObjectPrinting", "ObjectSources",
-        "PodBootstrap", "Primitives", "Recovery", "Registry", "ReplicaCore", "Requests", "S3",
-        "Serialization", "ServiceRecords", "SnapshotFile", "SourceClients", "Storage",
-        "StoreMigration", "TakeoverPreflight", "URLs", protobuf,
+        "Encryption", "Environment", "EtcdProtocol", "EtcdReplay", "HTTPServer", "HTTPTransport",
+        "Identity", "Jobs", "KeelsonClient", "Kinds", "KubernetesConnection", "LinuxEnvironment",
+        "MVCC", "ManifestFolders", "Manifests", "Member", "ObjectClient", "ObjectPrinting",
+        "ObjectSources", "PodBootstrap", "Primitives", "Recovery", "Registry", "ReplicaCore",
+        "Requests", "S3", "Serialization", "ServiceRecords", "SnapshotFile", "SourceClients",
+        "Storage", "StoreMigration", "TakeoverPreflight", "URLs", protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
     program(
       "Programs/keelson-bench",
       nio + [
-        "Primitives", "Descriptors", "HTTPTransport", "EtcdProtocol", "Certificates",
-        .product(name: "NIOSSL", package: "swift-nio-ssl"),
-        protobuf,
+        "Certificates", "Descriptors", "EtcdProtocol", "HTTPServer", "HTTPTransport", "Primitives",
+        .product(name: "NIOSSL", package: "swift-nio-ssl"), protobuf,
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ]),
     program(
@@ -565,7 +571,7 @@ let package = Package(
 
     // Tests.
     support("TestSupport"),
-    support("KMSPluginMock", ["Ciphers", "HTTPTransport", "Primitives"]),
+    support("KMSPluginMock", ["Ciphers", "HTTPServer", "HTTPTransport", "Primitives"]),
     tests("House/House"),
     tests(
       "Programs/KeelsonSimulator",
@@ -600,14 +606,14 @@ let package = Package(
     tests(
       "Network/HTTPTransport",
       nio + [
-        "HTTPTransport", "Compression", "Primitives",
+        "HTTPServer", "HTTPTransport", "Primitives",
         .product(name: "NIOEmbedded", package: "swift-nio"),
       ]),
     tests(
       "Servers/PeerTransport",
       [
-        "PeerTransport", "Member", "Raft", "ReplicaCore", "HTTPTransport", "Primitives",
-        "ProcessHarness", "Telemetry", "TestPeers",
+        "HTTPServer", "HTTPTransport", "Member", "PeerTransport", "Primitives", "ProcessHarness",
+        "Raft", "ReplicaCore", "Telemetry", "TestPeers",
       ]),
     tests("Base/Primitives", ["Primitives"]),
     tests("Base/Descriptors", ["Descriptors", "Primitives"]),
@@ -635,16 +641,15 @@ let package = Package(
     tests(
       "Servers/EtcdAPI",
       [
-        "EtcdAPI", "EtcdProtocol", "HTTPTransport", "MVCC", "Primitives", "Member", "Identity",
-        "Access", "Telemetry", "Simulation", "ReplicaCore",
-        protobuf,
+        "Access", "EtcdAPI", "EtcdProtocol", "HTTPServer", "HTTPTransport", "Identity", "MVCC",
+        "Member", "Primitives", "ReplicaCore", "Simulation", "Telemetry", protobuf,
       ] + nio),
     tests(
       "Servers/KubernetesAPI",
       [
         "APIMachinery", "Access", "Admission", "Audit", "Authentication", "Authorization",
         "Certificates", "Controllers", "Documents", "Encoding", "Environment", "EtcdAPI",
-        "EtcdProtocol", "FieldManager", "HTTPTransport", "Identity", "KubernetesAPI",
+        "EtcdProtocol", "FieldManager", "HTTPServer", "HTTPTransport", "Identity", "KubernetesAPI",
         "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime",
         "KubernetesWebhooks", "MVCC", "Member", "ObjectClient", "Primitives", "ProcessHarness",
         "Raft", "Registry", "ReplicaCore", "Requests", "Serialization", "Telemetry", protobuf,
@@ -654,9 +659,10 @@ let package = Package(
       "Programs/Keelson",
       [
         "APIMachinery", "Admission", "Authentication", "Authorization", "Certificates", "Documents",
-        "EtcdAPI", "HTTPTransport", "Jobs", "KubernetesAPI", "KubernetesAuthentication", "MVCC",
-        "Member", "Primitives", "ProcessHarness", "Registry", "ReplicaCore", "ServiceRecords",
-        "Telemetry", "keelson", .product(name: "Logging", package: "swift-log"),
+        "EtcdAPI", "HTTPServer", "HTTPTransport", "Jobs", "KubernetesAPI",
+        "KubernetesAuthentication", "MVCC", "Member", "Primitives", "ProcessHarness", "Registry",
+        "ReplicaCore", "ServiceRecords", "Telemetry", "keelson",
+        .product(name: "Logging", package: "swift-log"),
       ]),
     tests(
       "ObjectModel/APIMachinery",
@@ -686,7 +692,9 @@ let package = Package(
     support("TestPeers", ["ProcessHarness", "TestSupport"]),
     tests(
       "Libraries/KeelsonClient",
-      nio + ["HTTPTransport", "KeelsonClient", "Primitives", "ProcessHarness", "TestPeers"]),
+      nio + [
+        "HTTPServer", "HTTPTransport", "KeelsonClient", "Primitives", "ProcessHarness", "TestPeers",
+      ]),
     tests(
       "Libraries/KeelsonClientService",
       [
@@ -717,7 +725,8 @@ let package = Package(
     .target(
       name: "KeelsonFuzzEntries",
       dependencies: named([
-        "CEL", "EtcdAPI", "EtcdProtocol", "Environment", "HTTPTransport", "MVCC", "PeerTransport",
+        "CEL", "EtcdAPI", "EtcdProtocol", "Environment", "HTTPServer", "HTTPTransport", "MVCC",
+        "PeerTransport",
         "Primitives", "Raft", "ReplicaCore", "Simulation", "SnapshotFile", "WriteAheadLog",
         "Documents", "Serialization", protobuf,
       ]),

@@ -1,6 +1,7 @@
 internal import KeelsonCEL
 internal import KeelsonDocuments
 internal import KeelsonEtcdAPI
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 public import KeelsonPrimitives
 internal import KeelsonReplicaCore

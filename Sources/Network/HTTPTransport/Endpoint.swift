@@ -14,13 +14,13 @@ public enum Endpoint: Sendable, Hashable, CustomStringConvertible {
   }
 
   /// The host name or address, or nil for a Unix domain socket.
-  var host: String? {
+  package var host: String? {
     if case .tcp(let host, _) = self { return host }
     return nil
   }
 
   /// The host, as a client sends it in `:authority`.
-  var authority: String {
+  package var authority: String {
     if case .unix = self { return "localhost" }
     return description
   }

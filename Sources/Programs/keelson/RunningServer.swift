@@ -1,5 +1,6 @@
 internal import Glibc
 internal import KeelsonEtcdAPI
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonIdentity
 internal import KeelsonKubernetesAPI

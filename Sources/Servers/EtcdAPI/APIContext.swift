@@ -1,4 +1,5 @@
 public import KeelsonAccess
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonIdentity
 internal import KeelsonMVCC

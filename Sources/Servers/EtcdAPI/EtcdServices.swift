@@ -1,5 +1,5 @@
 public import KeelsonAccess
-public import KeelsonHTTPTransport
+public import KeelsonHTTPServer
 public import KeelsonIdentity
 public import KeelsonMember
 internal import KeelsonPrimitives

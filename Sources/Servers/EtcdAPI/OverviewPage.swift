@@ -1,4 +1,5 @@
 internal import CKeelsonWebPage
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonPrimitives
 

@@ -1,6 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonEncoding
-package import KeelsonHTTPTransport
+package import KeelsonHTTPServer
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 

@@ -3,7 +3,7 @@ public import KeelsonCertificates
 public import KeelsonControllers
 internal import KeelsonEncoding
 public import KeelsonEncryption
-public import KeelsonHTTPTransport
+public import KeelsonHTTPServer
 public import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesCaches
 public import KeelsonKubernetesMetrics

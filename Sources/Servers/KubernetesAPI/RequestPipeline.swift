@@ -3,6 +3,7 @@ internal import KeelsonAuthentication
 internal import KeelsonAuthorization
 internal import KeelsonEncoding
 internal import KeelsonEncryption
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesCaches

@@ -2,6 +2,7 @@ package import KeelsonAPIMachinery
 internal import KeelsonAuthentication
 internal import KeelsonAuthorization
 package import KeelsonEncoding
+package import KeelsonHTTPServer
 package import KeelsonHTTPTransport
 internal import KeelsonIdentity
 internal import KeelsonKubernetesRuntime

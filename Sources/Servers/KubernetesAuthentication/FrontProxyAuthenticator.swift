@@ -3,7 +3,8 @@ package import KeelsonAPIMachinery
 package import KeelsonAuthentication
 package import KeelsonCertificates
 internal import KeelsonDocuments
-package import KeelsonHTTPTransport
+package import KeelsonHTTPServer
+internal import KeelsonHTTPTransport
 package import KeelsonPrimitives
 internal import Synchronization
 

@@ -1,3 +1,4 @@
+internal import KeelsonAuthentication
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonMember

@@ -2,7 +2,7 @@ internal import Glibc
 package import KeelsonAPIMachinery
 package import KeelsonAuthentication
 internal import KeelsonDocuments
-package import KeelsonHTTPTransport
+package import KeelsonHTTPServer
 internal import KeelsonIdentity
 package import KeelsonKubernetesMetrics
 package import KeelsonKubernetesRuntime

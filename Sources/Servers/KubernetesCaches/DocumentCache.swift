@@ -1,7 +1,7 @@
 package import KeelsonAPIMachinery
 internal import KeelsonAuthentication
-internal import KeelsonCompression
 package import KeelsonEncoding
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesRuntime
 package import KeelsonPrimitives

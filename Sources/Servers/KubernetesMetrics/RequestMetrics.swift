@@ -1,6 +1,7 @@
 package import KeelsonAPIMachinery
 package import KeelsonEnvironment
-package import KeelsonHTTPTransport
+package import KeelsonHTTPServer
+internal import KeelsonHTTPTransport
 package import KeelsonKubernetesRuntime
 internal import KeelsonLinuxEnvironment
 package import KeelsonPrimitives

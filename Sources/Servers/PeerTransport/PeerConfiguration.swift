@@ -1,3 +1,4 @@
+public import KeelsonHTTPServer
 public import KeelsonHTTPTransport
 public import KeelsonMember
 public import KeelsonPrimitives

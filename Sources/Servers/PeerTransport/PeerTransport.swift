@@ -1,4 +1,4 @@
-public import KeelsonHTTPTransport
+public import KeelsonHTTPServer
 public import KeelsonMember
 public import KeelsonPrimitives
 public import KeelsonRaft

@@ -43,16 +43,17 @@ struct ImportDirectionTests {
     "PeerTransport": ["MVCC", "Engine", "WriteAheadLog", "EtcdProtocol", "Kubernetes"],
     "EtcdAPI": ["PeerTransport", "Engine", "WriteAheadLog", "Raft", "Kubernetes", "KeelsonClient"],
     "KubernetesAPI": ["EtcdAPI", "Engine", "WriteAheadLog", "Raft", "EtcdProtocol"],
-    "Libraries": ["Store", "Backups", "Telemetry"],
+    "Libraries": ["Store", "Backups", "Telemetry", "HTTPServer"],
     "Kubernetes": ["MVCC", "Engine", "Raft", "Member", "Environment", "LinuxEnvironment"],
     "HTTPTransport": ["MVCC", "Engine", "Raft", "Member", "EtcdProtocol", "Telemetry"],
+    "HTTPServer": ["Store", "EtcdProtocol", "Telemetry"],
     "Simulation": ["CKeelsonRocksDB"],
   ]
 
   /// Each C library has one importer.
   static let cImporters: [String: Set<String>] = [
-    "CKeelsonRocksDB": ["Engine"], "CKeelsonRocksFlush": ["Engine"], "CKeelsonNGHTTP2": ["HTTPTransport"],
-    "CKeelsonZlib": ["HTTPTransport"], "CKeelsonISAL": ["Compression"],
+    "CKeelsonRocksDB": ["Engine"], "CKeelsonRocksFlush": ["Engine"], "CKeelsonNGHTTP2": ["HTTPTransport", "HTTPServer"],
+    "CKeelsonZlib": ["HTTPTransport"], "CKeelsonISAL": ["HTTPServer"],
     "CKeelsonOpenSSL": ["SnapshotFile", "Identity", "Certificates", "Ciphers", "S3"], "CKeelsonZstd": ["Archive"],
     "CKeelsonSodium": ["Ciphers"],
     "CKeelsonExpat": ["S3"], "CKeelsonYAML": ["Documents"],
@@ -69,7 +70,7 @@ struct ImportDirectionTests {
       "Engine", "MVCC",
       "Access", "Certificates", "Identity", "ReplicaCore", "Storage", "Simulation", "ClientHistory",
       "Member",
-      "Telemetry", "SnapshotFile", "Jobs", "HTTPTransport", "PeerTransport", "EtcdAPI",
+      "Telemetry", "SnapshotFile", "Jobs", "HTTPTransport", "HTTPServer", "PeerTransport", "EtcdAPI",
       "ServiceRecords",
     ] + kubernetesServer
 

@@ -1,5 +1,6 @@
 import Foundation
 import KeelsonClient
+import KeelsonHTTPServer
 import KeelsonHTTPTransport
 import KeelsonProcessHarness
 import KeelsonTestSupport

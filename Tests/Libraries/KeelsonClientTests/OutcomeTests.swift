@@ -1,4 +1,5 @@
 import KeelsonClient
+import KeelsonHTTPServer
 import KeelsonHTTPTransport
 import KeelsonProcessHarness
 import Synchronization

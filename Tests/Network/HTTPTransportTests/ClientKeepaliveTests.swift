@@ -1,6 +1,7 @@
 import NIOCore
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 @Suite("A client that waits for a long time")

@@ -1,4 +1,4 @@
-import KeelsonCompression
+import KeelsonHTTPServer
 import KeelsonPrimitives
 import Testing
 

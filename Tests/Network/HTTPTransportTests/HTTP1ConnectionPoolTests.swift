@@ -1,4 +1,5 @@
 import Foundation
+import KeelsonHTTPServer
 import KeelsonHTTPTransport
 import KeelsonPrimitives
 import KeelsonTestSupport

@@ -4,6 +4,7 @@ import NIOCore
 import NIOEmbedded
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 /// Responds with a description of the request.

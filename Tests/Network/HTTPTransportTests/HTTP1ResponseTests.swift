@@ -6,6 +6,7 @@ import NIOEmbedded
 import Synchronization
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 /// Responds at once, except for `/late`. `/long` is more than the buffers of two sockets hold.

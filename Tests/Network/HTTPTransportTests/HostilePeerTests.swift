@@ -4,6 +4,7 @@ import KeelsonTestSupport
 import NIOCore
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 /// HTTP/2's ENHANCE_YOUR_CALM.

@@ -1,6 +1,7 @@
 import KeelsonPrimitives
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 @Suite("header blocks that exceed nghttp2's limit")

@@ -1,6 +1,7 @@
 import KeelsonPrimitives
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 @Suite("A listener's log message about certificates")

@@ -5,6 +5,7 @@ import NIOEmbedded
 import Synchronization
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 @Suite("Requests that arrive by the thousand")

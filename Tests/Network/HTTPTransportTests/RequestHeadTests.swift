@@ -2,6 +2,7 @@ import KeelsonPrimitives
 import NIOCore
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 @Suite("Request heads")

@@ -5,6 +5,7 @@ import NIOEmbedded
 import Synchronization
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 @Suite("connections whose clients have disconnected")

@@ -3,6 +3,7 @@ import NIOCore
 import NIOEmbedded
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 @Suite("a connection whose client reads everything at once")

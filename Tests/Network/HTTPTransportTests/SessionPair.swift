@@ -1,6 +1,7 @@
 import KeelsonPrimitives
 import NIOCore
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 /// A clock that advances only when the test moves it.

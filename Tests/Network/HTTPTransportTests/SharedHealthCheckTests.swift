@@ -3,6 +3,7 @@ import KeelsonTestSupport
 import Synchronization
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 @Suite("a health check that probes share")

@@ -4,6 +4,7 @@ import KeelsonTestSupport
 import NIOCore
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 /// How a client handles a server that sends nothing.

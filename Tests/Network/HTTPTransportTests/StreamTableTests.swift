@@ -1,6 +1,7 @@
 import KeelsonPrimitives
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 @Suite("Stream table")

@@ -2,6 +2,7 @@ import KeelsonPrimitives
 import NIOCore
 import Testing
 
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 
 /// A message of numbered bytes, which counts how many were requested.

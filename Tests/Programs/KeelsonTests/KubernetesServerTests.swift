@@ -1,5 +1,6 @@
 import Foundation
 import KeelsonEtcdAPI
+import KeelsonHTTPServer
 import KeelsonHTTPTransport
 import KeelsonMVCC
 import KeelsonMember

@@ -1,6 +1,7 @@
 import Foundation
 import KeelsonAccess
 import KeelsonEtcdProtocol
+import KeelsonHTTPServer
 import KeelsonHTTPTransport
 import KeelsonIdentity
 import KeelsonPrimitives

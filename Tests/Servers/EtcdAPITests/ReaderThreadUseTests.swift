@@ -1,5 +1,6 @@
 import Foundation
 import KeelsonEtcdProtocol
+import KeelsonHTTPServer
 import KeelsonHTTPTransport
 import KeelsonMVCC
 import KeelsonMember

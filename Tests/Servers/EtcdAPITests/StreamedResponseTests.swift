@@ -4,6 +4,7 @@ import Synchronization
 import Testing
 
 @testable import KeelsonEtcdAPI
+@testable import KeelsonHTTPServer
 @testable import KeelsonHTTPTransport
 @testable import KeelsonMVCC
 

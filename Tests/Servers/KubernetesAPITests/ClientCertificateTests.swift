@@ -1,5 +1,6 @@
 import Foundation
 import KeelsonCertificates
+import KeelsonHTTPServer
 import KeelsonHTTPTransport
 import KeelsonPrimitives
 import Testing

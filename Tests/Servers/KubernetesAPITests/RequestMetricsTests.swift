@@ -1,3 +1,4 @@
+import KeelsonHTTPServer
 import KeelsonHTTPTransport
 import KeelsonPrimitives
 import KeelsonTelemetry

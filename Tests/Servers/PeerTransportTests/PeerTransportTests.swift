@@ -1,4 +1,5 @@
 import Dispatch
+import KeelsonHTTPServer
 import KeelsonHTTPTransport
 import KeelsonMember
 import KeelsonPrimitives

@@ -1,4 +1,5 @@
 import KeelsonCiphers
+import KeelsonHTTPServer
 import KeelsonHTTPTransport
 public import KeelsonPrimitives
 import Synchronization

@@ -1,8 +1,8 @@
-internal import KeelsonPrimitives
-internal import NIOCore
+package import KeelsonPrimitives
+package import NIOCore
 
 /// The value of `grpc-timeout`: up to eight digits and a unit.
-enum GRPCTimeout {
+package enum GRPCTimeout {
   /// The largest number that the eight digits can hold.
   private static let largest: Int64 = 99_999_999
 
@@ -12,7 +12,7 @@ enum GRPCTimeout {
     ("H", 3_600_000_000_000),
   ]
 
-  static func parse(_ text: ByteString) -> TimeAmount? {
+  package static func parse(_ text: ByteString) -> TimeAmount? {
     let digits = text.dropLast()
     guard let letter = text.last, let unit = units.first(where: { $0.letter == letter }),
       (1...8).contains(digits.utf8.count), digits.utf8.allSatisfy({ (48...57).contains($0) }),
@@ -37,7 +37,7 @@ enum GRPCTimeout {
 
 extension TimeAmount {
   /// Converts seconds to a duration, clamped between zero and a century.
-  static func lasting(_ seconds: Double) -> TimeAmount {
+  package static func lasting(_ seconds: Double) -> TimeAmount {
     let nanoseconds = seconds * 1e9
     guard nanoseconds > 0 else { return .zero }
     return .nanoseconds(
@@ -83,7 +83,7 @@ enum PercentEncoding {
 }
 
 extension Headers {
-  static func grpcTrailers(_ status: CallStatus, _ extra: Headers) -> Headers {
+  package static func grpcTrailers(_ status: CallStatus, _ extra: Headers) -> Headers {
     var fields: Headers = [
       ("grpc-status", ByteString(status.code.rawValue)),
       ("grpc-message", ByteString(PercentEncoding.encode(status.message))),

@@ -1,15 +1,15 @@
 internal import CKeelsonZlib
-internal import KeelsonPrimitives
+package import KeelsonPrimitives
 
 /// The `gzip` message encoding (RFC 1952), one whole message at a time.
-enum Gzip {
+package enum Gzip {
   /// zlib's window bits for a gzip wrapper: the largest window, plus 16.
   private static let windowBits: Int32 = 15 + 16
   private static let stepBytes = 65_536
 
   /// Decompresses a message.
   /// - Throws: RESOURCE_EXHAUSTED if the result exceeds `limit`, INTERNAL if the input is not gzip.
-  static func decompress(_ input: Bytes, limit: Int) throws(CallStatus) -> Bytes {
+  package static func decompress(_ input: Bytes, limit: Int) throws(CallStatus) -> Bytes {
     var stream = unsafe z_stream()
     let started = unsafe inflateInit2_(
       &stream, windowBits, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size))
@@ -29,7 +29,7 @@ enum Gzip {
     return output
   }
 
-  static func compress(_ input: Bytes) -> Bytes {
+  package static func compress(_ input: Bytes) -> Bytes {
     var stream = unsafe z_stream()
     // The fastest level, because peers are usually on a local network, and zlib's default memory level.
     let started = unsafe deflateInit2_(

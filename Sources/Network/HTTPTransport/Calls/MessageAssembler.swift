@@ -1,36 +1,36 @@
-internal import KeelsonPrimitives
+package import KeelsonPrimitives
 
 /// Reassembles the length-prefixed gRPC messages of one stream from DATA chunks.
-struct MessageAssembler {
-  let limit: Int
+package struct MessageAssembler {
+  package let limit: Int
   /// The maximum ratio of the buffer's capacity to the received bytes. A higher one means fewer copies of large
   /// messages.
   private let growth: Int
   private var prefix: UInt64 = 0
   private var prefixCount = 0
   private var body: Bytes = []
-  private(set) var length = 0
+  package private(set) var length = 0
   private var isCompressed = false
 
   /// The maximum capacity in bytes that is reserved before a message's bytes arrive.
   private static let firstReservation = 65_536
 
-  init(limit: Int, growth: Int = 2) {
+  package init(limit: Int, growth: Int = 2) {
     self.limit = limit
     self.growth = growth
   }
 
   /// Whether the stream could end here without truncating a message.
-  var isBetweenMessages: Bool { prefixCount == 0 }
+  package var isBetweenMessages: Bool { prefixCount == 0 }
 
-  /// Whether the current message is large enough to need a reservation in the server's memory budget for requests.
-  var isLong: Bool { prefixCount == SendQueue.prefixBytes && length > RequestBudget.shortBytes }
+  /// Whether the prefix of the current message, and so its `length`, has arrived.
+  package var hasLength: Bool { prefixCount == SendQueue.prefixBytes }
 
   /// The number of buffered bytes of the incomplete message.
-  var heldBytes: Int { body.count }
+  package var heldBytes: Int { body.count }
 
   /// Returns the message if the chunk is exactly one uncompressed message.
-  static func whole(_ chunk: UnsafeRawBufferPointer, limit: Int) -> Bytes? {
+  package static func whole(_ chunk: UnsafeRawBufferPointer, limit: Int) -> Bytes? {
     guard chunk.count >= SendQueue.prefixBytes, unsafe chunk[0] == 0 else { return nil }
     let length = Int(
       UInt32(bigEndian: unsafe chunk.loadUnaligned(fromByteOffset: 1, as: UInt32.self)))
@@ -39,7 +39,7 @@ struct MessageAssembler {
   }
 
   /// Consumes bytes from `position` until a message is complete. Returns nil if the chunk ends first.
-  mutating func next(
+  package mutating func next(
     _ chunk: UnsafeRawBufferPointer, _ position: inout Int
   ) throws(CallStatus) -> (message: Bytes, isCompressed: Bool)? {
     if prefixCount < SendQueue.prefixBytes {

@@ -1,9 +1,9 @@
-internal import KeelsonPrimitives
-internal import NIOCore
+package import KeelsonPrimitives
+package import NIOCore
 
 /// The unsent data of one stream. Messages are not copied until they move into the connection's buffer.
-struct SendQueue {
-  enum Framing: UInt8 {
+package struct SendQueue {
+  package enum Framing: UInt8 {
     /// Raw bytes, without gRPC's five-byte message prefix.
     case none = 255
     /// With gRPC's prefix for an uncompressed message.
@@ -24,7 +24,7 @@ struct SendQueue {
     var length: Int { count + prefixBytes }
   }
 
-  static let prefixBytes = 5
+  package static let prefixBytes = 5
 
   private var first: Item?
   private var rest: [Item] = []
@@ -32,14 +32,16 @@ struct SendQueue {
   /// The number of bytes of the first item that were already sent.
   private var offset = 0
   /// The number of unsent bytes, including gRPC prefixes.
-  private(set) var byteCount = 0
+  package private(set) var byteCount = 0
 
-  mutating func append(_ bytes: Bytes, _ framing: Framing) {
+  package init() {}
+
+  package mutating func append(_ bytes: Bytes, _ framing: Framing) {
     append(Item(bytes: bytes, framing: framing))
   }
 
   /// Appends a message that is encoded as it is sent.
-  mutating func append(_ source: any StreamedMessage) {
+  package mutating func append(_ source: any StreamedMessage) {
     append(Item(source: source, framing: .identity))
   }
 
@@ -49,7 +51,7 @@ struct SendQueue {
   }
 
   /// Moves the next `count` bytes to the end of `output`.
-  mutating func move(_ count: Int, to output: inout ByteBuffer) {
+  package mutating func move(_ count: Int, to output: inout ByteBuffer) {
     invariant(count <= byteCount, "\(count) bytes wanted of \(byteCount)")
     if count == byteCount, offset == 0, rest.isEmpty, let only = first, only.source == nil,
       only.framing != .none
@@ -120,9 +122,9 @@ struct SendQueue {
   }
 
   /// Whether no message has been sent in part.
-  var isBetweenMessages: Bool { offset == 0 }
+  package var isBetweenMessages: Bool { offset == 0 }
 
-  mutating func removeAll() { self = SendQueue() }
+  package mutating func removeAll() { self = SendQueue() }
 
   private mutating func advance() {
     offset = 0

@@ -15,5 +15,5 @@ public protocol StreamedMessage: AnyObject, Sendable {
 
 extension StreamedMessage {
   /// Encodes the entire message into one buffer.
-  func whole() -> Bytes { Bytes.message(count: count) { read(into: &$0) } }
+  package func whole() -> Bytes { Bytes.message(count: count) { read(into: &$0) } }
 }

@@ -6,7 +6,7 @@ internal import NIOSSL
 
 extension TransportError {
   /// Converts an error of SwiftNIO or BoringSSL to a readable connection error.
-  init(of error: any Error) {
+  package init(of error: any Error) {
     switch error {
     case let known as TransportError: self = known
     case let noResponse as HTTP1ClientConnection.NoResponse: self.init(of: noResponse.reason)

@@ -1,15 +1,15 @@
-internal import CKeelsonNGHTTP2
+public import CKeelsonNGHTTP2
 internal import KeelsonPrimitives
-internal import NIOCore
+public import NIOCore
 
 /// One end of an HTTP/2 connection, without I/O: it consumes bytes, calls the subclass's hooks, and produces bytes.
 ///
 /// It wraps an nghttp2 session. DATA payloads go directly from the streams' queues into `output` (nghttp2's `NO_COPY`
 /// mode). Confined to one event loop.
 @safe
-class HTTP2Session {
+open class HTTP2Session {
   /// How much data a stream can send.
-  enum ReadResult {
+  public enum ReadResult {
     /// These bytes are available, and more may follow.
     case bytes(Int)
     /// These are the last bytes, and trailers follow.
@@ -20,28 +20,28 @@ class HTTP2Session {
     case later
   }
 
-  let mailbox: EventLoopMailbox
+  package let mailbox: EventLoopMailbox
   /// The handler that writes `output` to the socket. It owns this session, and clears this reference when the socket
   /// closes. A weak reference would slow down every retain of the handler.
-  var connection: (any Flushable)?
+  package final var connection: (any Flushable)?
   /// The bytes that `produce` has serialized. Accesses span calls, so they have dynamic exclusivity checks.
-  private(set) var output = ByteBuffer()
+  package private(set) final var output = ByteBuffer()
   /// The number of serialized bytes that wait in `output`.
-  private(set) var gathered = 0
+  package private(set) final var gathered = 0
   /// The first fatal error of the connection.
-  private(set) var failure: String?
+  package private(set) final var failure: String?
   /// Whether the connection is to be closed once all output is written.
-  var closesAfterFlush = false
+  package final var closesAfterFlush = false
   /// The clock for deadlines, pings and rate limits.
-  let now: @Sendable () -> NIODeadline
+  package let now: @Sendable () -> NIODeadline
   private var handle: OpaquePointer?
   private var isBusy = false
   private var isTouched = false
   private var outputLimit = 0
   /// Whether `didProduce` must be called after the next frames are serialized.
-  final var hasFollowUp = false
+  package final var hasFollowUp = false
   /// Whether bytes have arrived since the last tick.
-  var hasReceived = false
+  package final var hasReceived = false
 
   /// The maximum number of queued outbound frames, beyond one per stream. A peer that causes more is disconnected.
   private static let queuedFrames = 20_000
@@ -51,7 +51,8 @@ class HTTP2Session {
   private static let maxRetainedOutputBytes = 65_536
   private static let maxIdleOutputBytes = 2_048
 
-  init(
+  // As a `package` initializer, Swift 6.3 reports an infinite recursion in each subclass.
+  public init(
     isServer: Bool, settings: [(id: nghttp2_settings_id, value: UInt32)], connectionWindow: Int,
     mailbox: EventLoopMailbox, now: @escaping @Sendable () -> NIODeadline
   ) {
@@ -81,7 +82,7 @@ class HTTP2Session {
   // MARK: Bytes in and out
 
   /// Processes bytes from the peer.
-  final func receive(_ bytes: UnsafeRawBufferPointer) {
+  package final func receive(_ bytes: UnsafeRawBufferPointer) {
     guard failure == nil, !closesAfterFlush else { return }
     hasReceived = true
     unsafe willReceive(bytes)
@@ -100,7 +101,7 @@ class HTTP2Session {
   }
 
   /// Serializes about `limit` bytes into `output`. Returns false if there is nothing to send.
-  final func produce(limit: Int) -> Bool {
+  package final func produce(limit: Int) -> Bool {
     if unsafe !hasFollowUp && nghttp2_session_want_write(handle) == 0 {
       isTouched = false
       return false
@@ -130,7 +131,7 @@ class HTTP2Session {
   }
 
   /// Passes a grown output buffer on to the next session, so that thousands of idle connections do not keep one each.
-  final func releaseOutput() {
+  package final func releaseOutput() {
     guard output.capacity > Self.maxIdleOutputBytes else { return }
     mailbox.spareOutput = exchange(&output, with: ByteBuffer())
   }
@@ -147,17 +148,17 @@ class HTTP2Session {
   }
 
   /// Whether the connection has nothing left to do.
-  final var isOver: Bool {
+  package final var isOver: Bool {
     unsafe failure != nil
       || (nghttp2_session_want_read(handle) == 0 && nghttp2_session_want_write(handle) == 0)
   }
 
   /// Marks the connection as failed, without sending a GOAWAY.
-  final func fail(_ reason: String) {
+  package final func fail(_ reason: String) {
     if failure == nil { failure = reason }
   }
 
-  final func needsFlush() {
+  package final func needsFlush() {
     if isBusy || isTouched { return }
     guard let connection else { return }
     isTouched = true
@@ -168,7 +169,7 @@ class HTTP2Session {
 
   /// Sends the headers of a response, or of a request if `streamID` is nil. `hasBody` is whether DATA frames follow.
   /// - Returns: the stream ID, or nil if nghttp2 rejects the headers.
-  final func submitHeaders(
+  package final func submitHeaders(
     stream streamID: Int32?, _ headers: HeaderBlock, hasBody: Bool
   ) -> Int32? {
     var provider = unsafe nghttp2_data_provider(
@@ -189,53 +190,53 @@ class HTTP2Session {
   }
 
   /// Submits the trailers of a stream whose last bytes `read` has just announced.
-  final func submitTrailers(stream streamID: Int32, _ headers: HeaderBlock) {
+  package final func submitTrailers(stream streamID: Int32, _ headers: HeaderBlock) {
     _ = unsafe headers.withNameValues { fields in
       unsafe nghttp2_submit_trailer(handle, streamID, fields.baseAddress, fields.count)
     }
   }
 
   /// Resumes a stream that was deferred for lack of data.
-  final func resume(stream streamID: Int32) {
+  package final func resume(stream streamID: Int32) {
     _ = unsafe nghttp2_session_resume_data(handle, streamID)
     needsFlush()
   }
 
   /// Sends RST_STREAM.
-  final func reset(stream streamID: Int32, _ code: nghttp2_error_code) {
+  package final func reset(stream streamID: Int32, _ code: nghttp2_error_code) {
     _ = unsafe nghttp2_submit_rst_stream(
       handle, UInt8(NGHTTP2_FLAG_NONE.rawValue), streamID, code.rawValue)
     needsFlush()
   }
 
   /// Credits `count` bytes to the flow-control windows of the stream and the connection.
-  final func consume(stream streamID: Int32, _ count: Int) {
+  package final func consume(stream streamID: Int32, _ count: Int) {
     if count > 0 { _ = unsafe nghttp2_session_consume(handle, streamID, count) }
   }
 
   /// Credits `count` bytes to the connection's flow-control window only.
-  final func consumeConnection(_ count: Int) {
+  package final func consumeConnection(_ count: Int) {
     if count > 0 { _ = unsafe nghttp2_session_consume_connection(handle, count) }
   }
 
   /// Credits `count` bytes to the stream's flow-control window only.
-  final func consumeStream(_ stream: Int32, _ count: Int) {
+  package final func consumeStream(_ stream: Int32, _ count: Int) {
     if count > 0 { _ = unsafe nghttp2_session_consume_stream(handle, stream, count) }
   }
 
-  final func submitPing() {
+  package final func submitPing() {
     _ = unsafe nghttp2_submit_ping(handle, UInt8(NGHTTP2_FLAG_NONE.rawValue), nil)
     needsFlush()
   }
 
   /// Sends the first GOAWAY of a graceful shutdown, which refuses no streams yet.
-  final func submitShutdownNotice() {
+  package final func submitShutdownNotice() {
     _ = unsafe nghttp2_submit_shutdown_notice(handle)
     needsFlush()
   }
 
   /// Sends a GOAWAY that refuses new streams. Open streams continue.
-  final func submitGoAway(_ code: nghttp2_error_code, _ text: String = "") {
+  package final func submitGoAway(_ code: nghttp2_error_code, _ text: String = "") {
     let last = unsafe nghttp2_session_get_last_proc_stream_id(handle)
     let bytes = Array(text.utf8)
     _ = unsafe nghttp2_submit_goaway(
@@ -254,32 +255,32 @@ class HTTP2Session {
 
   // MARK: Hooks for subclasses
 
-  var openStreams: Int { 0 }
+  open var openStreams: Int { 0 }
   /// The number of unsent bytes of all streams, as a hint for sizing the output buffer.
-  var bytesToSend: Int { 0 }
-  func willReceive(_ bytes: UnsafeRawBufferPointer) {}
-  func didBeginHeaders(stream: Int32, isRequest: Bool) {}
-  func didReceiveField(
+  open var bytesToSend: Int { 0 }
+  open func willReceive(_ bytes: UnsafeRawBufferPointer) {}
+  open func didBeginHeaders(stream: Int32, isRequest: Bool) {}
+  open func didReceiveField(
     stream: Int32, name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer
   ) -> Bool { true }
   /// Called at the end of a header block. `isLast` is the END_STREAM flag.
-  func didReceiveHeaders(stream: Int32, isRequest: Bool, isLast: Bool) {}
-  func didReceiveData(stream: Int32, _ bytes: UnsafeRawBufferPointer) {}
-  func didReceiveEnd(stream: Int32) {}
-  func didReceivePing() {}
-  func didReceiveReset(stream: Int32) {}
-  func didReceiveGoAway(code: UInt32, text: String) {}
+  open func didReceiveHeaders(stream: Int32, isRequest: Bool, isLast: Bool) {}
+  open func didReceiveData(stream: Int32, _ bytes: UnsafeRawBufferPointer) {}
+  open func didReceiveEnd(stream: Int32) {}
+  open func didReceivePing() {}
+  open func didReceiveReset(stream: Int32) {}
+  open func didReceiveGoAway(code: UInt32, text: String) {}
   /// Called for a frame that makes no progress: SETTINGS, PRIORITY or empty DATA.
-  func didReceiveIdleFrame() {}
-  func didSendEnd(stream: Int32) {}
+  open func didReceiveIdleFrame() {}
+  open func didSendEnd(stream: Int32) {}
   /// Called when nghttp2 drops a header block above 64 KiB. nghttp2 closes the stream only if the block is a request.
-  func didDropHeaders(stream: Int32) {}
-  func didClose(stream: Int32, code: UInt32) {}
-  func didFinishReceiving() {}
+  open func didDropHeaders(stream: Int32) {}
+  open func didClose(stream: Int32, code: UInt32) {}
+  open func didFinishReceiving() {}
   /// Called after frames were serialized, if `hasFollowUp` is set. Returns whether there may be more output.
-  func didProduce() -> Bool { false }
-  func read(stream: Int32, upTo limit: Int) -> ReadResult { .later }
-  func move(stream: Int32, count: Int, to output: inout ByteBuffer) {}
+  open func didProduce() -> Bool { false }
+  open func read(stream: Int32, upTo limit: Int) -> ReadResult { .later }
+  open func move(stream: Int32, count: Int, to output: inout ByteBuffer) {}
 
   /// Whether `output` holds enough for one write.
   final var isOutputFull: Bool { gathered >= outputLimit }

@@ -1,8 +1,8 @@
-internal import CKeelsonNGHTTP2
+package import CKeelsonNGHTTP2
 internal import KeelsonPrimitives
 
 /// Header fields to submit to nghttp2.
-enum HeaderBlock {
+package enum HeaderBlock {
   /// Header fields that are specific to one call.
   case fields(Headers)
   /// Fields that live as long as the process and are not copied.
@@ -43,19 +43,19 @@ enum HeaderBlock {
 
 /// Constant header fields in memory that is never freed. `@unchecked Sendable`: immutable after initialization.
 @safe
-final class ConstantHeaders: @unchecked Sendable {
-  let fields: UnsafeBufferPointer<nghttp2_nv>
+package final class ConstantHeaders: @unchecked Sendable {
+  package let fields: UnsafeBufferPointer<nghttp2_nv>
 
   /// The headers of a gRPC response.
-  static let grpcResponse = ConstantHeaders([
+  package static let grpcResponse = ConstantHeaders([
     (":status", "200"), ("content-type", "application/grpc"),
   ])
   /// The headers of a gRPC response with compressed messages.
-  static let compressedResponse = ConstantHeaders([
+  package static let compressedResponse = ConstantHeaders([
     (":status", "200"), ("content-type", "application/grpc"), ("grpc-encoding", "gzip"),
   ])
   /// The trailers of a successful call.
-  static let grpcSuccess = ConstantHeaders([("grpc-status", "0"), ("grpc-message", "")])
+  package static let grpcSuccess = ConstantHeaders([("grpc-status", "0"), ("grpc-message", "")])
 
   private init(_ pairs: [(StaticString, StaticString)]) {
     let memory = UnsafeMutableBufferPointer<nghttp2_nv>.allocate(capacity: pairs.count)

@@ -53,7 +53,9 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
   }
 
   /// Adds a field whose name is made lower-case.
-  mutating func append(mixedName name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
+  package mutating func append(
+    mixedName name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer
+  ) {
     unsafe append(name: name, value: value)
     // Header names are ASCII (RFC 9110, section 5.1), so they can be lower-cased bytewise.
     let end = storage.count - value.count
@@ -67,7 +69,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
   public mutating func reserve(_ bytes: Int) { storage.reserveCapacity(bytes) }
 
   /// Adds a field whose name is already lower-case.
-  mutating func append(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
+  package mutating func append(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
     var lengths = (UInt32(name.count), UInt32(value.count))
     unsafe withUnsafeBytes(of: &lengths) { unsafe storage.append(contentsOf: $0) }
     unsafe storage.append(contentsOf: name)
@@ -126,12 +128,12 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
   }
 
   /// Calls `body` with each field until it returns false.
-  func visit(_ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Bool) {
+  package func visit(_ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Bool) {
     unsafe storage.withUnsafeBytes { unsafe Self.visit($0, body) }
   }
 
   /// Calls `body` with each field in a list's raw storage until it returns false.
-  static func visit(
+  package static func visit(
     _ bytes: UnsafeRawBufferPointer,
     _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Bool
   ) {
@@ -151,7 +153,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
 
   /// Returns the end offset of the field at `position` in a list's raw storage, if it equals the given field.
   @inline(__always)
-  static func matchingField(
+  package static func matchingField(
     in bytes: UnsafeRawBufferPointer, at position: Int, name: UnsafeRawBufferPointer,
     value: UnsafeRawBufferPointer
   ) -> Int? {
@@ -168,7 +170,7 @@ public struct Headers: Sendable, Hashable, ExpressibleByArrayLiteral, CustomStri
   }
 
   /// Returns a copy of the raw storage, which the caller must deallocate.
-  func copiedStorage() -> UnsafeMutableRawBufferPointer {
+  package func copiedStorage() -> UnsafeMutableRawBufferPointer {
     let copy = UnsafeMutableRawBufferPointer.allocate(byteCount: storage.count, alignment: 8)
     unsafe copy.copyBytes(from: storage)
     return unsafe copy

@@ -1,4 +1,4 @@
-internal import NIOSSL
+package import NIOSSL
 
 /// The TLS 1.2 cipher suites by IANA name, as in `--cipher-suites`.
 public enum CipherSuites {
@@ -27,7 +27,7 @@ public enum CipherSuites {
 
   public static func contains(_ name: String) -> Bool { (try? value(name)) != nil }
 
-  static func value(_ name: String) throws(TransportError) -> NIOTLSCipher {
+  package static func value(_ name: String) throws(TransportError) -> NIOTLSCipher {
     let whole = name.hasSuffix("_CHACHA20_POLY1305") ? name + "_SHA256" : name
     guard let found = all.first(where: { $0.name == whole }) else {
       throw TransportError(.tls, "\(name) is not a supported cipher suite")

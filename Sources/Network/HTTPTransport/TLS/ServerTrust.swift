@@ -1,7 +1,7 @@
 internal import KeelsonCertificates
 public import KeelsonPrimitives
 internal import NIOCore
-internal import NIOSSL
+package import NIOSSL
 
 /// The CAs with which a client verifies servers. They are loaded once for any number of connections.
 public struct ServerTrust: Sendable {
@@ -47,7 +47,9 @@ public struct ServerTrust: Sendable {
 
   /// Loads the files in `options`.
   /// - Parameter protocols: the ALPN protocols to offer.
-  init(_ options: TLSConfiguration, protocols: [String] = ["http/1.1"]) throws(TransportError) {
+  package init(_ options: TLSConfiguration, protocols: [String] = ["http/1.1"])
+    throws(TransportError)
+  {
     context = try TLSFiles.clientContext(options, protocols: protocols)
     isChecked = options.verification != .none
     // Accept the common name, because manually created server certificates often have no SANs.
@@ -61,7 +63,7 @@ public struct ServerTrust: Sendable {
 
   /// Creates the TLS handler for one connection.
   /// - Parameter name: the name that the server's certificate must have, or nil to check the IP address.
-  func handler(for name: String?) throws -> NIOSSLClientHandler {
+  package func handler(for name: String?) throws -> NIOSSLClientHandler {
     if let verifier {
       return try NIOSSLClientHandler(context: context, serverHostname: name) { presented, promise in
         let chain = try? verifier.verify(presented.map { try $0.toDERBytes() })

@@ -4,7 +4,7 @@ internal import NIOCore
 internal import NIOSSL
 
 /// Translates BoringSSL's errors, which cite its source lines, into actionable messages.
-enum TLSFailure {
+package enum TLSFailure {
   /// The TLS alerts with which a peer rejects a certificate (RFC 8446, section 6.2).
   private enum Alert: String, CaseIterable {
     case ended = "ALERT_CERTIFICATE_EXPIRED"
@@ -49,7 +49,7 @@ enum TLSFailure {
   }
 
   /// Describes why a client has rejected the server's certificate. Returns nil for other handshake errors.
-  static func ofServer(_ error: any Error, _ options: TLSConfiguration) -> String? {
+  package static func ofServer(_ error: any Error, _ options: TLSConfiguration) -> String? {
     guard isOfTLS(error), let file = options.certificateFile else { return nil }
     let text = "\(error)"
     guard let alert = Alert.allCases.first(where: { text.contains($0.rawValue) }) else {

@@ -1,13 +1,15 @@
 internal import Glibc
-internal import KeelsonCertificates
+package import KeelsonCertificates
 internal import KeelsonPrimitives
 internal import NIOCore
-internal import NIOSSL
+package import NIOSSL
 internal import Synchronization
 
 /// Converts a `TLSConfiguration` to swift-nio-ssl's options.
-enum TLSFiles {
-  static func serverContext(_ options: TLSConfiguration) throws(TransportError) -> NIOSSLContext {
+package enum TLSFiles {
+  package static func serverContext(_ options: TLSConfiguration) throws(TransportError)
+    -> NIOSSLContext
+  {
     guard let certificateFile = options.certificateFile, let keyFile = options.privateKeyFile
     else { throw TransportError(.tls, "a TLS server needs a certificate file and a key file") }
     do {
@@ -60,7 +62,7 @@ enum TLSFiles {
 
   /// Returns the name to expect in the server's certificate. It is nil for an IP address, which is verified but not
   /// sent as SNI.
-  static func serverName(_ endpoint: Endpoint, _ options: TLSConfiguration?) -> String? {
+  package static func serverName(_ endpoint: Endpoint, _ options: TLSConfiguration?) -> String? {
     if let name = options?.serverName { return name }
     guard case .tcp(let host, _) = endpoint,
       (try? SocketAddress(ipAddress: host, port: 0)) == nil
@@ -72,7 +74,7 @@ enum TLSFiles {
   ///
   /// BoringSSL's own verification is not enough: it runs only in a full handshake, and then allows session resumption
   /// for two days.
-  static func verifier(
+  package static func verifier(
     _ options: TLSConfiguration
   ) throws(TransportError) -> PeerCertificateVerifier? {
     if options.verification == .none, !options.hasPeerRules { return nil }

@@ -1,3 +1,4 @@
+internal import KeelsonAuthentication
 internal import KeelsonAuthorization
 internal import KeelsonCertificates
 internal import KeelsonHTTPTransport

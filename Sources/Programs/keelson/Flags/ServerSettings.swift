@@ -1,6 +1,7 @@
 internal import KeelsonControllers
 internal import KeelsonDocuments
 internal import KeelsonEtcdAPI
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonIdentity
 internal import KeelsonJobObjects

@@ -5,6 +5,7 @@ internal import KeelsonCertificates
 internal import KeelsonControllers
 internal import KeelsonEncryption
 internal import KeelsonEtcdAPI
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonJobs
 internal import KeelsonKubernetesAPI

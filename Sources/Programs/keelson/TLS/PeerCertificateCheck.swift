@@ -1,5 +1,5 @@
 internal import Glibc
-internal import KeelsonHTTPTransport
+internal import KeelsonHTTPServer
 internal import KeelsonIdentity
 internal import KeelsonMember
 internal import KeelsonPrimitives

@@ -1,6 +1,7 @@
 internal import CKeelsonConsole
 internal import KeelsonCertificates
 internal import KeelsonDocuments
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonPrimitives
 internal import KeelsonRequests

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import KeelsonAuthentication
 internal import KeelsonDocuments
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesConnection
 internal import KeelsonPrimitives

@@ -1,3 +1,4 @@
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonMVCC
 internal import KeelsonPrimitives

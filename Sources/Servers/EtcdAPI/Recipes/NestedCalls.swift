@@ -1,4 +1,5 @@
 internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonPrimitives
 internal import SwiftProtobuf

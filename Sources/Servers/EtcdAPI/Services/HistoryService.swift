@@ -1,6 +1,7 @@
 internal import KeelsonAccess
 internal import KeelsonEnvironment
 internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonMVCC
 internal import KeelsonMember

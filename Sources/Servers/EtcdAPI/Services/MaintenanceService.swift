@@ -1,5 +1,6 @@
 internal import KeelsonAccess
 internal import KeelsonEtcdProtocol
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonMVCC
 internal import KeelsonMember

@@ -1,4 +1,4 @@
-internal import KeelsonHTTPTransport
+internal import KeelsonHTTPServer
 internal import Synchronization
 
 /// Tracks long-lived streams, so that a stopping server can end them instead of waiting for them.

@@ -1,4 +1,5 @@
 internal import KeelsonAccess
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonMVCC
 internal import KeelsonMember

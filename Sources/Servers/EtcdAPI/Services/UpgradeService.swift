@@ -1,4 +1,4 @@
-internal import KeelsonHTTPTransport
+internal import KeelsonHTTPServer
 internal import KeelsonMember
 internal import KeelsonPrimitives
 internal import SwiftProtobuf

@@ -1,4 +1,4 @@
-internal import KeelsonHTTPTransport
+internal import KeelsonHTTPServer
 internal import KeelsonMVCC
 internal import KeelsonPrimitives
 

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
 internal import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC

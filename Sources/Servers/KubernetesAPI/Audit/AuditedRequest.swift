@@ -3,6 +3,7 @@ internal import KeelsonAudit
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonEncoding
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonPrimitives
 internal import KeelsonRequests

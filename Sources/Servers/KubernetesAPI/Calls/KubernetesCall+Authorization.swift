@@ -2,6 +2,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAuthentication
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesCaches

@@ -1,6 +1,6 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonCompression
 internal import KeelsonEncoding
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonPrimitives
 internal import KeelsonRequests

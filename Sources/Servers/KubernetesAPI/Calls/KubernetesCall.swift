@@ -1,7 +1,7 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonCompression
 internal import KeelsonEncoding
 internal import KeelsonEnvironment
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesCaches

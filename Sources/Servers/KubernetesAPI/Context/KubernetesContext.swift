@@ -2,7 +2,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonAuthorization
 internal import KeelsonEncryption
-internal import KeelsonHTTPTransport
+internal import KeelsonHTTPServer
 internal import KeelsonKubernetesAuthentication
 internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesMetrics

@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonEncoding
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesRuntime
 internal import KeelsonKubernetesWebhooks

@@ -1,4 +1,5 @@
 internal import KeelsonEncryption
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesMetrics
 internal import KeelsonKubernetesRuntime

@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonEncoding
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonPrimitives
 internal import KeelsonProxy

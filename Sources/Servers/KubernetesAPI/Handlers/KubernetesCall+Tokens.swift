@@ -2,6 +2,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAuthentication
 internal import KeelsonDocuments
 internal import KeelsonEncoding
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonIdentity
 internal import KeelsonKubernetesAuthentication

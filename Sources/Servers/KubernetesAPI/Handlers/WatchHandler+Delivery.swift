@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime

@@ -1,7 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
-internal import KeelsonCompression
 internal import KeelsonEncoding
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime

@@ -2,6 +2,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonEncoding
 internal import KeelsonFieldManager
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMember

@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonMember
 internal import KeelsonPrimitives

@@ -2,7 +2,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonAuthorization
 internal import KeelsonControllers
-internal import KeelsonHTTPTransport
+internal import KeelsonHTTPServer
 internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime
 internal import KeelsonKubernetesWebhooks

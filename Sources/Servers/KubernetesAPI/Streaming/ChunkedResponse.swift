@@ -1,6 +1,6 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonCompression
 internal import KeelsonEnvironment
+internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMember

@@ -1,6 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonHTTPTransport
+internal import KeelsonHTTPServer
 internal import KeelsonKubernetesRuntime
 internal import KeelsonPrimitives
 

@@ -2,7 +2,7 @@ package import KeelsonAPIMachinery
 package import KeelsonControllers
 internal import KeelsonDocuments
 package import KeelsonEncoding
-package import KeelsonHTTPTransport
+package import KeelsonHTTPServer
 package import KeelsonPrimitives
 internal import KeelsonRequests
 package import KeelsonSerialization

@@ -1,7 +1,8 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAudit
 internal import KeelsonAuthentication
-package import KeelsonHTTPTransport
+package import KeelsonHTTPServer
+internal import KeelsonHTTPTransport
 package import KeelsonPrimitives
 
 extension HTTPRequest {

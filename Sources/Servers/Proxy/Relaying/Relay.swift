@@ -1,4 +1,5 @@
 package import KeelsonAPIMachinery
+package import KeelsonHTTPServer
 package import KeelsonHTTPTransport
 internal import KeelsonPrimitives
 internal import KeelsonRequests

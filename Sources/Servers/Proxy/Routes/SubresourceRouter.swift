@@ -1,6 +1,6 @@
 package import KeelsonAPIMachinery
 package import KeelsonDocuments
-package import KeelsonHTTPTransport
+package import KeelsonHTTPServer
 package import KeelsonPrimitives
 package import KeelsonRequests
 package import KeelsonSerialization

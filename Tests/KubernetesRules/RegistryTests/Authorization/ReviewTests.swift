@@ -1,3 +1,4 @@
+import KeelsonAuthentication
 import KeelsonPrimitives
 import Testing
 

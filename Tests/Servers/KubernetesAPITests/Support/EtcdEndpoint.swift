@@ -2,6 +2,7 @@ import Foundation
 import KeelsonCertificates
 import KeelsonEtcdAPI
 import KeelsonEtcdProtocol
+import KeelsonHTTPServer
 import KeelsonHTTPTransport
 import KeelsonIdentity
 import KeelsonKubernetesAPI

@@ -1,0 +1,233 @@
+internal import Glibc
+public import KeelsonHTTPTransport
+internal import KeelsonPrimitives
+internal import NIOCore
+public import NIOPosix
+internal import Synchronization
+
+/// Serves gRPC and HTTP/1.1 on any number of listeners.
+public final class HTTPServer: Sendable {
+  private let group: MultiThreadedEventLoopGroup
+  /// Whether the server must shut down the event loop group.
+  private let ownsGroup: Bool
+  private let mailboxes: [ObjectIdentifier: EventLoopMailbox]
+  private let connections = ConnectionRegistry()
+  private let budget: ResponseBudget
+  private let requests: RequestBudget
+  private let listeners = Mutex<[any Channel]>([])
+  private let isClosed = Atomic<Bool>(false)
+
+  private static let backlog: ChannelOptions.Types.BacklogOption.Value = 1_024
+
+  /// Creates a server without listeners.
+  /// - Parameters:
+  ///   - eventLoops: the number of event loop threads.
+  ///   - heldBytes: the limit of unsent responses over all connections. Above it, stalled clients are disconnected
+  ///     quickly.
+  ///   - requestBytes: the memory budget for large requests in progress. Further ones are queued.
+  ///   - wholeAnswerBytes: the memory budget for fully buffered responses. Further ones are rejected.
+  ///   - metrics: counts the queued requests of all listeners.
+  public convenience init(
+    eventLoops: Int = 1, heldBytes: Int = TransportLimits.heldResponseBytes,
+    requestBytes: Int = TransportLimits.heldRequestBytes, wholeResponseBytes: Int = .max,
+    metrics: TransportMetrics = TransportMetrics()
+  ) {
+    self.init(
+      group: MultiThreadedEventLoopGroup(numberOfThreads: max(1, eventLoops)), ownsGroup: true,
+      heldBytes: heldBytes, requestBytes: requestBytes, wholeResponseBytes: wholeResponseBytes,
+      metrics: metrics)
+  }
+
+  /// Creates a server without listeners, on shared event loops that outlive it.
+  public convenience init(on group: MultiThreadedEventLoopGroup) {
+    self.init(
+      group: group, ownsGroup: false, heldBytes: TransportLimits.heldResponseBytes,
+      requestBytes: TransportLimits.heldRequestBytes)
+  }
+
+  private init(
+    group: MultiThreadedEventLoopGroup, ownsGroup: Bool, heldBytes: Int, requestBytes: Int,
+    wholeResponseBytes: Int = .max, metrics: TransportMetrics = TransportMetrics()
+  ) {
+    budget = ResponseBudget(limit: heldBytes)
+    requests = RequestBudget(
+      limit: requestBytes, responseLimit: wholeResponseBytes, metrics: metrics
+    ) { [connections] budget in
+      Self.endStalledRequests(budget, connections, group.next())
+    }
+    self.group = group
+    self.ownsGroup = ownsGroup
+    var mailboxes: [ObjectIdentifier: EventLoopMailbox] = [:]
+    for loop in group.makeIterator() {
+      mailboxes[ObjectIdentifier(loop)] = EventLoopMailbox(eventLoop: loop)
+    }
+    self.mailboxes = mailboxes
+  }
+
+  /// Starts listening.
+  /// - Returns: the address that was bound, with the port that the system chose.
+  public func bind(
+    to address: ListenAddress, configuration: ServerConfiguration
+  ) async throws(TransportError) -> ListenAddress {
+    let acceptor = try ConnectionAcceptor(
+      configuration: configuration, mailboxes: mailboxes, registry: connections,
+      budget: budget, requests: requests)
+    let bootstrap = ServerBootstrap(group: group)
+      .serverChannelOption(.backlog, value: Self.backlog)
+      .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+      .childChannelOption(.maxMessagesPerRead, value: 4)
+      // Allow half-closure, or SwiftNIO closes all disconnected connections at once and bypasses `CloseScheduler`.
+      .childChannelOption(.allowRemoteHalfClosure, value: true)
+      .childChannelOption(
+        .writeBufferWaterMark,
+        value: ChannelOptions.Types.WriteBufferWaterMark(
+          low: TransportLimits.streamBufferBytes / 2, high: TransportLimits.streamBufferBytes)
+      )
+      .childChannelInitializer { channel in acceptor.accept(channel) }
+    do {
+      let channel: any Channel
+      switch address {
+      case .tcp(let host, let port):
+        let bootstrap = bootstrap.childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+        channel =
+          host == "0.0.0.0"
+          ? try await Self.bindEverywhere(bootstrap, port)
+          : try await bootstrap.bind(host: host, port: port).get()
+      case .unix(let path):
+        channel = try await bootstrap.bind(
+          unixDomainSocketPath: path, cleanupExistingSocketFile: true
+        ).get()
+      }
+      listeners.withLock { $0.append(channel) }
+      acceptor.tls?.followFiles(of: channel)
+      guard case .tcp(let host, _) = address else { return address }
+      return .tcp(host: host, port: channel.localAddress?.port ?? 0)
+    } catch {
+      throw TransportError(.bind, "cannot listen on \(address): \(Self.explain(error))")
+    }
+  }
+
+  /// Reports how late a timer fires on each event loop, twice a second until the server shuts down.
+  package func sampleLag(_ report: @escaping @Sendable (_ nanoseconds: Int64) -> Void) {
+    for loop in group.makeIterator() { sampleLag(of: loop, report) }
+  }
+
+  private func sampleLag(of loop: any EventLoop, _ report: @escaping @Sendable (Int64) -> Void) {
+    let due = NIODeadline.now() + .milliseconds(500)
+    loop.scheduleTask(deadline: due) { [self] in
+      if isClosed.load(ordering: .relaxed) { return }
+      report((.now() - due).nanoseconds)
+      sampleLag(of: loop, report)
+    }
+  }
+
+  /// Rejects stalled uploads once a second, for as long as other requests wait for memory.
+  private static func endStalledRequests(
+    _ budget: RequestBudget, _ connections: ConnectionRegistry, _ loop: any EventLoop
+  ) {
+    loop.scheduleTask(in: .seconds(1)) {
+      guard budget.isAwaited() else { return }
+      connections.endStalledRequests()
+      endStalledRequests(budget, connections, loop)
+    }
+  }
+
+  /// Binds a dual-stack wildcard socket, as Go servers do. NIO clears IPV6_V6ONLY, regardless of the system's default.
+  /// Falls back to IPv4 if IPv6 is unavailable or its port is in use.
+  private static func bindEverywhere(
+    _ bootstrap: ServerBootstrap, _ port: Int
+  ) async throws -> any Channel {
+    do {
+      return try await bootstrap.bind(host: "::", port: port).get()
+    } catch {
+      return try await bootstrap.bind(host: "0.0.0.0", port: port).get()
+    }
+  }
+
+  /// Describes a bind error with its remedy.
+  private static func explain(_ error: any Error) -> String {
+    guard let number = (error as? IOError)?.errnoCode else { return "\(error)" }
+    let text = unsafe String(cString: strerror(number)).lowercased()
+    return switch number {
+    case EADDRINUSE: text + "; stop what listens there, or choose another port"
+    case EADDRNOTAVAIL: text + "; choose an address of this machine"
+    case EACCES:
+      text + "; a port below 1024 takes a privilege, and a socket's folder must be writable"
+    default: text
+    }
+  }
+
+  /// Stops listening, sends GOAWAY, waits for open calls up to `graceSeconds`, and closes.
+  public func shutdown(graceSeconds: Double = 5) async {
+    if isClosed.exchange(true, ordering: .relaxed) { return }
+    await drain(graceSeconds: graceSeconds)
+    connections.closeAll()
+    await waitForConnections(seconds: 2)
+    if ownsGroup { try? await group.shutdownGracefully() }
+  }
+
+  /// Closes the listeners, asks clients to leave, and waits until their open requests have ended.
+  package func drain(graceSeconds: Double) async {
+    for listener in listeners.withLock({ $0 }) { try? await listener.close().get() }
+    connections.shutdown()
+    await waitForConnections(seconds: graceSeconds)
+  }
+
+  private func waitForConnections(seconds: Double) async {
+    let end = NIODeadline.now() + .lasting(seconds)
+    while connections.count > 0, NIODeadline.now() < end {
+      try? await Task.sleep(nanoseconds: 2_000_000)
+    }
+  }
+}
+
+final class ConnectionRegistry: Sendable {
+  private struct State {
+    var connections: [ObjectIdentifier: any ServerConnection] = [:]
+    var isShuttingDown = false
+  }
+
+  private let state = Mutex(State())
+
+  var count: Int { state.withLock { $0.connections.count } }
+
+  /// Adds a connection. Returns false if the server is shutting down, in which case the caller must close the
+  /// connection.
+  func add(_ connection: any ServerConnection) -> Bool {
+    state.withLock { state in
+      state.connections[ObjectIdentifier(connection)] = connection
+      return !state.isShuttingDown
+    }
+  }
+
+  func remove(_ connection: any ServerConnection) {
+    _ = state.withLock { $0.connections.removeValue(forKey: ObjectIdentifier(connection)) }
+  }
+
+  func shutdown() {
+    let all = state.withLock { state in
+      state.isShuttingDown = true
+      return Array(state.connections.values)
+    }
+    for connection in all { connection.beginShutdown() }
+  }
+
+  func endStalledRequests() {
+    for connection in state.withLock({ Array($0.connections.values) }) {
+      connection.endStalledRequests()
+    }
+  }
+
+  func closeAll() {
+    for connection in state.withLock({ Array($0.connections.values) }) { connection.closeNow() }
+  }
+}
+
+/// The server's handle on one connection. Thread-safe.
+protocol ServerConnection: AnyObject, Sendable {
+  /// Closes the connection once its open calls have ended.
+  func beginShutdown()
+  /// Rejects requests whose upload has stalled.
+  func endStalledRequests()
+  func closeNow()
+}
