@@ -48,7 +48,7 @@ extension KubernetesAPI {
     (write.isInternal, write.builtInAuthor) = (true, "apiserver")
     let failure = Mutex<APIError?>(nil)
     let done = DispatchSemaphore(value: 0)
-    ObjectTransaction(write, of: type, in: context, on: .init(context)).run { outcome in
+    ObjectTransaction(write, of: type, in: context.writes, on: .init(context)).run { outcome in
       if case .failure(let error) = outcome { failure.withLock { $0 = error } }
       done.signal()
     }

@@ -139,7 +139,7 @@ public struct KubernetesAPI: HTTPHandler {
 
   /// Replaces the OIDC issuers, and ends the watches of users that they no longer accept.
   package func replaceIssuers(_ issuers: [OpenIDConfiguration]) {
-    context.authenticator.openID.replace(with: issuers)
+    context.access.authenticator.openID.replace(with: issuers)
     endRevokedWatches()
   }
 

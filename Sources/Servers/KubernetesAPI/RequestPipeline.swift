@@ -65,7 +65,7 @@ struct RequestPipeline: Sendable {
   ) {
     let call = KubernetesCall(context, request, responder, restart: restart, finish: finish)
     call.assertOnLoop()
-    call.webhookAuthorizer = context.webhookChain.map { WebhookAuthorizer($0) }
+    call.webhookAuthorizer = context.access.webhookChain.map { WebhookAuthorizer($0) }
     var pipeline = RequestPipeline(call: call)
     pipeline.run(from: .checkTimeout)
     call.logIfLoopWasBlocked(since: call.arrival)
@@ -140,14 +140,14 @@ struct RequestPipeline: Sendable {
 
   /// Identifies the user by client certificate or bearer token. Suspends if that needs the store or an OIDC issuer.
   private func authenticate() throws(APIError) -> StageOutcome {
-    if let sender = try call.context.authenticator.sender(
+    if let sender = try call.context.access.authenticator.sender(
       of: call.request, call.client, call.fields)
     {
       return .authenticated(sender)
     }
     return .deferred { call, resume in
       let startTime = RequestTimes.now
-      call.context.authenticator.findSender(of: call.request) { result in
+      call.context.access.authenticator.findSender(of: call.request) { result in
         call.responder.execute {
           call.times.add(.authentication, since: startTime)
           call.rejectingErrors { () throws(APIError) in resume(.authenticated(try result.get())) }
@@ -288,7 +288,7 @@ struct RequestPipeline: Sendable {
     else { return .proceed }
     do throws(APIError) {
       write = try call.responder.withWorkBudget { [call] () throws(APIError) in
-        try WriteHandler(call, verb, path, type)
+        try WriteHandler(call, verb, path, type, in: call.context.writes)
       }
     } catch {
       if call.target?.crd == nil || error == .needsReader { throw error }
@@ -338,10 +338,10 @@ struct RequestPipeline: Sendable {
     }
     if call.isNodeProxy(path) { return try call.proxyToNode(path, type) }
     switch verb {
-    case .list: try ListHandler(call, path, type).start()
-    case .watch: try WatchHandler(call, path, type).start()
+    case .list: try ListHandler(call, path, type, in: call.context.reads).start()
+    case .watch: try WatchHandler(call, path, type, in: call.context.reads).start()
     case _ where path.subresource == "token": try call.issueToken(path)
-    default: try DeleteCollectionHandler(call, path, type).start()
+    default: try DeleteCollectionHandler(call, path, type, in: call.context.writes).start()
     }
   }
 

@@ -166,7 +166,7 @@ struct CRDLifecycleTests {
         .create, type: type, version: type.versions[0], namespace: nil, name: "",
         body: try Value(json: Bytes(Safes.object(name).utf8)), kinds: kinds.table, at: .now)
       let transaction = ObjectTransaction(
-        write, of: type, definedBy: crd, in: context, on: .init(context))
+        write, of: type, definedBy: crd, in: context.writes, on: .init(context))
       await withCheckedContinuation { continuation in transaction.admit { continuation.resume() } }
       if !isCurrent { try await Safes.change(to: Safes.versions(["old", "new"]), on: server) }
       await withCheckedContinuation { continuation in transaction.commit { continuation.resume() } }

@@ -39,7 +39,7 @@ struct ClientCertificateTests {
   @Test("are valid until they expire, however long their connection lasts")
   func end() async throws {
     let server = try await TestServer()
-    let clients = server.api.context.authenticator
+    let clients = server.api.context.access.authenticator
     var request = Self.request(with: try Self.certificate(of: "ann", seconds: 3_600))
     let now = Int64(Date().timeIntervalSince1970)
     #expect(try clients.sender(of: request, at: now + 3_000)?.name == "ann")
@@ -81,7 +81,7 @@ struct ClientCertificateTests {
   @Test("of a user are revoked together, and those issued afterwards are valid")
   func revocation() async throws {
     let server = try await TestServer()
-    let clients = server.api.context.authenticator
+    let clients = server.api.context.access.authenticator
     let now = Int64(Date().timeIntervalSince1970)
     let old = Self.request(with: try Self.certificate(of: "ann", seconds: 3_600))
     #expect(try clients.sender(of: old)?.name == "ann")
@@ -129,7 +129,7 @@ struct ClientCertificateTests {
   @Test("stay valid for a request in flight while those of another user are revoked")
   func otherRevocation() async throws {
     let server = try await TestServer()
-    let clients = server.api.context.authenticator
+    let clients = server.api.context.access.authenticator
     let request = Self.request(with: try Self.certificate(of: "ann", seconds: 3_600))
     let ann = try #require(try clients.sender(of: request))
     try await Self.revoke("bob", on: server)
@@ -142,7 +142,7 @@ struct ClientCertificateTests {
   @Test("that are revoked do not affect a user of the same name who authenticates with a token")
   func token() async throws {
     let server = try await TestServer()
-    let clients = server.api.context.authenticator
+    let clients = server.api.context.access.authenticator
     var request = Self.request(with: try Self.certificate(of: "ann", seconds: 3_600))
     request.headers = [("authorization", "Bearer ann-token")]
     let certified = try #require(try clients.sender(of: request))

@@ -45,13 +45,13 @@ struct ControllerThreadTests {
   func slowWrite() async throws {
     let server = try await TestServer()
     // The creation of the `kubernetes` service waits for this lock.
-    let isTaken = server.api.context.serviceLock.lock {}
+    let isTaken = server.api.context.writes.serviceLock.lock {}
     #expect(isTaken)
     async let start: Void = server.startControllers()
     try await server.wait(for: "/registry/serviceaccounts/default/default")
     let service = "/registry/services/specs/default/kubernetes"
     #expect(!server.has(service))
-    server.api.context.serviceLock.unlock()
+    server.api.context.writes.serviceLock.unlock()
     try await start
     #expect(server.has(service))
     await server.stop()

@@ -271,7 +271,7 @@ struct ConversionTests {
   @Test("use a separate budget for reads, so that writes can still call a webhook")
   func bounds() async throws {
     let (server, webhook) = try await Self.start(cups: 1)
-    let hog = server.api.context.readWebhooks.share()
+    let hog = server.api.context.reads.webhooks.share()
     #expect(hog.take(KubernetesLimits.webhookBytes))
     #expect(try await server.sendRequest("GET", Self.old + "/c0").status == 429)
     let created = try await server.sendRequest(

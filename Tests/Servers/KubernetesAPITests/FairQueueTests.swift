@@ -125,7 +125,7 @@ struct FairQueueTests {
     let server = try await Self.start()
     try await ListTests.fill(server)
     let registry = MetricRegistry()
-    server.api.context.metrics.register(in: registry)
+    server.api.context.monitoring.metrics.register(in: registry)
     let (held, gate) = (HeldThreads(), HeldThreads())
     func submit(_ threads: HeldThreads, in lane: ReaderPool.Lane) {
       #expect(server.member.readers.submit(in: lane, of: .init(user: "admin")) { threads.hold() })

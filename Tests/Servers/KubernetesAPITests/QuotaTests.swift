@@ -69,7 +69,7 @@ struct QuotaTests {
     let server = try await Self.server()
     #expect(try await Self.create("p", on: server).status == 201)
     #expect(try await server.sendRequest("POST", Self.path + "/configmaps", Self.map).status == 201)
-    let turns = server.api.context.quotas.locks
+    let turns = server.api.context.writes.quotas.locks
     await withCheckedContinuation { continuation in
       if !turns.lock(for: "shop", { continuation.resume() }) { continuation.resume() }
     }

@@ -268,7 +268,7 @@ struct SelectorIndexTests {
     let selector = try ListOptions(
       QueryParameters("fieldSelector=spec.nodeName%3Dn1"), .builtIn("pods"), version: "v1"
     ).selector
-    let found = server.api.context.selectorIndexes.lookUp(
+    let found = server.api.context.reads.selectorIndexes.lookUp(
       selector, below: Self.prefix, isClusterWide: true, at: server.member.store.currentRevision,
       maximum: 100, waiter: nil)
     #expect(found == Self.keysOfFirstNode(pods))
@@ -319,14 +319,15 @@ struct SelectorIndexTests {
 
     for number in 0...KubernetesLimits.selectorIndexesOfOnePrefix {
       let found = try await Self.lookUp(
-        in: context.selectorIndexes, of: server, query: "labelSelector=l\(number)%3Dv")
+        in: context.reads.selectorIndexes, of: server, query: "labelSelector=l\(number)%3Dv")
       #expect(
         found
           == (number < KubernetesLimits.selectorIndexesOfOnePrefix ? .candidates([]) : .unavailable)
       )
     }
     #expect(
-      try await Self.lookUp(in: context.selectorIndexes, of: server) == Self.keysOfFirstNode(pods))
+      try await Self.lookUp(in: context.reads.selectorIndexes, of: server)
+        == Self.keysOfFirstNode(pods))
     await server.stop()
   }
 }

@@ -53,7 +53,7 @@ struct WriteDriverTests {
   ) async throws {
     if driver == .transaction {
       let outcome = await withCheckedContinuation { continuation in
-        ObjectTransaction(request, of: request.type, in: context, on: .init(context))
+        ObjectTransaction(request, of: request.type, in: context.writes, on: .init(context))
           .run { continuation.resume(returning: $0) }
       }
       _ = try outcome.mapError(WriteFailure.rejected).get()

@@ -17,7 +17,7 @@ final class ApplySetDeletion: Sendable {
   private let text = Mutex<ByteString?>(nil)
 
   /// Returns nil unless the object has versions. Cheap enough for an event loop.
-  init?(of type: ResourceType, _ path: ObjectPath, in context: KubernetesContext) {
+  init?(of type: ResourceType, _ path: ObjectPath, in context: WriteContext) {
     guard let set = ApplySet(parent: type, namespace: path.namespace, name: path.name ?? ""),
       !context.member.store.hasNoKeys(below: ApplySetKeys.prefix(ofParent: set.parent.key))
     else { return nil }

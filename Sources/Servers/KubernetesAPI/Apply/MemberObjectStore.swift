@@ -75,7 +75,7 @@ final class MemberObjectStore: WritableObjectStore {
   }
 
   func budgetError(of changes: RecordTransaction) throws(StoreFailure) -> APIError? {
-    try access { () throws(APIError) in try context.budgetError(of: changes) }
+    try access { () throws(APIError) in try context.writes.budgetError(of: changes) }
   }
 
   func commit(_ changes: RecordTransaction) async throws(StoreFailure) -> WriteOutcome {
@@ -89,25 +89,27 @@ final class MemberObjectStore: WritableObjectStore {
   }
 
   private func propose(_ changes: RecordTransaction) async throws(StoreFailure)
-    -> KubernetesContext.CommitOutcome
+    -> WriteContext.CommitOutcome
   {
     try access {}
     return await withCheckedContinuation { continuation in
-      context.commit(changes, by: author) { outcome, _ in continuation.resume(returning: outcome) }
+      context.writes.commit(changes, by: author) { outcome, _ in
+        continuation.resume(returning: outcome)
+      }
     }
   }
 
-  private func result(of changes: RecordTransaction, _ outcome: KubernetesContext.CommitOutcome)
+  private func result(of changes: RecordTransaction, _ outcome: WriteContext.CommitOutcome)
     throws(StoreFailure) -> WriteOutcome
   {
     switch outcome {
     case .written(_, let revision):
-      context.roles?.noteChange(at: revision)
-      context.nodes?.noteChange(at: revision)
+      context.access.roles?.noteChange(at: revision)
+      context.access.nodes?.noteChange(at: revision)
       return .written(revision)
     case .conflict: return .conflict(try records(at: changes.conditions.prefix(1).map(\.key)).first)
     case .tooLarge: throw fail(APIError(ProposalError.requestTooLarge))
-    case .noSpace(let refusal): throw fail(context.error(forRefusal: refusal))
+    case .noSpace(let refusal): throw fail(context.writes.error(forRefusal: refusal))
     case .failed(let error): throw fail(error)
     }
   }
@@ -121,6 +123,6 @@ final class MemberObjectStore: WritableObjectStore {
     if case .failure(let error) = result {
       throw .unavailable("the linearizable read failed: \(error)")
     }
-    try context.roles?.refresh(through: context.member.store.currentRevision)
+    try context.access.roles?.refresh(through: context.member.store.currentRevision)
   }
 }

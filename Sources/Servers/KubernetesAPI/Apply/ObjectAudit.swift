@@ -27,8 +27,8 @@ final class ObjectAudit: Sendable {
 
   /// - Parameter logsReads: whether reads are logged. An unchanged object counts as a `get`.
   init?(_ origin: AuditOrigin?, isDryRun: Bool, logsReads: Bool, in context: KubernetesContext) {
-    guard let log = context.auditLog, let origin else { return nil }
-    (self.log, authorizer, self.origin) = (log, context.authorizer, origin)
+    guard let log = context.monitoring.auditLog, let origin else { return nil }
+    (self.log, authorizer, self.origin) = (log, context.access.authorizer, origin)
     (self.isDryRun, self.logsReads) = (isDryRun, logsReads)
   }
 

@@ -21,7 +21,9 @@ extension ServerAdmission {
     guard context.options.admission.enables(.resourceQuota) else { return nil }
     let kinds = kinds(adding: planned)
     let view = StagedStore.View(staged, over: MemberStoreView(kinds: kinds, store: context.store))
-    let (stamp, hasController) = (RequestStamp.now, context.countsQuotas.load(ordering: .acquiring))
+    let (stamp, hasController) = (
+      RequestStamp.now, context.writes.countsQuotas.load(ordering: .acquiring)
+    )
 
     for (namespace, changes) in countableChanges(kinds).sorted(by: { $0.key < $1.key }) {
       let records = try view.records(
@@ -92,9 +94,9 @@ extension ServerAdmission {
     let namespaces = countableChanges(kinds(adding: planned)).keys.filter {
       !context.member.store.hasNoKeys(below: ResourceType.resourceQuotas.prefix(namespace: $0))
     }
-    var locks = namespaces.sorted().map { (mutex: context.quotas.locks, name: $0) }
+    var locks = namespaces.sorted().map { (mutex: context.writes.quotas.locks, name: $0) }
     if staged.versions(below: ResourceType.services.prefix()).contains(where: \.isWritten) {
-      locks.append((context.serviceLock, ""))
+      locks.append((context.writes.serviceLock, ""))
     }
 
     var held: [(mutex: KeyedMutex, name: ByteString)] = []

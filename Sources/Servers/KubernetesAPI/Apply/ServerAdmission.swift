@@ -31,7 +31,7 @@ struct ServerAdmission: WriteAdmission {
   init(_ apply: ServerApply, _ staged: StagedStore) throws(APIError) {
     (self.apply, self.staged) = (apply, staged)
     served = try apply.store.context.kinds.refresh().table
-    policies = try apply.store.context.policies.refresh()
+    policies = try apply.store.context.writes.policies.refresh()
   }
 
   func authorize(_ verb: ByteString, _ object: ObjectReference) throws(APIError) {
@@ -46,8 +46,8 @@ struct ServerAdmission: WriteAdmission {
     _ request: inout WriteRequest, _ records: inout WriteMachine.Records
   ) async throws(APIError) {
     try apply.store.checkIsRunning()
-    request.settings = context.admissionSettings
-    request.policyAuthorizer = context.policyAuthorizer
+    request.settings = context.writes.admissionSettings
+    request.policyAuthorizer = context.access.policyAuthorizer
     request.lookUp = { [store = context.store] key, limit throws(APIError) in
       try store.readPage(at: key, limit: limit)
     }
@@ -56,7 +56,7 @@ struct ServerAdmission: WriteAdmission {
       // The checks for escalation read further records and kinds.
       request.authorizer = nil
       let known = request.requiredKeys
-      request.authorizer = StagedRoles(apply.authorizer ?? context.authorizer, staged)
+      request.authorizer = StagedRoles(apply.authorizer ?? context.access.authorizer, staged)
       let further = request.requiredKeys.filter { !known.contains($0) }
       do throws(StoreFailure) {
         for record in try await staged.records(at: further) { records.others[record.key] = record }
@@ -115,7 +115,7 @@ struct ServerAdmission: WriteAdmission {
   }
 
   func makeWebhookCaller() -> WebhookCaller {
-    { [session = WebhookSession(context.webhooks)] calls in
+    { [session = WebhookSession(context.writes.webhooks)] calls in
       await withCheckedContinuation { continuation in
         session.call(calls) { continuation.resume(returning: $0) }
       }
@@ -135,7 +135,7 @@ struct ServerAdmission: WriteAdmission {
     do throws(StoreFailure) {
       return try NamespaceQuotas(
         for: request, in: StagedStore.View(staged, over: stored),
-        hasController: context.countsQuotas.load(ordering: .acquiring),
+        hasController: context.writes.countsQuotas.load(ordering: .acquiring),
         at: RequestStamp(seconds: RequestStamp.currentSeconds, random: 0))
     } catch { throw .unavailable(error.message) }
   }

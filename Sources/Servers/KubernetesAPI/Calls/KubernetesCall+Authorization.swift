@@ -42,7 +42,7 @@ extension KubernetesCall {
 
   var bypassesAuthorization: Bool { identity.isBypassed }
 
-  var authorizer: any Authorizer { webhookAuthorizer ?? context.authorizer }
+  var authorizer: any Authorizer { webhookAuthorizer ?? context.access.authorizer }
 
   /// Runs the request again if it has lacked decisions of the authorization webhook.
   func restartsAfterWebhook() -> Bool {
@@ -55,7 +55,7 @@ extension KubernetesCall {
   /// Without `--anonymous-auth`, denies an anonymous request, unless its path is public or an OIDC discovery document,
   /// which RBAC may grant.
   func denyAnonymousUnlessPublic() throws(APIError) {
-    guard identity.sender.isAnonymous, !context.authenticator.authorizesAnonymous else {
+    guard identity.sender.isAnonymous, !context.access.authenticator.authorizesAnonymous else {
       return
     }
     let isDiscovery =
@@ -121,7 +121,9 @@ extension KubernetesCall {
       audit?.impersonate(requester)
     }
     // By default, anonymous users may not access resources, regardless of their RBAC bindings.
-    if requester.isAnonymous, attributes.path == nil, !context.authenticator.authorizesAnonymous {
+    if requester.isAnonymous, attributes.path == nil,
+      !context.access.authenticator.authorizesAnonymous
+    {
       throw attributes.forbidden(for: requester.name)
     }
     authorization.visibility = attributes.isClusterWideRead ? try visibility(of: attributes) : nil
@@ -133,7 +135,7 @@ extension KubernetesCall {
   /// Returns what a cluster-wide list or watch may show, or nil if it is decided as any other request.
   private func visibility(of request: AuthorizationAttributes) throws(APIError) -> Visibility? {
     let user = requester
-    guard let roles = context.roles, roles.query({ $0.mayFilter(request, for: user) }),
+    guard let roles = context.access.roles, roles.query({ $0.mayFilter(request, for: user) }),
       let type = target?.subject.resource.type, type.isNamespaced || request.isForNamespaces
     else { return nil }
     let whole = authorizer.decision(on: request, by: user)
@@ -233,7 +235,7 @@ extension KubernetesCall {
   private func prepareReauthorization(
     through revision: Revision, _ completion: @escaping @Sendable (APIError?) -> Void
   ) {
-    let nodes = authorization.usesNodeGraph ? context.nodes : nil
+    let nodes = authorization.usesNodeGraph ? context.access.nodes : nil
     let sync: @Sendable () -> Void = {
       if self.identity.isBypassed { return completion(nil) }
       self.syncIndexes(including: nodes, through: revision, completion)
@@ -259,7 +261,8 @@ extension KubernetesCall {
   /// - Throws: 401 if the credentials have expired or were revoked.
   private func verifyCredentials(canBlock: Bool) throws(APIError) -> Bool {
     if !authorization.isTokenStale, request.peer.certificates.isEmpty { return true }
-    guard try context.authenticator.reverify(request, from: sender, isFinalAttempt: canBlock) else {
+    guard try context.access.authenticator.reverify(request, from: sender, isFinalAttempt: canBlock)
+    else {
       return false
     }
     authorization.isTokenStale = false
@@ -271,8 +274,9 @@ extension KubernetesCall {
   /// Returns whether the RBAC index and, if needed, the node graph include `revision`. Zero means the current revision.
   func areAuthorizersCurrent(through revision: Revision = .zero) -> Bool {
     if identity.isBypassed { return true }
-    guard context.roles?.isUpToDate(through: revision) ?? true else { return false }
-    return !authorization.usesNodeGraph || context.nodes?.isUpToDate(through: revision) ?? true
+    guard context.access.roles?.isUpToDate(through: revision) ?? true else { return false }
+    return !authorization.usesNodeGraph
+      || context.access.nodes?.isUpToDate(through: revision) ?? true
   }
 
   /// Runs `body` on the event loop once the RBAC index is current, or rejects the request.
@@ -287,7 +291,7 @@ extension KubernetesCall {
   /// Another member may just have bound a pod to the node, so a denial requires all acknowledged writes.
   /// - Parameter attributes: evaluated only for kubelets.
   func needsNodeGraphSync(for attributes: @autoclosure () -> AuthorizationAttributes) -> Bool {
-    guard !identity.isBypassed, let nodes = context.nodes else { return false }
+    guard !identity.isBypassed, let nodes = context.access.nodes else { return false }
     if let impersonation = identity.impersonation {
       // The effective user is not known yet, so use the node graph if the impersonated user could be a node.
       authorization.usesNodeGraph = impersonation.mayBeNode
@@ -297,7 +301,7 @@ extension KubernetesCall {
     let attributes = attributes()
     if !NodeRules(attributes, of: node).dependsOnPods { return false }
     authorization.usesNodeGraph = true
-    return !(nodes.isUpToDate() && context.authorizer.allows(attributes, to: sender))
+    return !(nodes.isUpToDate() && context.access.authorizer.allows(attributes, to: sender))
   }
 
   /// Runs `body` on the event loop once the indexes include all acknowledged writes, or rejects the request.
@@ -310,8 +314,8 @@ extension KubernetesCall {
   func withCurrentAuthorizers(
     for subject: UserInfo, _ body: @escaping @Sendable () throws(APIError) -> Void
   ) throws(APIError) {
-    let nodes = subject.node == nil ? nil : context.nodes
-    if context.roles?.isUpToDate() ?? true, nodes?.isUpToDate() ?? true { return try body() }
+    let nodes = subject.node == nil ? nil : context.access.nodes
+    if context.access.roles?.isUpToDate() ?? true, nodes?.isUpToDate() ?? true { return try body() }
     syncIndexes(including: nodes, through: .zero) { error in
       if let error { self.reject(error) } else { self.rejectingErrors(body) }
     }
@@ -322,7 +326,7 @@ extension KubernetesCall {
     including nodes: StoredNodeIndex?, through revision: Revision,
     _ completion: @escaping @Sendable (APIError?) -> Void
   ) {
-    guard let roles = context.roles else { return responder.perform { completion(nil) } }
+    guard let roles = context.access.roles else { return responder.perform { completion(nil) } }
     let threads = IndexThreads(
       readers: context.readers, isStopping: { [streams = context.streams] in streams.isClosed },
       pause: { [responder] seconds, body in

@@ -99,7 +99,7 @@ extension KubernetesCall {
     if webhookAuthorizer?.mayHaveCaused(error) == true, restartsAfterWebhook() { return }
     // The queues of a member that stops accept nothing, although they are not full.
     if error == .tooManyRequests, context.streams.isClosed { return reject(.stopping) }
-    context.noteIfUndecodable(error)
+    context.reads.noteIfUndecodable(error)
     audit?.reject(error)
     var headers: Headers = []
     if let seconds = error.details?.retryAfterSeconds, seconds > 0 {

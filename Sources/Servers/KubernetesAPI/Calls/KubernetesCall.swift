@@ -63,14 +63,15 @@ final class KubernetesCall: @unchecked Sendable {
     self.request = request
     self.responder = responder
     query = QueryParameters(request.query ?? "")
-    arrival = context.metrics.now
-    context.metrics.inflight.begin(method: request.method)
+    arrival = context.monitoring.metrics.now
+    context.monitoring.metrics.inflight.begin(method: request.method)
     client = ConnectionIdentity.at(request.peer)
     fields = client.fields(of: request.headers)
     let id = RequestIdentifier.of(requested: fields.identifier)
     // Reserve room for the headers that every response adds.
     responder.commonHeaders = Headers(RequestIdentifier.header, id, reserving: 256)
-    audit = context.auditLog.map { [query] in AuditedRequest(id, request, query, in: $0) }
+    audit = context.monitoring.auditLog.map { [query] in AuditedRequest(id, request, query, in: $0)
+    }
   }
 
   deinit { endInFlight() }
@@ -107,15 +108,15 @@ final class KubernetesCall: @unchecked Sendable {
   func recordMetrics(_ status: Int, isComplete: Bool) {
     let nanoseconds = nanoseconds
     endInFlight()
-    context.metrics.note(
+    context.monitoring.metrics.note(
       request, subject, code: status, nanoseconds: nanoseconds, ofWebhooks: times[.webhooks])
     if isComplete { logIfSlow(after: nanoseconds) }
   }
 
-  private var nanoseconds: Int64 { context.metrics.nanoseconds(since: arrival) }
+  private var nanoseconds: Int64 { context.monitoring.metrics.nanoseconds(since: arrival) }
 
   private func endInFlight() {
-    if isInFlight { context.metrics.inflight.end(method: request.method) }
+    if isInFlight { context.monitoring.metrics.inflight.end(method: request.method) }
     isInFlight = false
   }
 
@@ -123,18 +124,18 @@ final class KubernetesCall: @unchecked Sendable {
   func logIfSlow() { logIfSlow(after: nanoseconds) }
 
   private func logIfSlow(after nanoseconds: Int64) {
-    guard context.slowRequests.includes(nanoseconds: nanoseconds, times) else { return }
-    context.slowRequests.note(logged, nanoseconds: nanoseconds, times)
+    guard context.monitoring.slowRequests.includes(nanoseconds: nanoseconds, times) else { return }
+    context.monitoring.slowRequests.note(logged, nanoseconds: nanoseconds, times)
   }
 
   /// Logs the request, once, if it has run on its event loop for too long since `start`.
   func logIfLoopWasBlocked(since start: MonotonicTime) {
-    let nanoseconds = context.metrics.nanoseconds(since: start)
-    guard nanoseconds > context.slowRequests.nanosecondsMax, responder.loop.isCurrent,
+    let nanoseconds = context.monitoring.metrics.nanoseconds(since: start)
+    guard nanoseconds > context.monitoring.slowRequests.nanosecondsMax, responder.loop.isCurrent,
       !hasBlockedLoop
     else { return }
     hasBlockedLoop = true
-    context.slowRequests.noteBlockedLoop(by: logged, nanoseconds: nanoseconds)
+    context.monitoring.slowRequests.noteBlockedLoop(by: logged, nanoseconds: nanoseconds)
   }
 
   /// Reads only what the event loop alone writes, because a reader thread may have the request.
@@ -202,6 +203,6 @@ extension RecordConverter {
       return nil
     }
     self.init(
-      conversion: conversion, readers: call.context.readers, webhooks: call.context.readWebhooks)
+      conversion: conversion, readers: call.context.readers, webhooks: call.context.reads.webhooks)
   }
 }

@@ -65,14 +65,14 @@ final class ControllerThread: Sendable {
   /// - Parameter onReady: called once, when the default namespaces and service accounts exist, or this member is not
   ///   the leader.
   func start(onReady: @escaping @Sendable () -> Void) throws(MemberError) {
-    context.countsQuotas.store(selection.countsQuotas, ordering: .releasing)
+    context.writes.countsQuotas.store(selection.countsQuotas, ordering: .releasing)
     let started = try MemberThread("keelson-kube") { [self] in run(onReady) }
     thread.withLock { $0 = started }
   }
 
   /// Abandons the work in progress, and joins the controller thread. Call it before the member stops.
   func stop() {
-    context.countsQuotas.store(false, ordering: .releasing)
+    context.writes.countsQuotas.store(false, ordering: .releasing)
     isStopping.store(true, ordering: .releasing)
     wake.signal()
     thread.withLock { $0.take() }?.join()
@@ -166,8 +166,8 @@ final class ControllerThread: Sendable {
     report(others)
     var controllers = ObjectControllers(cluster.withLock { $0 }, selection, alongside: others) {
       [context] claims in
-      context.authenticator.keyring.sign(claims).flatMap {
-        context.auditLog?.record(IssuedCredential(claims: claims)) == false ? nil : $0
+      context.access.authenticator.keyring.sign(claims).flatMap {
+        context.monitoring.auditLog?.record(IssuedCredential(claims: claims)) == false ? nil : $0
       }
     } audit: { [context, log] in
       context.recordSigned($0, log: log)
@@ -195,7 +195,7 @@ final class ControllerThread: Sendable {
       if RequestStamp.currentSeconds != polledAt {
         polledAt = RequestStamp.currentSeconds
         if try hasChanged(others, &leases) { return }
-        let present = try context.storeView().lastChanges(below: ServerRecord.prefix).map(
+        let present = try context.writes.storeView().lastChanges(below: ServerRecord.prefix).map(
           \.revision)
         if exchange(&servers, with: present) != present { changed = ObjectControllers.endpointKeys }
       }
@@ -213,7 +213,7 @@ final class ControllerThread: Sendable {
       }
       // Without a read barrier, an object that a new leader has just created could appear to be missing.
       guard isUpToDate() else { return }
-      let view = try context.storeView()
+      let view = try context.writes.storeView()
       skipped = writes.controllers
       let step = try controllers.reconcile(
         view, changed: changed, through: changes.revision, at: .now, skipping: skipped)
@@ -243,7 +243,7 @@ final class ControllerThread: Sendable {
   private func observe(
     at leases: inout ControlPlaneLeases
   ) throws(StoreFailure) -> OtherControlPlane {
-    try leases.poll(in: try context.storeView(), at: RequestStamp.currentSeconds)
+    try leases.poll(in: try context.writes.storeView(), at: RequestStamp.currentSeconds)
   }
 
   /// Returns whether another control plane's components have appeared or disappeared.
@@ -296,7 +296,7 @@ final class ControllerThread: Sendable {
       })
     var request = write.write
     request.builtInAuthor = write.controller
-    ObjectTransaction(request, of: write.type, in: context, on: threads).run { outcome in
+    ObjectTransaction(request, of: write.type, in: context.writes, on: threads).run { outcome in
       if case .failure(let error) = outcome { self.report(error, write) }
       completion()
     }
@@ -307,7 +307,7 @@ final class ControllerThread: Sendable {
     if ["AlreadyExists", "Conflict", "NotFound"].contains(error.reason) || error == .skippedKey {
       return
     }
-    context.metrics.controllerWriteFailures.add(1, ordering: .relaxed)
+    context.monitoring.metrics.controllerWriteFailures.add(1, ordering: .relaxed)
     log(
       MemberNotice(
         .warning, "a controller's write failed and will be retried",

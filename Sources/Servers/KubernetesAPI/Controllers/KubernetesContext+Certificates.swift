@@ -14,7 +14,7 @@ extension KubernetesContext {
   /// proposed before the write that hands the certificate out.
   /// - Returns: false if the audit log is in blocking mode and could not be written.
   func recordSigned(_ pem: Bytes, log: (MemberNotice) -> Void) -> Bool {
-    guard auditLog?.recordCertificate(pem) ?? true else { return false }
+    guard monitoring.auditLog?.recordCertificate(pem) ?? true else { return false }
     guard let issued = IssuedCertificate(pem: pem, origin: "CSR") else { return true }
     var transaction = TransactionOperation()
     transaction.success = [

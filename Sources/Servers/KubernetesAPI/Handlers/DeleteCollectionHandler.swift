@@ -18,6 +18,7 @@ internal import KeelsonSerialization
 /// deletion stops if the client disconnects.
 final class DeleteCollectionHandler: @unchecked Sendable {
   private let call: KubernetesCall
+  private let context: WriteContext
   private let path: ObjectPath
   private let type: ResourceType
   private let selector: ObjectSelector
@@ -28,8 +29,11 @@ final class DeleteCollectionHandler: @unchecked Sendable {
   private var revision = Revision.zero
   private var next = 0
 
-  init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
+  init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType, in context: WriteContext)
+    throws(APIError)
+  {
     self.call = call
+    self.context = context
     self.path = path
     self.type = type
     let version = path.resource.version
@@ -55,7 +59,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
   /// Whether the collection is so large that its scan is scheduled as slow work, apart from short reads.
   private var isLong: Bool {
     let all = RangeOperation(.prefix(type.prefix(namespace: path.namespace)))
-    return call.context.member.store.estimatedCost(of: all) > SizeThreshold.longReadObjects
+    return context.member.store.estimatedCost(of: all) > SizeThreshold.longReadObjects
   }
 
   private func read() {
@@ -76,7 +80,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
     let prefix = type.prefix(namespace: path.namespace)
     let found: RangeResult
     do throws(APIError) {
-      found = try call.context.store.range(RangeOperation(.prefix(prefix)))
+      found = try context.store.range(RangeOperation(.prefix(prefix)))
     } catch {
       return call.reject(error)
     }
@@ -101,7 +105,7 @@ final class DeleteCollectionHandler: @unchecked Sendable {
         .delete, type: type, version: path.resource.version, namespace: object.namespace,
         name: object.name, body: nil, options: options, kinds: call.kinds, at: .now)
       ObjectTransaction(
-        write, of: type, definedBy: call.target?.crd, in: call.context, on: call.threads,
+        write, of: type, definedBy: call.target?.crd, in: context, on: call.threads,
         noting: call.times
       ).run { outcome in
         // An object that is already gone counts as deleted.

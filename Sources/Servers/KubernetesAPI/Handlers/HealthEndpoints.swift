@@ -45,7 +45,7 @@ enum HealthEndpoints {
       if awaitsManifests { failed.insert("manifests") }
       failed = failed.intersection(checks).subtracting(excluded)
       for name in checks where !excluded.contains(name) {
-        call.context.healthChecks.note(name, of: page, isHealthy: !failed.contains(name))
+        call.context.monitoring.healthChecks.note(name, of: page, isHealthy: !failed.contains(name))
       }
       let lines: ByteString = checks.map { name in
         if excluded.contains(name) { return "[+]\(name) excluded: ok\n" }
@@ -62,7 +62,7 @@ enum HealthEndpoints {
     if storeChecks.subtracting(excluded).isDisjoint(with: checks) {
       report(nil)
     } else {
-      call.context.storeHealth.run(for: call.responder, completion: report)
+      call.context.monitoring.storeHealth.run(for: call.responder, completion: report)
     }
     return true
   }
@@ -74,7 +74,8 @@ enum HealthEndpoints {
       return false
     }
     let text =
-      path == "/metrics" ? call.context.options.exposition() : call.context.healthChecks.exposition
+      path == "/metrics"
+      ? call.context.options.exposition() : call.context.monitoring.healthChecks.exposition
     call.respond(200, Bytes(text.utf8), contentType: "text/plain; version=0.0.4; charset=utf-8")
     return true
   }

@@ -37,7 +37,7 @@ extension KubernetesCall {
     if !requester.isAdministrator { write.authorizer = authorizer }
 
     let transaction = ObjectTransaction(
-      write, of: type, isLong: request.body.count > SizeThreshold.inlineWrite, in: context,
+      write, of: type, isLong: request.body.count > SizeThreshold.inlineWrite, in: context.writes,
       on: threads, noting: times)
     let run: @Sendable () -> Void = {
       transaction.run { outcome in

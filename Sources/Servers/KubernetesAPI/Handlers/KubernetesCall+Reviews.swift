@@ -40,12 +40,12 @@ extension KubernetesCall {
   private func evaluate(
     _ review: Review, _ object: Value, then respond: @escaping @Sendable (Value) -> Void
   ) throws(APIError) {
-    guard let token = review.token(in: object, context.authenticator.rules) else {
+    guard let token = review.token(in: object, context.access.authenticator.rules) else {
       return try withCurrentAuthorizers(for: review.subject(of: object)) {
         self.offloadingIfLarge { respond(review.response(to: object)) }
       }
     }
-    context.authenticator.reviewToken(token.text, for: token.audiences) { result in
+    context.access.authenticator.reviewToken(token.text, for: token.audiences) { result in
       self.rejectingErrors { () throws(APIError) in
         let verdict = try result.get()
         self.offloadingIfLarge { respond(review.response(to: object, about: verdict)) }
@@ -55,7 +55,7 @@ extension KubernetesCall {
 
   /// Serves `componentstatuses`. The store is the only component.
   func serveComponentStatuses(_ path: ObjectPath) throws(APIError) {
-    context.storeHealth.run(for: responder) { failure in
+    context.monitoring.storeHealth.run(for: responder) { failure in
       self.rejectingErrors { () throws(APIError) in
         try self.serveStoreStatus(path, failure: failure.map(ByteString.init))
       }

@@ -19,7 +19,7 @@ extension KubernetesCall {
     let decoded = try decode(request.body, for: path, options)
     let tokenRequest = TokenRequest(
       path.name ?? "", in: path.namespace ?? "", options: options,
-      rules: context.authenticator.rules,
+      rules: context.access.authenticator.rules,
       at: .now)
     try admit(.review, tokenRequest.defaulted(decoded.object), path, options: options) {
       object, account throws(APIError) in
@@ -48,7 +48,8 @@ extension KubernetesCall {
   func serve(_ document: IssuerDocument) {
     withTokenKeys { keys throws(APIError) in
       let text = document.text(
-        self.context.authenticator.rules, keys: keys.compactMap(\.webKey).map(ByteString.init),
+        self.context.access.authenticator.rules,
+        keys: keys.compactMap(\.webKey).map(ByteString.init),
         algorithms: Set(keys.map(\.algorithm)),
         serverAddress: self.context.serverAddress)
       guard let text else { throw .unknownResource }
@@ -65,7 +66,7 @@ extension KubernetesCall {
     _ body: @escaping @Sendable ([TokenKey]) throws(APIError) -> Void
   ) {
     onReaderThread {
-      self.context.authenticator.keyring.prepare { keys in
+      self.context.access.authenticator.keyring.prepare { keys in
         self.rejectingErrors { () throws(APIError) in try body(keys.get()) }
       }
     }

@@ -14,6 +14,7 @@ internal import KeelsonRequests
 /// Reader threads read and encode the objects in chunks, as fast as the client receives them.
 final class ListHandler: Sendable {
   private let call: KubernetesCall
+  private let context: ReadContext
   private let options: ListOptions
   private let writer: ResponseEncoder
   private let prefix: Bytes
@@ -23,8 +24,11 @@ final class ListHandler: Sendable {
   /// The page limit above which encoding a page is scheduled as slow work, apart from short reads.
   private static let longPageObjects: Int64 = 1_000
 
-  init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
+  init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType, in context: ReadContext)
+    throws(APIError)
+  {
     self.call = call
+    self.context = context
     let version = path.resource.version
     options = try ListOptions(call.query, type, version: version, path: path)
     writer = ResponseEncoder(type, version: version, form: call.form)
@@ -47,7 +51,7 @@ final class ListHandler: Sendable {
     if case .exactly = options.consistency { return scheduleRead(at: latest, mayWait: true) }
     guard converter == nil, call.authorization.visibility?.namespaces == nil,
       let (records, count) = query.smallResult(
-        in: call.context, isCheapToEncode: writer.copiesStoredBytes),
+        in: context, isCheapToEncode: writer.copiesStoredBytes),
       latest == .zero || latest == records.revision
     else {
       return scheduleRead(at: latest, mayWait: true)
@@ -69,7 +73,7 @@ final class ListHandler: Sendable {
     guard case .exactly(let requested) = options.consistency else { return false }
     var operation = RangeOperation(query.keys)
     operation.revision = requested
-    return call.context.member.store.estimatedCost(of: operation) > SizeThreshold.longCountKeys
+    return context.member.store.estimatedCost(of: operation) > SizeThreshold.longCountKeys
   }
 
   /// - Parameter mayWait: whether the list may wait for an index to be built.
@@ -88,7 +92,7 @@ final class ListHandler: Sendable {
       case .notOlderThan(let requested): try check(requested)
       case .exactly(let requested):
         try check(requested)
-        if requested < call.context.oldestReadableRevision {
+        if requested < context.oldestReadableRevision {
           throw APIError(reading: .compacted, isContinuation: options.start != nil)
         }
         // The earlier pages may have shown other namespaces.
@@ -98,7 +102,7 @@ final class ListHandler: Sendable {
       let retry: SelectorIndexes.Waiter = { self.scheduleRead(at: latest, mayWait: false) }
       guard
         let (records, count) = try query.open(
-          at: revision, showing: visibility, in: call.context, retry: mayWait ? retry : nil)
+          at: revision, showing: visibility, in: context, retry: mayWait ? retry : nil)
       else { return }
       try send(records, count: count)
     } catch {
@@ -121,7 +125,7 @@ final class ListHandler: Sendable {
   }
 
   private func check(_ requested: Revision) throws(APIError) {
-    let current = call.context.member.store.currentRevision
+    let current = context.member.store.currentRevision
     if requested > current { throw .tooLargeRevision(requested, current: current) }
   }
 }

@@ -47,7 +47,7 @@ extension WatchHandler {
 
   /// Decrypts events, and passes them on. Only a seed that a KMS plugin must decrypt first needs a reader thread.
   private func decrypt(_ events: [WatchEvent]) {
-    guard let store = call.context.store.covering(query.keys.key) else { return convert(events) }
+    guard let store = context.store.covering(query.keys.key) else { return convert(events) }
     let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
     do throws(APIError) {
       convert(visible.replaced(by: try store.decrypted(visible.records, mayBlock: false)))
@@ -64,9 +64,9 @@ extension WatchHandler {
   /// Converts events to the client's API version, and sends them. Ends the watch if its CRD has changed.
   func convert(_ events: [WatchEvent]) {
     if !type.isCustom { return send(events) }
-    guard let kinds = call.context.kinds.cache.current else {
+    guard let kinds = context.kinds.cache.current else {
       return prepare { () throws(APIError) in
-        _ = try self.call.context.kinds.refresh()
+        _ = try self.context.kinds.refresh()
       } then: {
         self.convert(events)
       }
@@ -75,7 +75,7 @@ extension WatchHandler {
       // The client resumes from its last event, and then gets objects as the new CRD defines them.
       if current.specDigest != type.specDigest { return end() }
     } else if lastRevision == nil {
-      lastRevision = call.context.member.store.currentRevision
+      lastRevision = context.member.store.currentRevision
     }
     guard let converter else { return send(events) }
     let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
@@ -84,7 +84,7 @@ extension WatchHandler {
     }
     (isEncoding, isConverting) = (true, true)
     let isAccepted = call.submit(in: .stream) {
-      self.call.context.convertedRecords.convert(visible.records, by: converter) { outcome in
+      self.context.convertedRecords.convert(visible.records, by: converter) { outcome in
         self.call.responder.execute {
           if self.stream == nil { return }
           if case .failure(.tooManyRequests) = outcome {

@@ -15,7 +15,7 @@ extension WatchHandler {
   func start() throws(APIError) {
     call.assertOnLoop()
     do throws(APIError) {
-      token = try call.context.streams.add { [weak self] in
+      token = try context.streams.add { [weak self] in
         guard let self else { return }
         call.responder.execute { self.end() }
       } onRecheck: { [weak self] in
@@ -41,14 +41,14 @@ extension WatchHandler {
       if let requested { call.afterReaching(requested, list) } else { call.afterReadBarrier(list) }
     } else if let requested, requested != .zero {
       revision = requested
-      let oldest = call.context.oldestReadableRevision
+      let oldest = context.oldestReadableRevision
       if requested < oldest { changes.expired = (requested, oldest) }
       if call.authorization.visibility == nil { return followAfterBacklog() }
       call.afterReaching(requested) { self.fixVisibility { _ in self.resumeIfStillVisible() } }
     } else {
       call.afterReadBarrier {
         self.fixVisibility { latest in
-          self.revision = latest == .zero ? self.call.context.member.store.currentRevision : latest
+          self.revision = latest == .zero ? self.context.member.store.currentRevision : latest
           self.follow()
         }
       }
@@ -78,7 +78,7 @@ extension WatchHandler {
 
   /// Sends the existing objects, and then watches from their revision.
   private func list(at latest: Revision, mayWait: Bool) {
-    let store = call.context.member.store
+    let store = context.member.store
     do throws(APIError) {
       if case .notOlderThan(let requested) = options.consistency, requested > store.currentRevision
       {
@@ -87,7 +87,7 @@ extension WatchHandler {
       let retry: SelectorIndexes.Waiter = { self.scheduleList(at: latest, mayWait: false) }
       guard
         let (records, _) = try query.open(
-          at: latest, showing: call.authorization.visibility, in: call.context,
+          at: latest, showing: call.authorization.visibility, in: context,
           retry: mayWait ? retry : nil)
       else { return }
       try call.checkCRD()
@@ -105,7 +105,8 @@ extension WatchHandler {
 
   /// Looks up the events since `revision` in a journal, if there is one for the selector, and then watches from there.
   private func followAfterBacklog() {
-    let (context, first) = (call.context, revision)
+    let context = context
+    let first = revision
     guard
       ChangeJournals.missedRevisions.contains(
         context.member.store.currentRevision.rawValue - first.rawValue),

@@ -21,6 +21,7 @@ internal import KeelsonRequests
 /// read history or encode.
 final class WatchHandler: @unchecked Sendable {
   let call: KubernetesCall
+  let context: ReadContext
   /// The resource as it was defined when the watch started.
   let type: ResourceType
   let options: ListOptions
@@ -73,13 +74,16 @@ final class WatchHandler: @unchecked Sendable {
   static let batchBytes = 65_536
   static let batchEvents = 256
 
-  init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType) throws(APIError) {
+  init(_ call: KubernetesCall, _ path: ObjectPath, _ type: ResourceType, in context: ReadContext)
+    throws(APIError)
+  {
     self.call = call
+    self.context = context
     self.type = type
     let version = path.resource.version
     options = try ListOptions(call.query, type, version: version, path: path)
     changes = WatchEventEncoder(
-      type, version: version, form: call.form, selector: options.selector, call.context.events)
+      type, version: version, form: call.form, selector: options.selector, context.events)
     converter = RecordConverter(type, version: version, for: call)
     query = ListQuery(type, path, options)
     let requested = Double(options.timeoutSeconds ?? 0)
@@ -95,8 +99,8 @@ final class WatchHandler: @unchecked Sendable {
     if !responder.hasBegun { call.begin(call.responseHeaders()) }
     responder.onWritable = { self.pump() }
     // The stream retains the handler until `close`, which every later exit path calls.
-    let group = call.context.watchGroups[responder.loop]
-    let stream = call.context.member.watches.openStream(in: group) { self.pump() }
+    let group = context.watchGroups[responder.loop]
+    let stream = context.member.watches.openStream(in: group) { self.pump() }
     self.stream = stream
     var request = WatchRequest(query.keys)
     // A client may request the maximum revision, which has no successor.
@@ -107,7 +111,7 @@ final class WatchHandler: @unchecked Sendable {
     let partition =
       query.keys.isSingleKey
       ? nil
-      : query.partition(in: call.context.store).map {
+      : query.partition(in: context.store).map {
         WatchPartition($0.scope.classifier, $0.values)
       }
     if case .refused(let reason, _) = stream.create(request, in: partition) {
@@ -173,7 +177,7 @@ final class WatchHandler: @unchecked Sendable {
         deliver(shown(exchange(&backlog, with: [])), revision)
         continue
       }
-      let isDrained = lastRevision.map { call.context.member.watches.published >= $0 }
+      let isDrained = lastRevision.map { context.member.watches.published >= $0 }
       switch stream.next(maxBytes: Self.batchBytes, isLast: &isLast) {
       case .none:
         if !isReading { burstBytes = 0 }
@@ -268,7 +272,7 @@ final class WatchHandler: @unchecked Sendable {
   // MARK: Ending
 
   func fail(_ error: APIError) {
-    call.context.noteIfUndecodable(error)
+    context.noteIfUndecodable(error)
     // A denial may only mean that a webhook has not been asked about a new namespace yet.
     let error = error.code == 403 && visible != nil ? .visibilityChanged : error
     // 410 makes the client relist instead of resuming.
@@ -301,7 +305,7 @@ final class WatchHandler: @unchecked Sendable {
   func close() {
     stream?.close()
     stream = nil
-    if let token { call.context.streams.remove(token) }
+    if let token { context.streams.remove(token) }
     token = nil
   }
 

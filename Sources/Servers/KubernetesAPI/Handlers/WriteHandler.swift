@@ -14,6 +14,7 @@ internal import KeelsonSerialization
 /// The stages of `create`, `update`, `patch` and `delete` of one object.
 struct WriteHandler {
   private let call: KubernetesCall
+  private let context: WriteContext
   private let type: ResourceType
   private let version: ByteString
   private let transaction: ObjectTransaction
@@ -22,9 +23,11 @@ struct WriteHandler {
 
   /// Decodes the request's options and body.
   init(
-    _ call: KubernetesCall, _ verb: Verb, _ path: ObjectPath, _ type: ResourceType
+    _ call: KubernetesCall, _ verb: Verb, _ path: ObjectPath, _ type: ResourceType,
+    in context: WriteContext
   ) throws(APIError) {
     self.call = call
+    self.context = context
     self.type = type
     let request = call.request
     var options = try call.writeOptions(verb)
@@ -61,7 +64,7 @@ struct WriteHandler {
       if let body { call.audit?.note(body) }
     }
     self.warnings = warnings
-    applySet = verb == .delete ? ApplySetDeletion(of: type, path, in: call.context) : nil
+    applySet = verb == .delete ? ApplySetDeletion(of: type, path, in: context) : nil
     var write = try WriteRequest(
       action, type: type, version: version, namespace: path.namespace, name: path.name ?? "",
       subresource: path.subresource, body: body, patch: patch, options: options, kinds: call.kinds,
@@ -70,11 +73,11 @@ struct WriteHandler {
     write.keepRawExtensions(of: request.body)
     if !call.requester.isAdministrator { write.authorizer = call.authorizer }
     write.auditAnnotations = call.audit?.annotations
-    write.unchangedApplies = call.context.unchangedApplies
+    write.unchangedApplies = context.unchangedApplies
     transaction = ObjectTransaction(
       write, of: type, definedBy: call.target?.crd,
       isLong: request.body.count > SizeThreshold.inlineWrite,
-      in: call.context, on: call.threads, noting: call.times)
+      in: context, on: call.threads, noting: call.times)
   }
 
   /// Reads the current object, and runs defaulting, admission and validation.
@@ -82,7 +85,7 @@ struct WriteHandler {
     .suspend { [transaction, applySet] call, resume in
       // A large body was decoded on a reader thread, which can go on unless it must wait for a majority.
       if call.request.body.count > SizeThreshold.inlineWrite, applySet == nil,
-        call.context.member.servesReadsLocally
+        context.member.servesReadsLocally
       {
         return transaction.admit(isOnReader: true, then: resume)
       }

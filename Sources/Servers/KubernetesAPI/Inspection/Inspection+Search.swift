@@ -21,7 +21,9 @@ extension Inspection {
       return .object(["items": .array(types.compactMap(Self.kind))])
     }
     if query.flag("namespaces") == true {
-      let bound = context.roles?.query { $0.candidateNamespaces(for: .init("list", "*"), of: user) }
+      let bound = context.access.roles?.query {
+        $0.candidateNamespaces(for: .init("list", "*"), of: user)
+      }
       var usable: [Value] = []
       for name in (bound ?? []).sorted().prefix(KubernetesLimits.inspectionItems) {
         for type in types where type.isNamespaced {

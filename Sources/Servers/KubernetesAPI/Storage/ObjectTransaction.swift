@@ -30,7 +30,7 @@ final class ObjectTransaction: @unchecked Sendable {
     var client: HTTPResponder?
   }
 
-  private let context: KubernetesContext
+  private let context: WriteContext
   private let type: ResourceType
   /// The CRD of a custom resource. The write fails with `crdChanged` unless it is still current at the commit.
   private let crd: CRDRevision?
@@ -64,7 +64,7 @@ final class ObjectTransaction: @unchecked Sendable {
   init(
     _ write: WriteRequest, of type: ResourceType, definedBy crd: CRDRevision? = nil,
     isLong: Bool = false,
-    in context: KubernetesContext, on threads: Threads, noting times: RequestTimes? = nil
+    in context: WriteContext, on threads: Threads, noting times: RequestTimes? = nil
   ) {
     machine = WriteMachine(write, transactionBytes: context.member.configuration.commandBytes)
     machine.request.settings = context.admissionSettings
@@ -96,7 +96,7 @@ final class ObjectTransaction: @unchecked Sendable {
   func admit(isOnReader: Bool = false, then resume: @escaping @Sendable () -> Void) {
     (self.resume, self.isOnReader) = (resume, isOnReader)
     if machine.request.isInternal { return perform(machine.start()) }
-    machine.request.policyAuthorizer = context.policyAuthorizer
+    machine.request.policyAuthorizer = context.access.policyAuthorizer
     if let policies = context.policies.current {
       machine.request.policies = policies
       return perform(machine.start())
@@ -290,11 +290,11 @@ final class ObjectTransaction: @unchecked Sendable {
     if isAllocating { context.serviceLock.unlock() }
   }
 
-  private func handle(_ outcome: KubernetesContext.CommitOutcome) {
+  private func handle(_ outcome: WriteContext.CommitOutcome) {
     switch outcome {
     case .written(let first, let last):
-      if RBACIndex.follows(type) { context.roles?.noteChange(at: last) }
-      if NodeIndex.follows(type) { context.nodes?.noteChange(at: last) }
+      if RBACIndex.follows(type) { context.access.roles?.noteChange(at: last) }
+      if NodeIndex.follows(type) { context.access.nodes?.noteChange(at: last) }
       perform(machine.step(.committed(first)))
     case .conflict(let record):
       let elapsed = waitingSince.duration(to: .now)

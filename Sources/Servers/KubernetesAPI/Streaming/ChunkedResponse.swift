@@ -65,7 +65,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
   /// Whether the last chunk is encoded.
   private var isComplete = false
   private var bufferedBytes = 0
-  private lazy var share = ByteBudget.Share(of: call.context.bufferedChunks)
+  private lazy var share = ByteBudget.Share(of: call.context.reads.bufferedChunks)
   private var hasBegun = false
   private var compression: GzipStream?
   private var isWaiting = false
@@ -134,7 +134,7 @@ final class ChunkedResponse<Chunks: ResponseChunks>: @unchecked Sendable {
 
   private func fail(_ error: APIError) {
     if !hasBegun { return call.reject(error) }
-    call.context.noteIfUndecodable(error)
+    call.context.reads.noteIfUndecodable(error)
     let ending = chunks.ending(with: error).map { compression?.compress($0, isLast: true) ?? $0 }
     call.responder.execute {
       // The status is already sent, so abort: every client treats a truncated response as an error.

@@ -42,7 +42,7 @@ struct ListQuery: Sendable {
   /// - Parameter retry: called, on any thread, after an index was built for the request. If nil, the request does not wait.
   /// - Returns: the records and their number, or nil if `retry` will be called.
   func open(
-    at revision: Revision, showing visibility: Visibility?, in context: KubernetesContext,
+    at revision: Revision, showing visibility: Visibility?, in context: ReadContext,
     retry: SelectorIndexes.Waiter?
   ) throws(APIError) -> (records: ListSource, count: Int)? {
     let store = context.store
@@ -81,7 +81,7 @@ struct ListQuery: Sendable {
   /// a reader thread.
   /// - Parameter isCheapToEncode: whether the response is made directly from stored protobuf.
   func smallResult(
-    in context: KubernetesContext, isCheapToEncode: Bool
+    in context: ReadContext, isCheapToEncode: Bool
   ) -> (records: ListSource, count: Int)? {
     let store = context.store
     if keys.isSingleKey { return singleObject(in: store) }
@@ -134,7 +134,7 @@ struct ListQuery: Sendable {
   }
 
   private func lookUp(
-    at revision: Revision, in context: KubernetesContext, retry: SelectorIndexes.Waiter?
+    at revision: Revision, in context: ReadContext, retry: SelectorIndexes.Waiter?
   ) -> SelectorIndexes.Lookup {
     let store = context.store.raw
     guard mayUseIndex, revision >= store.compactedRevision, revision <= store.completeRevision,

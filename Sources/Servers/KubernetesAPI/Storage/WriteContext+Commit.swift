@@ -8,7 +8,7 @@ internal import KeelsonReplicaCore
 internal import KeelsonSerialization
 
 /// The commit of single writes, applies and recoveries.
-extension KubernetesContext {
+extension WriteContext {
   enum CommitOutcome: Sendable {
     /// The revisions of the first and the last write, which differ in a batch.
     case written(first: Revision, last: Revision)
@@ -60,7 +60,7 @@ extension KubernetesContext {
   }
 }
 
-extension KubernetesContext.CommitOutcome {
+extension WriteContext.CommitOutcome {
   fileprivate init(_ result: Result<CommandResult, ProposalError>) {
     switch result {
     case .success(.store(.transaction(let done))) where done.succeeded:

@@ -11,7 +11,7 @@ internal import KeelsonSerialization
 internal import Synchronization
 
 /// The reads of a `WriteMachine`.
-extension KubernetesContext {
+extension WriteContext {
   /// Returns the records of a write without blocking, or nil if the write needs a reader thread.
   /// - Parameter quotaNamespace: the namespace whose quotas apply, if any.
   func residentRecords(
