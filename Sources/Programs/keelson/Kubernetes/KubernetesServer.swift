@@ -1,4 +1,3 @@
-internal import Glibc
 internal import KeelsonAdmission
 internal import KeelsonAuthentication
 internal import KeelsonCertificates
@@ -29,31 +28,22 @@ final class KubernetesServer: Sendable {
     var isStopped = false
   }
 
-  private let urls: [ListenURL]
+  private let settings: ServerSettings
   private let files: KubernetesFiles
   private let controllers: ControllerSelection
   private let access: KubernetesAccessFlags
   private let keys: KeyFlags
   private let options: KubernetesOptions
-  private let manifests: ManifestFolder?
-  /// The value of `--advertise-address`, if it is given.
-  private let advertisedAddress: String?
-  private let standalone: StandaloneSettings?
   private let keyAuthorizer: RegistryKeyAuthorizer?
   private let log: @Sendable (MemberNotice) -> Void
-  /// The SANs from the flags, and the host name.
-  private let names: [String]
-  private let tlsOptions: TLSConfiguration
   private let logger: Logger
   private let health: MemberHealth
   private let metrics = RequestMetrics()
   private let gauges: CredentialGauges
   private let auditLog: AuditLog?
-  private let slowRequestNanoseconds: Int64
-  private let revisionWindow: Duration?
   private let state = Mutex(State())
   /// The interval between reads of the cluster's CA, and between polls of the encryption keys.
-  private static let pause = Duration.seconds(1)
+  static let pause = Duration.seconds(1)
 
   /// Creates the server without opening its listeners.
   /// - Parameter keyAuthorizer: the RBAC index that the etcd API already maintains, if any.
@@ -63,6 +53,7 @@ final class KubernetesServer: Sendable {
     report: HealthReport? = nil, registry: MetricRegistry, _ logger: Logger,
     log: @escaping @Sendable (MemberNotice) -> Void
   ) {
+    self.settings = settings
     self.keyAuthorizer = keyAuthorizer
     let health = settings.api.health
     self.health = health
@@ -81,22 +72,13 @@ final class KubernetesServer: Sendable {
     if let report { options.health = { report.value } }
     options.archive = { try report?.job?.readableArchive() }
     self.options = options
-    manifests = settings.manifests
-    advertisedAddress = settings.advertisedAddress
-    standalone = settings.standalone
     self.auditLog = auditLog
-    revisionWindow = settings.revisionWindow
-    slowRequestNanoseconds = settings.api.slowRequestNanoseconds
     self.log = log
-    urls = settings.kubernetesURLs
+    let urls = settings.kubernetesURLs
     files = KubernetesFiles(
       folder: settings.member.dataDirectory + "/kube", hasOwnCA: keys.ownCA != nil,
       serving: keys.serving, clusterName: settings.kubernetesClusterName.map(ByteString.init)
     ) { auditLog?.recordCertificate($0) ?? true }
-    names =
-      urls.compactMap(\.host) + settings.kubernetesNames
-      + [advertisedAddress, Self.machine].compactMap { $0 }
-    tlsOptions = settings.tlsOptions
     self.logger = logger
     gauges = CredentialGauges(servesKubernetes: !urls.isEmpty, access, in: registry)
     metrics.register(in: registry)
@@ -119,7 +101,7 @@ final class KubernetesServer: Sendable {
   func open(
     _ member: Member, on server: HTTPServer, completion: @escaping @Sendable () -> Void
   ) async {
-    if urls.isEmpty {
+    guard let first = settings.kubernetesURLs.first else {
       logger.info(
         "the Kubernetes API is off", metadata: ["try": "--listen-kube-urls https://127.0.0.1:6443"])
       return completion()
@@ -146,16 +128,15 @@ final class KubernetesServer: Sendable {
         try await withCheckedContinuation { continuation in
           member.linearizableRead { continuation.resume(returning: $0) }
         }.get()
-        report(await monitor.poll())
+        health.report(await monitor.poll().problems, from: .encryption)
         if let mismatch = keys.encryption.mismatch {
           throw EncryptionError(.configuration, mismatch)
         }
-        let endpoint = endpoint(isVersion6: serviceRanges(member).kubernetesAddress.contains(":"))
-        try keys.serving?.createIfMissing(
-          for: hosts(member, endpoint) + KubernetesFiles.defaultNames)
-        try await listen(source, try await source.readOrCreate(), as: endpoint, on: server)
+        let addresses = KubernetesAddresses(settings, of: member)
+        try keys.serving?.createIfMissing(for: addresses.hosts + KubernetesFiles.defaultNames)
+        try await serve(source, at: first, addresses, on: server)
         health.report([], from: .kubernetes)
-        Task { await followKeys(monitor) }
+        Task { await monitor.follow(for: self, health) }
         break
       } catch let error as EncryptionError {
         await wait(for: "its encryption keys", .error, error)
@@ -195,107 +176,52 @@ final class KubernetesServer: Sendable {
     api?.stopControllers()
   }
 
-  private func listen(
-    _ source: ClusterCASource, _ authority: ClusterCA, as endpoint: ServerRecord?,
+  private func serve(
+    _ source: ClusterCASource, at url: ListenURL, _ addresses: KubernetesAddresses,
     on server: HTTPServer
   ) async throws {
-    guard let first = urls.first else { return }
+    let authority = try await source.readOrCreate()
+    let renewal = CertificateRenewal(
+      files: files, source: source, addresses: addresses, url: url.reachable, gauges: gauges,
+      health: health, logger: logger)
     do {
-      try prepareFiles(authority, hosts: hosts(source.member, endpoint), url: first.reachable)
+      try renewal.prepareFiles(authority)
     } catch is InvalidAuthorityError where files.hasServingCertificate(from: authority) {
       // Keep the existing certificate, which clients accept if only this member's clock is wrong. `follow` logs it.
     }
-    var tls = files.tls
-    (tls.minimumVersion, tls.maximumVersion, tls.cipherSuites) = (
-      tlsOptions.minimumVersion, tlsOptions.maximumVersion, tlsOptions.cipherSuites
-    )
-    tls.otherAuthorityFile = access.clientCAFile
-    tls.crlFile = access.crlFile
-    tls.namesClientCAs = true
-    tls.namedAuthorityFile = self.options.proxy.frontProxyCAFile.map(String.init)
-    var address = first.reachable.split(separator: "/").last.map(String.init) ?? ""
-    // Other machines reach a wildcard listener at the address that the Service `kubernetes` lists.
-    let routed = first.host == nil ? endpoint.map { String($0.address) } : nil
-    if let host = advertisedAddress ?? routed, case .tcp(_, let port) = first.address {
-      address = "\(host.contains(":") ? "[\(host)]" : host):\(port)"
-    }
+    logCertificateNotices(for: addresses.endpoint)
+    addresses.warnOfIgnoredRanges(logger)
+
     var options = options
-    let ranges = serviceRanges(source.member)
-    options.endpoint = endpoint
-    logCertificateNotices(for: endpoint)
-    if !options.serviceRanges.cidrs.starts(
-      with: ranges.defaults.prefix(options.serviceRanges.cidrs.count))
-    {
-      logger.warning(
-        "--service-cluster-ip-range has no effect, because the ServiceCIDR kubernetes exists",
-        metadata: ["stored": "\(ranges.defaults.joined(separator: ","))"])
-    }
-    var clients = AuthenticationOptions(
-      administrator: StoredCA.administrator, token: ByteString(authority.token),
-      others: access.tokens)
-    clients.replaceAdministratorToken(
-      ByteString(authority.token), notBefore: authority.administratorNotBefore)
-    clients.tokenRules = access.tokenRules
-    clients.openID = access.openID
-    clients.tokenWebhook = access.tokenWebhook
-    clients.anonymousPaths = access.authenticationFile?.anonymous?.paths ?? []
-    clients.anonymous = access.anonymous
-    clients.tokenKeys = access.tokenKeys
-    clients.frontProxy = try options.proxy.frontProxyCAFile.map {
-      try FrontProxyAuthenticator(options.proxy.frontProxy, caFile: $0)
-    }
-    clients.acceptsBootstrapTokens = access.acceptsBootstrapTokens
+    options.endpoint = addresses.endpoint
+    let clients = try AuthenticationOptions(settings, authority)
     let new = KubernetesAPI(
       member: source.member, encryption: keys.encryption, clients: clients,
-      authorization: access.authorization,
-      keyAuthorizer: keyAuthorizer,
-      serverAddress: ByteString(address), options: options, metrics: metrics, auditLog: auditLog,
-      slowRequestNanoseconds: slowRequestNanoseconds, revisionWindow: revisionWindow, log: log)
+      authorization: access.authorization, keyAuthorizer: keyAuthorizer,
+      serverAddress: ByteString(addresses.serverAddress(of: url)), options: options,
+      metrics: metrics, auditLog: auditLog,
+      slowRequestNanoseconds: settings.api.slowRequestNanoseconds,
+      revisionWindow: settings.revisionWindow, log: log)
     // Store the API in the shared state, so that `stop` can shut it down.
     let isWanted = state.withLock { state in
       if !state.isStopped { state.api = new }
       return !state.isStopped
     }
     guard isWanted else { return }
-    if manifests != nil { ManifestSync.delayReadiness(of: new) }
-    var configuration = ServerConfiguration()
-    configuration.http = new
-    (configuration.tls, configuration.explainsTLSToPlainText) = (tls, true)
-    let times = TLSFileTimes(tls)
-    configuration.tlsGeneration = { times.generation }
-    configuration.maxBodyBytes = KubernetesLimits.objectBodyBytes
-    configuration.largeBodyLimit = { KubernetesAPI.largeBodyLimit(for: $0) }
-    // client-go pings idle connections every 30 seconds.
-    configuration.keepalive.permitsPingsWithoutCalls = true
-    configuration.bodyTooLargeResponse = KubernetesAPI.bodyTooLargeResponse
-    configuration.onTLSProblem = { [logger] problem in
-      logger.warning("a TLS connection with a client failed", metadata: ["error": "\(problem)"])
-    }
-    configuration.onConnectionProblem = { [logger] problem in
-      logger.warning("a connection was closed", metadata: ["reason": "\(problem)"])
-    }
+    if settings.manifests != nil { ManifestSync.delayReadiness(of: new) }
+
     // Test harnesses take the first response for readiness, so the default objects must exist by then.
-    if standalone != nil { try await startControllers(of: new, authority) }
-    for point in ListenerGroup.all(urls) {
-      let bound = try await point.bind(server, configuration, flag: "listen-kube-urls")
-      logger.info(
-        "serving the Kubernetes API",
-        metadata: [
-          "url": "\(point.urls[0].text)", "address": "\(bound)",
-          "try": "kubectl --kubeconfig \(files.administratorFile) get namespaces",
-        ])
-    }
-    if standalone == nil { try await startControllers(of: new, authority) }
+    if settings.standalone != nil { try await startControllers(of: new, authority) }
+    let listeners = KubernetesListeners(settings: settings, files: files, logger: logger)
+    try await listeners.open(for: new, on: server)
+    if settings.standalone == nil { try await startControllers(of: new, authority) }
     if let file = access.authenticationFile {
       Task { await file.follow(for: self, health, logger) }
     }
-    ManifestSync.start(manifests, of: new, log: log) { [health] in
+    ManifestSync.start(settings.manifests, of: new, log: log) { [health] in
       health.report($0.problems, from: .manifests)
     }
-    Task { [clients] in
-      try await follow(
-        authority, from: source, for: clients, of: new, as: endpoint, url: first.reachable)
-    }
+    Task { try await renewal.follow(authority, for: clients, of: self) }
     try await ManifestSync.waitUntilReady(new)
   }
 
@@ -311,7 +237,7 @@ final class KubernetesServer: Sendable {
 
   // MARK: Problems
 
-  private static func waiting(for cause: String, _ level: MemberNotice.Level, _ error: String)
+  static func waiting(for cause: String, _ level: MemberNotice.Level, _ error: String)
     -> Problem
   {
     Problem(
@@ -319,69 +245,8 @@ final class KubernetesServer: Sendable {
       details: [.init("error", error)])
   }
 
-  private func followKeys(_ monitor: EncryptionMonitor) async {
-    while (try? await Task.sleep(for: Self.pause)) != nil, !isStopped {
-      let failures = await monitor.poll()
-      report(failures)
-      let outage = failures.mismatch.map {
-        Self.waiting(for: "its encryption keys", .error, String($0))
-      }
-      health.report([outage], from: .kubernetes)
-    }
-  }
-
-  private func report(_ failures: EncryptionMonitor.Failures) {
-    let problems = [
-      Problem(
-        .keyMismatch, "this member's encryption configuration does not fit the cluster's",
-        error: failures.mismatch.map(String.init)),
-      Problem(.kmsDown, "a KMS plugin is down", error: failures.kms.map(String.init)),
-      Problem(
-        .keysNotApplied,
-        "the encryption configuration cannot be reloaded, and the previous one stays in use",
-        error: failures.reload.map(String.init)),
-      Problem(
-        .keysNotApplied, "the encryption settings cannot be stored",
-        error: failures.write.map(String.init)),
-    ]
-    health.report(problems, from: .encryption)
-  }
-
-  // MARK: Addresses
-
-  /// The Service ranges in effect, or those of the flags if the store cannot be read.
-  private func serviceRanges(_ member: Member) -> ServiceRanges {
-    (try? DecryptingStore(member.store, keys.encryption).serviceRanges(options.serviceRanges))
-      ?? ServiceRanges([], options.serviceRanges)
-  }
-
-  /// The SANs of the serving certificate, besides the default ones.
-  private func hosts(_ member: Member, _ endpoint: ServerRecord?) -> [String] {
-    names
-      + [serviceRanges(member).kubernetesAddress, endpoint?.address].compactMap {
-        $0.map(String.init)
-      }
-  }
-
-  /// Returns this member's endpoint in the `kubernetes` Service: that of the first listener that pods can reach.
-  private func endpoint(isVersion6: Bool) -> ServerRecord? {
-    if standalone?.hasEndpoints == false { return nil }
-    for url in urls {
-      guard case .tcp(_, let port) = url.address,
-        let host = advertisedAddress ?? url.host
-          ?? DefaultRoute.sourceAddress(isVersion6: isVersion6),
-        host.contains(":") == isVersion6,
-        let record = ServerRecord(address: ByteString(host), port: Int64(port))
-      else { continue }
-      return record
-    }
-    return nil
-  }
-
-  // MARK: Certificates
-
   private func logCertificateNotices(for endpoint: ServerRecord?) {
-    guard let serving = keys.serving, standalone == nil else { return }
+    guard let serving = keys.serving, settings.standalone == nil else { return }
     if let endpoint, serving.serverName(insteadOf: String(endpoint.address)) != nil {
       logger.warning(
         "the serving certificate of the Kubernetes API is not valid for the advertised address",
@@ -392,73 +257,5 @@ final class KubernetesServer: Sendable {
         "CSRs are left to the kube-controller-manager, if the cluster has one",
         metadata: ["override": "--kube-controllers=*,csrsigning"])
     }
-  }
-
-  /// Reissues the member's certificates after a revocation or a change of the CA, and when they are not valid now or expire soon. The listeners reload
-  /// them. A failure is retried each second, and logged once.
-  private func follow(
-    _ first: ClusterCA, from source: ClusterCASource, for clients: AuthenticationOptions,
-    of api: KubernetesAPI, as endpoint: ServerRecord?, url: String
-  ) async throws {
-    var authority = first
-    // Starting with no revisions makes the first iteration pick up revocations since the CA was read.
-    var (seen, done): ([Int64], [Int64]) = ([], [])
-    var schedule = RenewalSchedule()
-    while !isStopped {
-      let now = Int64(time(nil))
-      let present = source.version
-      if present != done || schedule.isDue(at: now) {
-        do {
-          if let new = try source.read() {
-            if new.bundle != authority.bundle {
-              api.replaceAuthorities(new.bundle)
-              logger.info("the CAs of the Kubernetes API have changed")
-            }
-            authority = new
-            clients.replaceAdministratorToken(
-              ByteString(new.token), notBefore: new.administratorNotBefore)
-          }
-          try prepareFiles(authority, hosts: hosts(source.member, endpoint), url: url)
-          done = present
-          gauges.caRevision.store(present[0], ordering: .relaxed)
-          health.report([], from: .renewal)
-          schedule.recordCheck(from: now, to: Int64(time(nil)))
-        } catch {
-          let title = "the certificates of the Kubernetes API can't be renewed"
-          health.report([Problem(.certificateNotRenewed, title, error: "\(error)")], from: .renewal)
-          schedule.lastCheck = nil
-        }
-        // This also closes the watches of the previous administrator token, which was replaced above.
-        if present != seen { api.endRevokedWatches() }
-        seen = present
-      }
-      try await Task.sleep(for: Self.pause)
-    }
-  }
-
-  private func prepareFiles(
-    _ authority: ClusterCA, hosts: [String], url: String
-  ) throws {
-    try files.prepare(authority, hosts: hosts, url: url) { days in
-      logger.warning(
-        "the CA of the Kubernetes API expires soon, and no certificate is valid for longer",
-        metadata: [
-          "days": "\(days)",
-          "advice": "check the clock; if it is right, replace the CA (docs/certificates.md)",
-        ])
-    }
-  }
-
-  /// The machine's host name; nil if it is not a valid DNS name, for example because it was never set.
-  private static var machine: String? {
-    var name = [CChar](repeating: 0, count: 256)
-    guard unsafe gethostname(&name, 255) == 0 else { return nil }
-    let bytes = name.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }
-    let text = String(decoding: bytes, as: UTF8.self)
-    let isName = text.split(separator: ".", omittingEmptySubsequences: false).allSatisfy { label in
-      (1...63).contains(label.utf8.count)
-        && label.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-" || $0 == "_") }
-    }
-    return isName ? text : nil
   }
 }
