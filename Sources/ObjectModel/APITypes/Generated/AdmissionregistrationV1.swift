@@ -4,6 +4,7 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ApplyConfiguration`.
 public struct ApplyConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ApplyConfiguration" }
   public var raw: Value
@@ -15,6 +16,11 @@ public struct ApplyConfiguration: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.AuditAnnotation`.
+///
+/// It shares these fields with other types:
+///
+/// - `key: ByteString`
 public struct AuditAnnotation: BuiltInView, HasKey {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.AuditAnnotation" }
   public var raw: Value
@@ -26,6 +32,7 @@ public struct AuditAnnotation: BuiltInView, HasKey {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ExpressionWarning`.
 public struct ExpressionWarning: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ExpressionWarning" }
   public var raw: Value
@@ -41,6 +48,7 @@ public struct ExpressionWarning: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.JSONPatch`.
 public struct AdmissionregistrationV1JSONPatch: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.JSONPatch" }
   public var raw: Value
@@ -52,12 +60,19 @@ public struct AdmissionregistrationV1JSONPatch: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.MatchCondition`.
+///
+/// It shares these fields with other types:
+///
+/// - `expression: ByteString`
+/// - `name: ByteString`
 public struct MatchCondition: BuiltInView, HasName, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MatchCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.MatchResources`.
 public struct MatchResources: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MatchResources" }
   public var raw: Value
@@ -85,28 +100,45 @@ public struct MatchResources: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicy`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct MutatingAdmissionPolicy: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: MutatingAdmissionPolicySpec {
     get { MutatingAdmissionPolicySpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBinding`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct MutatingAdmissionPolicyBinding: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBinding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: MutatingAdmissionPolicyBindingSpec {
     get { MutatingAdmissionPolicyBindingSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec`.
 public struct MutatingAdmissionPolicyBindingSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicyBindingSpec" }
   public var raw: Value
@@ -126,6 +158,7 @@ public struct MutatingAdmissionPolicyBindingSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicySpec`.
 public struct MutatingAdmissionPolicySpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicySpec" }
   public var raw: Value
@@ -161,6 +194,21 @@ public struct MutatingAdmissionPolicySpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.MutatingWebhook`.
+///
+/// It shares these fields with other types:
+///
+/// - `admissionReviewVersions: ListView<ByteString>`
+/// - `clientConfig: WebhookClientConfig`
+/// - `failurePolicy: FailurePolicy?`
+/// - `matchConditions: ListView<MatchCondition>`
+/// - `matchPolicy: MatchPolicy?`
+/// - `name: ByteString`
+/// - `namespaceSelector: MetaV1LabelSelector?`
+/// - `objectSelector: MetaV1LabelSelector?`
+/// - `rules: ListView<RuleWithOperations>`
+/// - `sideEffects: SideEffectClass?`
+/// - `timeoutSeconds: Int64?`
 public struct MutatingWebhook: BuiltInView, WebhookFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingWebhook" }
   public var raw: Value
@@ -172,6 +220,13 @@ public struct MutatingWebhook: BuiltInView, WebhookFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.MutatingWebhookConfiguration`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct MutatingWebhookConfiguration: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.MutatingWebhookConfiguration" }
   public var raw: Value
@@ -183,6 +238,7 @@ public struct MutatingWebhookConfiguration: BuiltInView, KindFields, MetadataFie
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.Mutation`.
 public struct Mutation: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.Mutation" }
   public var raw: Value
@@ -202,6 +258,12 @@ public struct Mutation: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.NamedRuleWithOperations`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiGroups: ListView<ByteString>`
+/// - `resources: ListView<ByteString>`
 public struct NamedRuleWithOperations: BuiltInView, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.NamedRuleWithOperations" }
   public var raw: Value
@@ -225,12 +287,24 @@ public struct NamedRuleWithOperations: BuiltInView, HasApiGroups, HasResources {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ParamKind`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString`
+/// - `kind: ByteString`
 public struct ParamKind: BuiltInView, KindFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ParamKind" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ParamRef`.
+///
+/// It shares these fields with other types:
+///
+/// - `namespace: ByteString`
+/// - `selector: MetaV1LabelSelector?`
 public struct ParamRef: BuiltInView, HasNamespace, HasSelector {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ParamRef" }
   public var raw: Value
@@ -246,6 +320,12 @@ public struct ParamRef: BuiltInView, HasNamespace, HasSelector {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.RuleWithOperations`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiGroups: ListView<ByteString>`
+/// - `resources: ListView<ByteString>`
 public struct RuleWithOperations: BuiltInView, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.RuleWithOperations" }
   public var raw: Value
@@ -265,6 +345,11 @@ public struct RuleWithOperations: BuiltInView, HasApiGroups, HasResources {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ServiceReference`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct ServiceReference: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ServiceReference" }
   public var raw: Value
@@ -284,6 +369,7 @@ public struct ServiceReference: BuiltInView, HasName {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.TypeChecking`.
 public struct TypeChecking: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.TypeChecking" }
   public var raw: Value
@@ -295,32 +381,50 @@ public struct TypeChecking: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicy`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct ValidatingAdmissionPolicy: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicy" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: ValidatingAdmissionPolicySpec {
     get { ValidatingAdmissionPolicySpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: ValidatingAdmissionPolicyStatus {
     get { ValidatingAdmissionPolicyStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBinding`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct ValidatingAdmissionPolicyBinding: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBinding" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: ValidatingAdmissionPolicyBindingSpec {
     get { ValidatingAdmissionPolicyBindingSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec`.
 public struct ValidatingAdmissionPolicyBindingSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyBindingSpec" }
   public var raw: Value
@@ -344,6 +448,7 @@ public struct ValidatingAdmissionPolicyBindingSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicySpec`.
 public struct ValidatingAdmissionPolicySpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicySpec" }
   public var raw: Value
@@ -379,6 +484,12 @@ public struct ValidatingAdmissionPolicySpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `conditions: ListView<Condition>`
+/// - `observedGeneration: Int64`
 public struct ValidatingAdmissionPolicyStatus: BuiltInView, HasObservedGeneration, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus" }
   public var raw: Value
@@ -390,12 +501,34 @@ public struct ValidatingAdmissionPolicyStatus: BuiltInView, HasObservedGeneratio
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ValidatingWebhook`.
+///
+/// It shares these fields with other types:
+///
+/// - `admissionReviewVersions: ListView<ByteString>`
+/// - `clientConfig: WebhookClientConfig`
+/// - `failurePolicy: FailurePolicy?`
+/// - `matchConditions: ListView<MatchCondition>`
+/// - `matchPolicy: MatchPolicy?`
+/// - `name: ByteString`
+/// - `namespaceSelector: MetaV1LabelSelector?`
+/// - `objectSelector: MetaV1LabelSelector?`
+/// - `rules: ListView<RuleWithOperations>`
+/// - `sideEffects: SideEffectClass?`
+/// - `timeoutSeconds: Int64?`
 public struct ValidatingWebhook: BuiltInView, WebhookFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingWebhook" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.ValidatingWebhookConfiguration`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct ValidatingWebhookConfiguration: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.ValidatingWebhookConfiguration" }
   public var raw: Value
@@ -407,6 +540,12 @@ public struct ValidatingWebhookConfiguration: BuiltInView, KindFields, MetadataF
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.Validation`.
+///
+/// It shares these fields with other types:
+///
+/// - `expression: ByteString`
+/// - `message: ByteString`
 public struct Validation: BuiltInView, HasMessage, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.Validation" }
   public var raw: Value
@@ -422,12 +561,19 @@ public struct Validation: BuiltInView, HasMessage, HasExpression {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.Variable`.
+///
+/// It shares these fields with other types:
+///
+/// - `expression: ByteString`
+/// - `name: ByteString`
 public struct Variable: BuiltInView, HasName, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.Variable" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.admissionregistration.v1.WebhookClientConfig`.
 public struct WebhookClientConfig: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.admissionregistration.v1.WebhookClientConfig" }
   public var raw: Value

@@ -4,6 +4,12 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
+/// - `type: ByteString`
 public struct CustomResourceColumnDefinition: BuiltInView, HasName, HasType {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition" }
   public var raw: Value
@@ -27,6 +33,7 @@ public struct CustomResourceColumnDefinition: BuiltInView, HasName, HasType {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceConversion`.
 public struct CustomResourceConversion: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceConversion" }
   public var raw: Value
@@ -42,21 +49,39 @@ public struct CustomResourceConversion: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct CustomResourceDefinition: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: CustomResourceDefinitionSpec {
     get { CustomResourceDefinitionSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: CustomResourceDefinitionStatus {
     get { CustomResourceDefinitionStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition`.
+///
+/// It shares these fields with other types:
+///
+/// - `lastTransitionTime: ByteString?` — When the status last changed.
+/// - `message: ByteString` — An explanation for people.
+/// - `reason: ByteString` — The cause of the last transition, as one CamelCase word for programs.
+/// - `status: ByteString` — Whether the condition holds: True, False or Unknown.
+/// - `type: ByteString` — The name of the condition, which is unique in the list.
 public struct CustomResourceDefinitionCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionCondition" }
   public var raw: Value
@@ -68,6 +93,11 @@ public struct CustomResourceDefinitionCondition: BuiltInView, ConditionFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames`.
+///
+/// It shares these fields with other types:
+///
+/// - `kind: ByteString`
 public struct CustomResourceDefinitionNames: BuiltInView, HasKind {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionNames" }
   public var raw: Value
@@ -95,6 +125,7 @@ public struct CustomResourceDefinitionNames: BuiltInView, HasKind {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionSpec`.
 public struct CustomResourceDefinitionSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionSpec" }
   public var raw: Value
@@ -126,6 +157,7 @@ public struct CustomResourceDefinitionSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus`.
 public struct CustomResourceDefinitionStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionStatus" }
   public var raw: Value
@@ -149,6 +181,11 @@ public struct CustomResourceDefinitionStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct CustomResourceDefinitionVersion: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinitionVersion" }
   public var raw: Value
@@ -188,6 +225,7 @@ public struct CustomResourceDefinitionVersion: BuiltInView, HasName {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceScale`.
 public struct CustomResourceSubresourceScale: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceScale" }
   public var raw: Value
@@ -207,12 +245,14 @@ public struct CustomResourceSubresourceScale: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceStatus`.
 public struct CustomResourceSubresourceStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources`.
 public struct CustomResourceSubresources: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources" }
   public var raw: Value
@@ -228,6 +268,7 @@ public struct CustomResourceSubresources: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceValidation`.
 public struct CustomResourceValidation: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceValidation" }
   public var raw: Value
@@ -239,6 +280,7 @@ public struct CustomResourceValidation: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ExternalDocumentation`.
 public struct ExternalDocumentation: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ExternalDocumentation" }
   public var raw: Value
@@ -254,6 +296,7 @@ public struct ExternalDocumentation: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps`.
 public struct JSONSchemaProps: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps" }
   public var raw: Value
@@ -437,6 +480,7 @@ public struct JSONSchemaProps: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.SelectableField`.
 public struct ApiextensionsV1SelectableField: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.SelectableField" }
   public var raw: Value
@@ -448,6 +492,11 @@ public struct ApiextensionsV1SelectableField: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ServiceReference`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct ApiextensionsV1ServiceReference: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ServiceReference" }
   public var raw: Value
@@ -467,6 +516,11 @@ public struct ApiextensionsV1ServiceReference: BuiltInView, HasName {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule`.
+///
+/// It shares these fields with other types:
+///
+/// - `message: ByteString`
 public struct ApiextensionsV1ValidationRule: BuiltInView, HasMessage {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule" }
   public var raw: Value
@@ -494,6 +548,7 @@ public struct ApiextensionsV1ValidationRule: BuiltInView, HasMessage {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookClientConfig`.
 public struct ApiextensionsV1WebhookClientConfig: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookClientConfig" }
   public var raw: Value
@@ -513,6 +568,7 @@ public struct ApiextensionsV1WebhookClientConfig: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookConversion`.
 public struct WebhookConversion: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.WebhookConversion" }
   public var raw: Value

@@ -4,27 +4,50 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIService`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct APIService: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIService" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: APIServiceSpec {
     get { APIServiceSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: APIServiceStatus {
     get { APIServiceStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition`.
+///
+/// It shares these fields with other types:
+///
+/// - `lastTransitionTime: ByteString?` — When the status last changed.
+/// - `message: ByteString` — An explanation for people.
+/// - `reason: ByteString` — The cause of the last transition, as one CamelCase word for programs.
+/// - `status: ByteString` — Whether the condition holds: True, False or Unknown.
+/// - `type: ByteString` — The name of the condition, which is unique in the list.
 public struct APIServiceCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec`.
+///
+/// It shares these fields with other types:
+///
+/// - `group: ByteString`
 public struct APIServiceSpec: BuiltInView, HasGroup {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceSpec" }
   public var raw: Value
@@ -56,6 +79,7 @@ public struct APIServiceSpec: BuiltInView, HasGroup {
   }
 }
 
+/// The Kubernetes type `io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus`.
 public struct APIServiceStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIServiceStatus" }
   public var raw: Value
@@ -67,6 +91,11 @@ public struct APIServiceStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference`.
+///
+/// It shares these fields with other types:
+///
+/// - `namespace: ByteString`
 public struct ApiregistrationV1ServiceReference: BuiltInView, HasNamespace {
   public static var schemaName: StaticString { "io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.ServiceReference" }
   public var raw: Value

@@ -4,6 +4,13 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.authentication.v1.BoundObjectReference`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString`
+/// - `kind: ByteString`
+/// - `uid: ByteString`
 public struct BoundObjectReference: BuiltInView, KindFields, HasUid {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.BoundObjectReference" }
   public var raw: Value
@@ -15,21 +22,31 @@ public struct BoundObjectReference: BuiltInView, KindFields, HasUid {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authentication.v1.TokenRequest`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct AuthenticationV1TokenRequest: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: TokenRequestSpec {
     get { TokenRequestSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: TokenRequestStatus {
     get { TokenRequestStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authentication.v1.TokenRequestSpec`.
 public struct TokenRequestSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenRequestSpec" }
   public var raw: Value
@@ -53,6 +70,7 @@ public struct TokenRequestSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authentication.v1.TokenRequestStatus`.
 public struct TokenRequestStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenRequestStatus" }
   public var raw: Value
@@ -68,17 +86,26 @@ public struct TokenRequestStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authentication.v1.SelfSubjectReview`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct SelfSubjectReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.SelfSubjectReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: SelfSubjectReviewStatus {
     get { SelfSubjectReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authentication.v1.SelfSubjectReviewStatus`.
 public struct SelfSubjectReviewStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.SelfSubjectReviewStatus" }
   public var raw: Value
@@ -90,21 +117,31 @@ public struct SelfSubjectReviewStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authentication.v1.TokenReview`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct TokenReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: TokenReviewSpec {
     get { TokenReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: TokenReviewStatus {
     get { TokenReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authentication.v1.TokenReviewSpec`.
 public struct TokenReviewSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenReviewSpec" }
   public var raw: Value
@@ -120,6 +157,7 @@ public struct TokenReviewSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authentication.v1.TokenReviewStatus`.
 public struct TokenReviewStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.TokenReviewStatus" }
   public var raw: Value
@@ -143,6 +181,11 @@ public struct TokenReviewStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authentication.v1.UserInfo`.
+///
+/// It shares these fields with other types:
+///
+/// - `uid: ByteString`
 public struct AuthenticationV1UserInfo: BuiltInView, HasUid {
   public static var schemaName: StaticString { "io.k8s.api.authentication.v1.UserInfo" }
   public var raw: Value

@@ -4,6 +4,7 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.FieldSelectorAttributes`.
 public struct FieldSelectorAttributes: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.FieldSelectorAttributes" }
   public var raw: Value
@@ -19,6 +20,7 @@ public struct FieldSelectorAttributes: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.LabelSelectorAttributes`.
 public struct LabelSelectorAttributes: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.LabelSelectorAttributes" }
   public var raw: Value
@@ -34,21 +36,31 @@ public struct LabelSelectorAttributes: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.LocalSubjectAccessReview`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct LocalSubjectAccessReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.LocalSubjectAccessReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: SubjectAccessReviewSpec {
     get { SubjectAccessReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: SubjectAccessReviewStatus {
     get { SubjectAccessReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.NonResourceAttributes`.
 public struct NonResourceAttributes: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.NonResourceAttributes" }
   public var raw: Value
@@ -64,6 +76,11 @@ public struct NonResourceAttributes: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.NonResourceRule`.
+///
+/// It shares these fields with other types:
+///
+/// - `verbs: ListView<ByteString>`
 public struct NonResourceRule: BuiltInView, HasVerbs {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.NonResourceRule" }
   public var raw: Value
@@ -75,6 +92,12 @@ public struct NonResourceRule: BuiltInView, HasVerbs {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.ResourceAttributes`.
+///
+/// It shares these fields with other types:
+///
+/// - `group: ByteString`
+/// - `namespace: ByteString`
 public struct ResourceAttributes: BuiltInView, HasNamespace, HasGroup {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.ResourceAttributes" }
   public var raw: Value
@@ -110,6 +133,13 @@ public struct ResourceAttributes: BuiltInView, HasNamespace, HasGroup {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.ResourceRule`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiGroups: ListView<ByteString>`
+/// - `resources: ListView<ByteString>`
+/// - `verbs: ListView<ByteString>`
 public struct ResourceRule: BuiltInView, HasVerbs, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.ResourceRule" }
   public var raw: Value
@@ -121,21 +151,31 @@ public struct ResourceRule: BuiltInView, HasVerbs, HasApiGroups, HasResources {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.SelfSubjectAccessReview`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct SelfSubjectAccessReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectAccessReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: SelfSubjectAccessReviewSpec {
     get { SelfSubjectAccessReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: SubjectAccessReviewStatus {
     get { SubjectAccessReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.SelfSubjectAccessReviewSpec`.
 public struct SelfSubjectAccessReviewSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectAccessReviewSpec" }
   public var raw: Value
@@ -151,42 +191,71 @@ public struct SelfSubjectAccessReviewSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.SelfSubjectRulesReview`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct SelfSubjectRulesReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectRulesReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: SelfSubjectRulesReviewSpec {
     get { SelfSubjectRulesReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: SubjectRulesReviewStatus {
     get { SubjectRulesReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.SelfSubjectRulesReviewSpec`.
+///
+/// It shares these fields with other types:
+///
+/// - `namespace: ByteString`
 public struct SelfSubjectRulesReviewSpec: BuiltInView, HasNamespace {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SelfSubjectRulesReviewSpec" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.SubjectAccessReview`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct SubjectAccessReview: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectAccessReview" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: SubjectAccessReviewSpec {
     get { SubjectAccessReviewSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: SubjectAccessReviewStatus {
     get { SubjectAccessReviewStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.SubjectAccessReviewSpec`.
+///
+/// It shares these fields with other types:
+///
+/// - `uid: ByteString`
+/// - `user: ByteString`
 public struct SubjectAccessReviewSpec: BuiltInView, HasUid, HasUser {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectAccessReviewSpec" }
   public var raw: Value
@@ -210,6 +279,11 @@ public struct SubjectAccessReviewSpec: BuiltInView, HasUid, HasUser {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.SubjectAccessReviewStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `reason: ByteString`
 public struct SubjectAccessReviewStatus: BuiltInView, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectAccessReviewStatus" }
   public var raw: Value
@@ -229,6 +303,7 @@ public struct SubjectAccessReviewStatus: BuiltInView, HasReason {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.authorization.v1.SubjectRulesReviewStatus`.
 public struct SubjectRulesReviewStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.authorization.v1.SubjectRulesReviewStatus" }
   public var raw: Value

@@ -4,21 +4,31 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v1.Scale`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct AutoscalingV1Scale: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.Scale" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: ScaleSpec {
     get { ScaleSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: ScaleStatus {
     get { ScaleStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v1.ScaleSpec`.
 public struct ScaleSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.ScaleSpec" }
   public var raw: Value
@@ -30,6 +40,7 @@ public struct ScaleSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v1.ScaleStatus`.
 public struct ScaleStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.ScaleStatus" }
   public var raw: Value
@@ -45,6 +56,12 @@ public struct ScaleStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v1.CrossVersionObjectReference`.
+///
+/// It shares these fields with other types:
+///
+/// - `kind: ByteString`
+/// - `name: ByteString`
 public struct AutoscalingV1CrossVersionObjectReference: BuiltInView, HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.CrossVersionObjectReference" }
   public var raw: Value
@@ -56,21 +73,31 @@ public struct AutoscalingV1CrossVersionObjectReference: BuiltInView, HasName, Ha
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct AutoscalingV1HorizontalPodAutoscaler: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: AutoscalingV1HorizontalPodAutoscalerSpec {
     get { AutoscalingV1HorizontalPodAutoscalerSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: AutoscalingV1HorizontalPodAutoscalerStatus {
     get { AutoscalingV1HorizontalPodAutoscalerStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerSpec`.
 public struct AutoscalingV1HorizontalPodAutoscalerSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerSpec" }
   public var raw: Value
@@ -94,6 +121,7 @@ public struct AutoscalingV1HorizontalPodAutoscalerSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerStatus`.
 public struct AutoscalingV1HorizontalPodAutoscalerStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v1.HorizontalPodAutoscalerStatus" }
   public var raw: Value

@@ -4,6 +4,12 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.ContainerResourceMetricSource`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
+/// - `target: MetricTarget`
 public struct ContainerResourceMetricSource: BuiltInView, HasName, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ContainerResourceMetricSource" }
   public var raw: Value
@@ -15,6 +21,12 @@ public struct ContainerResourceMetricSource: BuiltInView, HasName, HasTarget {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `current: MetricValueStatus`
+/// - `name: ByteString`
 public struct ContainerResourceMetricStatus: BuiltInView, HasName, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ContainerResourceMetricStatus" }
   public var raw: Value
@@ -26,6 +38,12 @@ public struct ContainerResourceMetricStatus: BuiltInView, HasName, HasCurrent {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.CrossVersionObjectReference`.
+///
+/// It shares these fields with other types:
+///
+/// - `kind: ByteString`
+/// - `name: ByteString`
 public struct CrossVersionObjectReference: BuiltInView, HasName, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.CrossVersionObjectReference" }
   public var raw: Value
@@ -37,18 +55,35 @@ public struct CrossVersionObjectReference: BuiltInView, HasName, HasKind {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.ExternalMetricSource`.
+///
+/// It shares these fields with other types:
+///
+/// - `metric: MetricIdentifier`
+/// - `target: MetricTarget`
 public struct ExternalMetricSource: BuiltInView, HasMetric, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ExternalMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.ExternalMetricStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `current: MetricValueStatus`
+/// - `metric: MetricIdentifier`
 public struct ExternalMetricStatus: BuiltInView, HasMetric, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ExternalMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.HPAScalingPolicy`.
+///
+/// It shares these fields with other types:
+///
+/// - `type: ByteString`
 public struct HPAScalingPolicy: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HPAScalingPolicy" }
   public var raw: Value
@@ -64,6 +99,7 @@ public struct HPAScalingPolicy: BuiltInView, HasType {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.HPAScalingRules`.
 public struct HPAScalingRules: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HPAScalingRules" }
   public var raw: Value
@@ -87,21 +123,31 @@ public struct HPAScalingRules: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct HorizontalPodAutoscaler: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: HorizontalPodAutoscalerSpec {
     get { HorizontalPodAutoscalerSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: HorizontalPodAutoscalerStatus {
     get { HorizontalPodAutoscalerStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior`.
 public struct HorizontalPodAutoscalerBehavior: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerBehavior" }
   public var raw: Value
@@ -117,6 +163,15 @@ public struct HorizontalPodAutoscalerBehavior: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition`.
+///
+/// It shares these fields with other types:
+///
+/// - `lastTransitionTime: ByteString?` — When the status last changed.
+/// - `message: ByteString` — An explanation for people.
+/// - `reason: ByteString` — The cause of the last transition, as one CamelCase word for programs.
+/// - `status: ByteString` — Whether the condition holds: True, False or Unknown.
+/// - `type: ByteString` — The name of the condition, which is unique in the list.
 public struct HorizontalPodAutoscalerCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerCondition" }
   public var raw: Value
@@ -128,6 +183,7 @@ public struct HorizontalPodAutoscalerCondition: BuiltInView, ConditionFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec`.
 public struct HorizontalPodAutoscalerSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec" }
   public var raw: Value
@@ -155,6 +211,7 @@ public struct HorizontalPodAutoscalerSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus`.
 public struct HorizontalPodAutoscalerStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerStatus" }
   public var raw: Value
@@ -186,12 +243,23 @@ public struct HorizontalPodAutoscalerStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.MetricIdentifier`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
+/// - `selector: MetaV1LabelSelector?`
 public struct MetricIdentifier: BuiltInView, HasName, HasSelector {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricIdentifier" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.MetricSpec`.
+///
+/// It shares these fields with other types:
+///
+/// - `type: ByteString`
 public struct MetricSpec: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricSpec" }
   public var raw: Value
@@ -219,6 +287,11 @@ public struct MetricSpec: BuiltInView, HasType {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.MetricStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `type: ByteString`
 public struct MetricStatus: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricStatus" }
   public var raw: Value
@@ -246,6 +319,11 @@ public struct MetricStatus: BuiltInView, HasType {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.MetricTarget`.
+///
+/// It shares these fields with other types:
+///
+/// - `type: ByteString`
 public struct MetricTarget: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricTarget" }
   public var raw: Value
@@ -265,6 +343,7 @@ public struct MetricTarget: BuiltInView, HasType {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.MetricValueStatus`.
 public struct MetricValueStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.MetricValueStatus" }
   public var raw: Value
@@ -284,6 +363,12 @@ public struct MetricValueStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.ObjectMetricSource`.
+///
+/// It shares these fields with other types:
+///
+/// - `metric: MetricIdentifier`
+/// - `target: MetricTarget`
 public struct ObjectMetricSource: BuiltInView, HasMetric, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ObjectMetricSource" }
   public var raw: Value
@@ -295,6 +380,12 @@ public struct ObjectMetricSource: BuiltInView, HasMetric, HasTarget {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.ObjectMetricStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `current: MetricValueStatus`
+/// - `metric: MetricIdentifier`
 public struct ObjectMetricStatus: BuiltInView, HasMetric, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ObjectMetricStatus" }
   public var raw: Value
@@ -306,24 +397,48 @@ public struct ObjectMetricStatus: BuiltInView, HasMetric, HasCurrent {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.PodsMetricSource`.
+///
+/// It shares these fields with other types:
+///
+/// - `metric: MetricIdentifier`
+/// - `target: MetricTarget`
 public struct PodsMetricSource: BuiltInView, HasMetric, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.PodsMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.PodsMetricStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `current: MetricValueStatus`
+/// - `metric: MetricIdentifier`
 public struct PodsMetricStatus: BuiltInView, HasMetric, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.PodsMetricStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.ResourceMetricSource`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
+/// - `target: MetricTarget`
 public struct ResourceMetricSource: BuiltInView, HasName, HasTarget {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ResourceMetricSource" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.autoscaling.v2.ResourceMetricStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `current: MetricValueStatus`
+/// - `name: ByteString`
 public struct ResourceMetricStatus: BuiltInView, HasName, HasCurrent {
   public static var schemaName: StaticString { "io.k8s.api.autoscaling.v2.ResourceMetricStatus" }
   public var raw: Value

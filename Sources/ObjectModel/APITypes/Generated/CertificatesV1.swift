@@ -4,21 +4,39 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.certificates.v1.CertificateSigningRequest`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct CertificateSigningRequest: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.CertificateSigningRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: CertificateSigningRequestSpec {
     get { CertificateSigningRequestSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: CertificateSigningRequestStatus {
     get { CertificateSigningRequestStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.certificates.v1.CertificateSigningRequestCondition`.
+///
+/// It shares these fields with other types:
+///
+/// - `lastTransitionTime: ByteString?` — When the status last changed.
+/// - `message: ByteString` — An explanation for people.
+/// - `reason: ByteString` — The cause of the last transition, as one CamelCase word for programs.
+/// - `status: ByteString` — Whether the condition holds: True, False or Unknown.
+/// - `type: ByteString` — The name of the condition, which is unique in the list.
 public struct CertificateSigningRequestCondition: BuiltInView, ConditionFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.CertificateSigningRequestCondition" }
   public var raw: Value
@@ -30,6 +48,11 @@ public struct CertificateSigningRequestCondition: BuiltInView, ConditionFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.certificates.v1.CertificateSigningRequestSpec`.
+///
+/// It shares these fields with other types:
+///
+/// - `uid: ByteString`
 public struct CertificateSigningRequestSpec: BuiltInView, HasUid {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.CertificateSigningRequestSpec" }
   public var raw: Value
@@ -65,6 +88,7 @@ public struct CertificateSigningRequestSpec: BuiltInView, HasUid {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.certificates.v1.CertificateSigningRequestStatus`.
 public struct CertificateSigningRequestStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.CertificateSigningRequestStatus" }
   public var raw: Value
@@ -80,17 +104,26 @@ public struct CertificateSigningRequestStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.certificates.v1.ClusterTrustBundle`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct ClusterTrustBundle: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.ClusterTrustBundle" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: ClusterTrustBundleSpec {
     get { ClusterTrustBundleSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.certificates.v1.ClusterTrustBundleSpec`.
 public struct ClusterTrustBundleSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.ClusterTrustBundleSpec" }
   public var raw: Value
@@ -106,21 +139,31 @@ public struct ClusterTrustBundleSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.certificates.v1.PodCertificateRequest`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct PodCertificateRequest: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.PodCertificateRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: PodCertificateRequestSpec {
     get { PodCertificateRequestSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: PodCertificateRequestStatus {
     get { PodCertificateRequestStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.certificates.v1.PodCertificateRequestSpec`.
 public struct PodCertificateRequestSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.PodCertificateRequestSpec" }
   public var raw: Value
@@ -168,6 +211,11 @@ public struct PodCertificateRequestSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.certificates.v1.PodCertificateRequestStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `conditions: ListView<Condition>`
 public struct PodCertificateRequestStatus: BuiltInView, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.certificates.v1.PodCertificateRequestStatus" }
   public var raw: Value

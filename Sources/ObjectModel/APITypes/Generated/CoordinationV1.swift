@@ -4,17 +4,26 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.coordination.v1.Lease`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct Lease: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.coordination.v1.Lease" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: LeaseSpec {
     get { LeaseSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.coordination.v1.LeaseSpec`.
 public struct LeaseSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.coordination.v1.LeaseSpec" }
   public var raw: Value

@@ -4,6 +4,7 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.discovery.v1.Endpoint`.
 public struct Endpoint: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.Endpoint" }
   public var raw: Value
@@ -43,6 +44,7 @@ public struct Endpoint: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.discovery.v1.EndpointConditions`.
 public struct EndpointConditions: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.EndpointConditions" }
   public var raw: Value
@@ -62,6 +64,7 @@ public struct EndpointConditions: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.discovery.v1.EndpointHints`.
 public struct EndpointHints: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.EndpointHints" }
   public var raw: Value
@@ -77,6 +80,7 @@ public struct EndpointHints: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.discovery.v1.EndpointPort`.
 public struct DiscoveryV1EndpointPort: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.EndpointPort" }
   public var raw: Value
@@ -100,6 +104,13 @@ public struct DiscoveryV1EndpointPort: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.discovery.v1.EndpointSlice`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct EndpointSlice: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.EndpointSlice" }
   public var raw: Value
@@ -119,12 +130,22 @@ public struct EndpointSlice: BuiltInView, KindFields, MetadataFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.discovery.v1.ForNode`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct ForNode: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.ForNode" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.discovery.v1.ForZone`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct ForZone: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.discovery.v1.ForZone" }
   public var raw: Value

@@ -4,6 +4,14 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.events.v1.Event`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
+/// - `reason: ByteString`
 public struct EventsV1Event: BuiltInView, KindFields, MetadataFields, HasReason {
   public static var schemaName: StaticString { "io.k8s.api.events.v1.Event" }
   public var raw: Value
@@ -63,6 +71,7 @@ public struct EventsV1Event: BuiltInView, KindFields, MetadataFields, HasReason 
   }
 }
 
+/// The Kubernetes type `io.k8s.api.events.v1.EventSeries`.
 public struct EventsV1EventSeries: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.events.v1.EventSeries" }
   public var raw: Value

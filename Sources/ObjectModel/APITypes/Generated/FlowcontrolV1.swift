@@ -4,6 +4,7 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.ExemptPriorityLevelConfiguration`.
 public struct ExemptPriorityLevelConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.ExemptPriorityLevelConfiguration" }
   public var raw: Value
@@ -19,42 +20,66 @@ public struct ExemptPriorityLevelConfiguration: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.FlowDistinguisherMethod`.
+///
+/// It shares these fields with other types:
+///
+/// - `type: ByteString`
 public struct FlowDistinguisherMethod: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowDistinguisherMethod" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.FlowSchema`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct FlowSchema: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowSchema" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: FlowSchemaSpec {
     get { FlowSchemaSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: FlowSchemaStatus {
     get { FlowSchemaStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.FlowSchemaCondition`.
+///
+/// It shares these fields with other types:
+///
+/// - `lastTransitionTime: ByteString?` — When the status last changed.
+/// - `message: ByteString` — An explanation for people.
+/// - `reason: ByteString` — The cause of the last transition, as one CamelCase word for programs.
 public struct FlowSchemaCondition: BuiltInView, HasMessage, HasReason, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowSchemaCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// Whether the condition holds: True, False or Unknown.
   @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", unlessEmpty: newValue.raw) }
   }
+  /// The name of the condition, which is unique in the list.
   @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.FlowSchemaSpec`.
 public struct FlowSchemaSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowSchemaSpec" }
   public var raw: Value
@@ -78,6 +103,7 @@ public struct FlowSchemaSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.FlowSchemaStatus`.
 public struct FlowSchemaStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.FlowSchemaStatus" }
   public var raw: Value
@@ -89,12 +115,22 @@ public struct FlowSchemaStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.GroupSubject`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct GroupSubject: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.GroupSubject" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.LimitResponse`.
+///
+/// It shares these fields with other types:
+///
+/// - `type: ByteString`
 public struct LimitResponse: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.LimitResponse" }
   public var raw: Value
@@ -106,6 +142,7 @@ public struct LimitResponse: BuiltInView, HasType {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.LimitedPriorityLevelConfiguration`.
 public struct LimitedPriorityLevelConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.LimitedPriorityLevelConfiguration" }
   public var raw: Value
@@ -129,6 +166,11 @@ public struct LimitedPriorityLevelConfiguration: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.NonResourcePolicyRule`.
+///
+/// It shares these fields with other types:
+///
+/// - `verbs: ListView<ByteString>`
 public struct NonResourcePolicyRule: BuiltInView, HasVerbs {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.NonResourcePolicyRule" }
   public var raw: Value
@@ -140,6 +182,7 @@ public struct NonResourcePolicyRule: BuiltInView, HasVerbs {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.PolicyRulesWithSubjects`.
 public struct PolicyRulesWithSubjects: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PolicyRulesWithSubjects" }
   public var raw: Value
@@ -159,42 +202,70 @@ public struct PolicyRulesWithSubjects: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.PriorityLevelConfiguration`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct PriorityLevelConfiguration: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfiguration" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: PriorityLevelConfigurationSpec {
     get { PriorityLevelConfigurationSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: PriorityLevelConfigurationStatus {
     get { PriorityLevelConfigurationStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationCondition`.
+///
+/// It shares these fields with other types:
+///
+/// - `lastTransitionTime: ByteString?` — When the status last changed.
+/// - `message: ByteString` — An explanation for people.
+/// - `reason: ByteString` — The cause of the last transition, as one CamelCase word for programs.
 public struct PriorityLevelConfigurationCondition: BuiltInView, HasMessage, HasReason, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationCondition" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// Whether the condition holds: True, False or Unknown.
   @_alwaysEmitIntoClient public var status: ByteString {
     get { ByteString(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", unlessEmpty: newValue.raw) }
   }
+  /// The name of the condition, which is unique in the list.
   @_alwaysEmitIntoClient public var type: ByteString {
     get { ByteString(raw: raw.field(0x7479706500000000, 0x0000000000000004, "type")) }
     set { raw.setField("type", unlessEmpty: newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationReference`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct PriorityLevelConfigurationReference: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationReference" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationSpec`.
+///
+/// It shares these fields with other types:
+///
+/// - `type: ByteString`
 public struct PriorityLevelConfigurationSpec: BuiltInView, HasType {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationSpec" }
   public var raw: Value
@@ -210,6 +281,7 @@ public struct PriorityLevelConfigurationSpec: BuiltInView, HasType {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationStatus`.
 public struct PriorityLevelConfigurationStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.PriorityLevelConfigurationStatus" }
   public var raw: Value
@@ -221,6 +293,7 @@ public struct PriorityLevelConfigurationStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.QueuingConfiguration`.
 public struct QueuingConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.QueuingConfiguration" }
   public var raw: Value
@@ -240,6 +313,13 @@ public struct QueuingConfiguration: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.ResourcePolicyRule`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiGroups: ListView<ByteString>`
+/// - `resources: ListView<ByteString>`
+/// - `verbs: ListView<ByteString>`
 public struct ResourcePolicyRule: BuiltInView, HasVerbs, HasApiGroups, HasResources {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.ResourcePolicyRule" }
   public var raw: Value
@@ -255,6 +335,11 @@ public struct ResourcePolicyRule: BuiltInView, HasVerbs, HasApiGroups, HasResour
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.ServiceAccountSubject`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct ServiceAccountSubject: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.ServiceAccountSubject" }
   public var raw: Value
@@ -266,6 +351,11 @@ public struct ServiceAccountSubject: BuiltInView, HasName {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.Subject`.
+///
+/// It shares these fields with other types:
+///
+/// - `kind: ByteString`
 public struct FlowcontrolV1Subject: BuiltInView, HasKind {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.Subject" }
   public var raw: Value
@@ -285,6 +375,11 @@ public struct FlowcontrolV1Subject: BuiltInView, HasKind {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.flowcontrol.v1.UserSubject`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct UserSubject: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.flowcontrol.v1.UserSubject" }
   public var raw: Value

@@ -4,6 +4,7 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.node.v1.Overhead`.
 public struct Overhead: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.node.v1.Overhead" }
   public var raw: Value
@@ -15,6 +16,13 @@ public struct Overhead: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.node.v1.RuntimeClass`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct RuntimeClass: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.node.v1.RuntimeClass" }
   public var raw: Value
@@ -34,6 +42,7 @@ public struct RuntimeClass: BuiltInView, KindFields, MetadataFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.node.v1.Scheduling`.
 public struct Scheduling: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.node.v1.Scheduling" }
   public var raw: Value

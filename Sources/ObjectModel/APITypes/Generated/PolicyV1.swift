@@ -4,6 +4,13 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.policy.v1.Eviction`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct Eviction: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.policy.v1.Eviction" }
   public var raw: Value
@@ -15,21 +22,35 @@ public struct Eviction: BuiltInView, KindFields, MetadataFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.policy.v1.PodDisruptionBudget`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct PodDisruptionBudget: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.policy.v1.PodDisruptionBudget" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: PodDisruptionBudgetSpec {
     get { PodDisruptionBudgetSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: PodDisruptionBudgetStatus {
     get { PodDisruptionBudgetStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.policy.v1.PodDisruptionBudgetSpec`.
+///
+/// It shares these fields with other types:
+///
+/// - `selector: MetaV1LabelSelector?`
 public struct PodDisruptionBudgetSpec: BuiltInView, HasSelector {
   public static var schemaName: StaticString { "io.k8s.api.policy.v1.PodDisruptionBudgetSpec" }
   public var raw: Value
@@ -49,6 +70,12 @@ public struct PodDisruptionBudgetSpec: BuiltInView, HasSelector {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.policy.v1.PodDisruptionBudgetStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `conditions: ListView<Condition>`
+/// - `observedGeneration: Int64`
 public struct PodDisruptionBudgetStatus: BuiltInView, HasObservedGeneration, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.policy.v1.PodDisruptionBudgetStatus" }
   public var raw: Value

@@ -4,6 +4,12 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.resource.v1.AllocatedDeviceStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `conditions: ListView<Condition>`
+/// - `driver: ByteString`
 public struct AllocatedDeviceStatus: BuiltInView, HasDriver, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.AllocatedDeviceStatus" }
   public var raw: Value
@@ -31,6 +37,7 @@ public struct AllocatedDeviceStatus: BuiltInView, HasDriver, HasConditions {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.AllocationResult`.
 public struct AllocationResult: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.AllocationResult" }
   public var raw: Value
@@ -50,12 +57,18 @@ public struct AllocationResult: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.CELDeviceSelector`.
+///
+/// It shares these fields with other types:
+///
+/// - `expression: ByteString`
 public struct CELDeviceSelector: BuiltInView, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CELDeviceSelector" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.CapacityRequestPolicy`.
 public struct CapacityRequestPolicy: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CapacityRequestPolicy" }
   public var raw: Value
@@ -75,6 +88,7 @@ public struct CapacityRequestPolicy: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.CapacityRequestPolicyRange`.
 public struct CapacityRequestPolicyRange: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CapacityRequestPolicyRange" }
   public var raw: Value
@@ -94,6 +108,7 @@ public struct CapacityRequestPolicyRange: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.CapacityRequirements`.
 public struct CapacityRequirements: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CapacityRequirements" }
   public var raw: Value
@@ -105,6 +120,7 @@ public struct CapacityRequirements: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.Counter`.
 public struct Counter: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.Counter" }
   public var raw: Value
@@ -116,6 +132,11 @@ public struct Counter: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.CounterSet`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct CounterSet: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.CounterSet" }
   public var raw: Value
@@ -127,6 +148,11 @@ public struct CounterSet: BuiltInView, HasName {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.Device`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct Device: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.Device" }
   public var raw: Value
@@ -186,6 +212,7 @@ public struct Device: BuiltInView, HasName {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceAllocationConfiguration`.
 public struct DeviceAllocationConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceAllocationConfiguration" }
   public var raw: Value
@@ -205,6 +232,7 @@ public struct DeviceAllocationConfiguration: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceAllocationResult`.
 public struct DeviceAllocationResult: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceAllocationResult" }
   public var raw: Value
@@ -220,6 +248,7 @@ public struct DeviceAllocationResult: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceAttribute`.
 public struct DeviceAttribute: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceAttribute" }
   public var raw: Value
@@ -259,6 +288,7 @@ public struct DeviceAttribute: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceCapacity`.
 public struct DeviceCapacity: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceCapacity" }
   public var raw: Value
@@ -274,6 +304,7 @@ public struct DeviceCapacity: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceClaim`.
 public struct DeviceClaim: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceClaim" }
   public var raw: Value
@@ -293,6 +324,7 @@ public struct DeviceClaim: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceClaimConfiguration`.
 public struct DeviceClaimConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceClaimConfiguration" }
   public var raw: Value
@@ -308,17 +340,26 @@ public struct DeviceClaimConfiguration: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceClass`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct DeviceClass: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceClass" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: DeviceClassSpec {
     get { DeviceClassSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceClassConfiguration`.
 public struct DeviceClassConfiguration: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceClassConfiguration" }
   public var raw: Value
@@ -330,6 +371,7 @@ public struct DeviceClassConfiguration: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceClassSpec`.
 public struct DeviceClassSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceClassSpec" }
   public var raw: Value
@@ -349,6 +391,7 @@ public struct DeviceClassSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceConstraint`.
 public struct DeviceConstraint: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceConstraint" }
   public var raw: Value
@@ -368,6 +411,7 @@ public struct DeviceConstraint: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceCounterConsumption`.
 public struct DeviceCounterConsumption: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceCounterConsumption" }
   public var raw: Value
@@ -387,6 +431,11 @@ public struct DeviceCounterConsumption: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceRequest`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct DeviceRequest: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceRequest" }
   public var raw: Value
@@ -402,6 +451,11 @@ public struct DeviceRequest: BuiltInView, HasName {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceRequestAllocationResult`.
+///
+/// It shares these fields with other types:
+///
+/// - `driver: ByteString`
 public struct DeviceRequestAllocationResult: BuiltInView, HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceRequestAllocationResult" }
   public var raw: Value
@@ -449,6 +503,7 @@ public struct DeviceRequestAllocationResult: BuiltInView, HasDriver {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceSelector`.
 public struct DeviceSelector: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceSelector" }
   public var raw: Value
@@ -460,12 +515,30 @@ public struct DeviceSelector: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceSubRequest`.
+///
+/// It shares these fields with other types:
+///
+/// - `allocationMode: DeviceAllocationMode`
+/// - `capacity: CapacityRequirements?`
+/// - `count: Int64`
+/// - `derivedAttributes: ListView<DeviceDerivedAttribute>`
+/// - `deviceClassName: ByteString`
+/// - `name: ByteString`
+/// - `selectors: ListView<DeviceSelector>`
+/// - `tolerations: ListView<DeviceToleration>`
 public struct DeviceSubRequest: BuiltInView, DeviceRequestFields, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceSubRequest" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceTaint`.
+///
+/// It shares these fields with other types:
+///
+/// - `key: ByteString`
+/// - `value: ByteString`
 public struct DeviceTaint: BuiltInView, HasKey, HasValue {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaint" }
   public var raw: Value
@@ -481,6 +554,11 @@ public struct DeviceTaint: BuiltInView, HasKey, HasValue {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceToleration`.
+///
+/// It shares these fields with other types:
+///
+/// - `value: ByteString`
 public struct DeviceToleration: BuiltInView, HasValue {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceToleration" }
   public var raw: Value
@@ -504,6 +582,17 @@ public struct DeviceToleration: BuiltInView, HasValue {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.ExactDeviceRequest`.
+///
+/// It shares these fields with other types:
+///
+/// - `allocationMode: DeviceAllocationMode`
+/// - `capacity: CapacityRequirements?`
+/// - `count: Int64`
+/// - `derivedAttributes: ListView<DeviceDerivedAttribute>`
+/// - `deviceClassName: ByteString`
+/// - `selectors: ListView<DeviceSelector>`
+/// - `tolerations: ListView<DeviceToleration>`
 public struct ExactDeviceRequest: BuiltInView, DeviceRequestFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ExactDeviceRequest" }
   public var raw: Value
@@ -515,6 +604,7 @@ public struct ExactDeviceRequest: BuiltInView, DeviceRequestFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.NetworkDeviceData`.
 public struct NetworkDeviceData: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.NetworkDeviceData" }
   public var raw: Value
@@ -534,6 +624,7 @@ public struct NetworkDeviceData: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.NodeAllocatableResourceMapping`.
 public struct NodeAllocatableResourceMapping: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.NodeAllocatableResourceMapping" }
   public var raw: Value
@@ -549,6 +640,11 @@ public struct NodeAllocatableResourceMapping: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.OpaqueDeviceConfiguration`.
+///
+/// It shares these fields with other types:
+///
+/// - `driver: ByteString`
 public struct OpaqueDeviceConfiguration: BuiltInView, HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.OpaqueDeviceConfiguration" }
   public var raw: Value
@@ -560,21 +656,35 @@ public struct OpaqueDeviceConfiguration: BuiltInView, HasDriver {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.ResourceClaim`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct ResourceClaim: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaim" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: ResourceClaimSpec {
     get { ResourceClaimSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: ResourceClaimStatus {
     get { ResourceClaimStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.ResourceClaimConsumerReference`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct ResourceClaimConsumerReference: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimConsumerReference" }
   public var raw: Value
@@ -594,6 +704,7 @@ public struct ResourceClaimConsumerReference: BuiltInView, HasName {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.ResourceClaimSpec`.
 public struct ResourceClaimSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimSpec" }
   public var raw: Value
@@ -605,6 +716,7 @@ public struct ResourceClaimSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.ResourceClaimStatus`.
 public struct ResourceClaimStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimStatus" }
   public var raw: Value
@@ -624,17 +736,30 @@ public struct ResourceClaimStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.ResourceClaimTemplate`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct ResourceClaimTemplate: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimTemplate" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: ResourceClaimTemplateSpec {
     get { ResourceClaimTemplateSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.ResourceClaimTemplateSpec`.
+///
+/// It shares these fields with other types:
+///
+/// - `metadata: ObjectMeta`
 public struct ResourceClaimTemplateSpec: BuiltInView, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceClaimTemplateSpec" }
   public var raw: Value
@@ -646,6 +771,11 @@ public struct ResourceClaimTemplateSpec: BuiltInView, MetadataFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.ResourcePool`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct ResourcePool: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourcePool" }
   public var raw: Value
@@ -661,17 +791,30 @@ public struct ResourcePool: BuiltInView, HasName {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.ResourceSlice`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct ResourceSlice: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceSlice" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: ResourceSliceSpec {
     get { ResourceSliceSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.ResourceSliceSpec`.
+///
+/// It shares these fields with other types:
+///
+/// - `driver: ByteString`
 public struct ResourceSliceSpec: BuiltInView, HasDriver {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.ResourceSliceSpec" }
   public var raw: Value
@@ -715,27 +858,43 @@ public struct ResourceSliceSpec: BuiltInView, HasDriver {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceDerivedAttribute`.
+///
+/// It shares these fields with other types:
+///
+/// - `expression: ByteString`
+/// - `name: ByteString`
 public struct DeviceDerivedAttribute: BuiltInView, HasName, HasExpression {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceDerivedAttribute" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceTaintRule`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct DeviceTaintRule: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintRule" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: DeviceTaintRuleSpec {
     get { DeviceTaintRuleSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: DeviceTaintRuleStatus {
     get { DeviceTaintRuleStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceTaintRuleSpec`.
 public struct DeviceTaintRuleSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintRuleSpec" }
   public var raw: Value
@@ -751,12 +910,18 @@ public struct DeviceTaintRuleSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceTaintRuleStatus`.
+///
+/// It shares these fields with other types:
+///
+/// - `conditions: ListView<Condition>`
 public struct DeviceTaintRuleStatus: BuiltInView, HasConditions {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintRuleStatus" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.DeviceTaintSelector`.
 public struct DeviceTaintSelector: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.DeviceTaintSelector" }
   public var raw: Value
@@ -776,6 +941,7 @@ public struct DeviceTaintSelector: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.NodeAllocatableMapping`.
 public struct NodeAllocatableMapping: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.NodeAllocatableMapping" }
   public var raw: Value
@@ -795,6 +961,7 @@ public struct NodeAllocatableMapping: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.NodeAllocatableOverhead`.
 public struct NodeAllocatableOverhead: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.NodeAllocatableOverhead" }
   public var raw: Value
@@ -810,6 +977,7 @@ public struct NodeAllocatableOverhead: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.resource.v1.NodeAllocatableResource`.
 public struct NodeAllocatableResource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.resource.v1.NodeAllocatableResource" }
   public var raw: Value

@@ -4,6 +4,13 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.scheduling.v1.PriorityClass`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct PriorityClass: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.scheduling.v1.PriorityClass" }
   public var raw: Value

@@ -4,17 +4,26 @@
 public import KeelsonDocuments
 public import KeelsonPrimitives
 
+/// The Kubernetes type `io.k8s.api.storage.v1.CSIDriver`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct CSIDriver: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSIDriver" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: CSIDriverSpec {
     get { CSIDriverSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.CSIDriverSpec`.
 public struct CSIDriverSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSIDriverSpec" }
   public var raw: Value
@@ -66,21 +75,35 @@ public struct CSIDriverSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.CSINode`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct CSINode: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINode" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: CSINodeSpec {
     get { CSINodeSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: CSINodeStatus {
     get { CSINodeStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.CSINodeDriver`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct CSINodeDriver: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINodeDriver" }
   public var raw: Value
@@ -100,6 +123,7 @@ public struct CSINodeDriver: BuiltInView, HasName {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.CSINodeSpec`.
 public struct CSINodeSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINodeSpec" }
   public var raw: Value
@@ -111,6 +135,13 @@ public struct CSINodeSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.CSIStorageCapacity`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct CSIStorageCapacity: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSIStorageCapacity" }
   public var raw: Value
@@ -134,6 +165,13 @@ public struct CSIStorageCapacity: BuiltInView, KindFields, MetadataFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.StorageClass`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct StorageClass: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageClass" }
   public var raw: Value
@@ -169,6 +207,7 @@ public struct StorageClass: BuiltInView, KindFields, MetadataFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.TokenRequest`.
 public struct StorageV1TokenRequest: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.TokenRequest" }
   public var raw: Value
@@ -184,21 +223,31 @@ public struct StorageV1TokenRequest: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.VolumeAttachment`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct VolumeAttachment: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttachment" }
   public var raw: Value
   @inlinable public init(raw: Value) { self.raw = raw }
 
+  /// The desired state of the object.
   @_alwaysEmitIntoClient public var spec: VolumeAttachmentSpec {
     get { VolumeAttachmentSpec(raw: raw.field(0x7370656300000000, 0x0000000000000004, "spec")) }
     set { raw.setField("spec", newValue.raw) }
   }
+  /// The current state of the object. Controllers write it.
   @_alwaysEmitIntoClient public var status: VolumeAttachmentStatus {
     get { VolumeAttachmentStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.VolumeAttachmentSource`.
 public struct VolumeAttachmentSource: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttachmentSource" }
   public var raw: Value
@@ -214,6 +263,7 @@ public struct VolumeAttachmentSource: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.VolumeAttachmentSpec`.
 public struct VolumeAttachmentSpec: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttachmentSpec" }
   public var raw: Value
@@ -233,6 +283,7 @@ public struct VolumeAttachmentSpec: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.VolumeAttachmentStatus`.
 public struct VolumeAttachmentStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttachmentStatus" }
   public var raw: Value
@@ -256,6 +307,13 @@ public struct VolumeAttachmentStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.VolumeAttributesClass`.
+///
+/// It shares these fields with other types:
+///
+/// - `apiVersion: ByteString` — APIVersion defines the API group and version of the object, such as apps/v1.
+/// - `kind: ByteString` — What the object is, such as Pod.
+/// - `metadata: ObjectMeta` — Standard object's metadata: its name, labels and annotations.
 public struct VolumeAttributesClass: BuiltInView, KindFields, MetadataFields {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeAttributesClass" }
   public var raw: Value
@@ -271,6 +329,11 @@ public struct VolumeAttributesClass: BuiltInView, KindFields, MetadataFields {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.VolumeError`.
+///
+/// It shares these fields with other types:
+///
+/// - `message: ByteString`
 public struct VolumeError: BuiltInView, HasMessage {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeError" }
   public var raw: Value
@@ -286,6 +349,7 @@ public struct VolumeError: BuiltInView, HasMessage {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.VolumeNodeResources`.
 public struct VolumeNodeResources: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.VolumeNodeResources" }
   public var raw: Value
@@ -297,6 +361,7 @@ public struct VolumeNodeResources: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.CSINodeStatus`.
 public struct CSINodeStatus: BuiltInView {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.CSINodeStatus" }
   public var raw: Value
@@ -308,6 +373,11 @@ public struct CSINodeStatus: BuiltInView {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.StorageHealth`.
+///
+/// It shares these fields with other types:
+///
+/// - `name: ByteString`
 public struct StorageHealth: BuiltInView, HasName {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageHealth" }
   public var raw: Value
@@ -319,6 +389,12 @@ public struct StorageHealth: BuiltInView, HasName {
   }
 }
 
+/// The Kubernetes type `io.k8s.api.storage.v1.StorageHealthCondition`.
+///
+/// It shares these fields with other types:
+///
+/// - `lastTransitionTime: ByteString?` — When the status last changed.
+/// - `message: ByteString` — An explanation for people.
 public struct StorageHealthCondition: BuiltInView, HasMessage, HasLastTransitionTime {
   public static var schemaName: StaticString { "io.k8s.api.storage.v1.StorageHealthCondition" }
   public var raw: Value
@@ -328,10 +404,12 @@ public struct StorageHealthCondition: BuiltInView, HasMessage, HasLastTransition
     get { StorageHealthConditionAccessMode(ifPresent: raw.field(0x6163636573734d6f, 0x646500000000000a, "accessMode")) }
     set { raw.setField("accessMode", newValue?.raw) }
   }
+  /// The cause of the last transition, as one CamelCase word for programs.
   @_alwaysEmitIntoClient public var reason: ByteString {
     get { ByteString(raw: raw.field(0x726561736f6e0000, 0x0000000000000006, "reason")) }
     set { raw.setField("reason", newValue.raw) }
   }
+  /// Whether the condition holds: True, False or Unknown.
   @_alwaysEmitIntoClient public var status: StorageHealthConditionStatus {
     get { StorageHealthConditionStatus(raw: raw.field(0x7374617475730000, 0x0000000000000006, "status")) }
     set { raw.setField("status", newValue.raw) }
