@@ -3,23 +3,23 @@ package import KeelsonPrimitives
 
 /// The latest voters of a timeline: the object `TIMELINE/voters/NUMBER-RANDOM` with the highest number.
 ///
-/// In format 1 it has one line: `keelson-voters 1 LIST`. It is not authenticated, so a restore only
-/// compares its members with it, and never takes them from it.
+/// In format 1 it has one line: `keelson-voters 1 LIST ID…`. It is not authenticated, so a restore only
+/// compares its members with it, and never takes their addresses from it.
 extension Archive {
   private static let votersPrefix = "keelson-voters 1 "
 
   static func votersDirectory(of timeline: TimelineID) -> String { "\(timeline)/voters" }
 
   /// Returns nil if the list is damaged or missing, as in the timelines of earlier releases.
-  package func voters(of timeline: TimelineID) throws -> VoterList? {
+  package func voters(of timeline: TimelineID) throws -> SavedVoters? {
     guard let newest = try voterObjects(of: timeline).last else { return nil }
     let line = try text(of: newest.name)
     guard line.hasPrefix(Self.votersPrefix), line.hasSuffix("\n") else { return nil }
-    return VoterList(line.dropFirst(Self.votersPrefix.count).dropLast())
+    return SavedVoters(line.dropFirst(Self.votersPrefix.count).dropLast())
   }
 
   /// Writes the list, unless the target has it.
-  package func publish(_ voters: VoterList, in timeline: TimelineID) throws {
+  package func publish(_ voters: SavedVoters, in timeline: TimelineID) throws {
     let line = "\(Self.votersPrefix)\(voters)\n"
     let old = try voterObjects(of: timeline)
     if let newest = old.last, try text(of: newest.name) == line { return }

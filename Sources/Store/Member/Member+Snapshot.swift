@@ -71,9 +71,12 @@ extension Member {
     state.compacted = view.compactedRevision
     state.clusterVersion = Self.snapshotClusterVersion
     state.members = members.map {
-      SnapshotMember(
+      var member = SnapshotMember(
         id: $0.id, name: $0.name, peerURLs: $0.peerURLs, clientURLs: $0.clientURLs,
         isLearner: $0.isLearner)
+      // It is read after the records were pinned, so it covers all of them.
+      member.featureLevel = level
+      return member
     }
     state.leases = try view.leases().map {
       SnapshotLease(id: $0.id, timeToLive: $0.seconds, remaining: $0.remainingSeconds)

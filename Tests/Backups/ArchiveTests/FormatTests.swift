@@ -72,9 +72,9 @@ struct FormatTests {
         "keelson-voters 1 \(list)\n".utf8)
     }
     store("9-aaaaaaaa", "a=http://a:1")
-    store("10-aaaaaaaa", "a=http://a:1,b=http://b:1")
+    store("10-aaaaaaaa", "a=http://a:1,b=http://b:1 2b 1a")
     let voters = try #require(try sample.archive.voters(of: timeline))
-    #expect(voters.urls == ["http://a:1", "http://b:1"])
+    #expect(voters.idsByURLs == [["http://a:1"]: MemberID(0x2b), ["http://b:1"]: MemberID(0x1a)])
 
     store("11-aaaaaaaa", "$(command)=http://a:1")
     #expect(try sample.archive.voters(of: timeline) == nil)

@@ -14,7 +14,7 @@ extension ArchiveJob {
     fileprivate var hasWarnedOfVersions = false
     fileprivate var standby = Standby()
     /// The list that the target was last seen to have.
-    fileprivate var voters: VoterList?
+    fileprivate var voters: SavedVoters?
   }
 
   @Sendable func runUpkeep() {
@@ -52,7 +52,7 @@ extension ArchiveJob {
 
   private func publishVoters(_ own: inout Upkeep, _ session: Session) {
     let voters = member.voters
-    guard !voters.members.isEmpty, !session.isOver else { return }
+    guard !voters.list.members.isEmpty, !session.isOver else { return }
     do {
       try keylessArchive.publish(voters, in: session.timeline)
       own.voters = voters

@@ -15,7 +15,7 @@ protocol ArchiveSource: Sendable {
 
   var id: MemberID { get }
   var otherMembers: [MemberID] { get }
-  var voters: VoterList { get }
+  var voters: SavedVoters { get }
   var store: Store { get }
   var timeline: TimelineID? { get }
   var level: FeatureLevel { get }
@@ -35,7 +35,7 @@ protocol ArchiveSource: Sendable {
 
 extension Member: ArchiveSource {
   var otherMembers: [MemberID] { members.map(\.id).filter { $0 != id } }
-  var voters: VoterList { VoterList(of: members) }
+  var voters: SavedVoters { SavedVoters(of: members) }
   var leadingTerm: Term? { isReady && !isQuarantined && isServingLeader ? term : nil }
   var freeBytes: Int64 { LinuxFileSystem.freeBytes(at: configuration.dataDirectory) ?? 0 }
 

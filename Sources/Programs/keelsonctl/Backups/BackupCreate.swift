@@ -70,7 +70,9 @@ struct BackupCreate: AsyncParsableCommand {
     }
     withExtendedLifetime(file) {}
     // A leader that archives keeps the list current itself.
-    if catalog.keyID == nil { try opened.publish(VoterList(of: state.members), in: timeline) }
+    if catalog.keyID == nil, let voters = SavedVoters(ofSnapshot: state.members) {
+      try opened.publish(voters, in: timeline)
+    }
     Output.write(
       "backup \(backup.id) of timeline \(timeline) created: revision \(revision), \(ByteCount.text(backup.storedBytes))\n"
     )

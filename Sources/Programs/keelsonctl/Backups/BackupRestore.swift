@@ -32,9 +32,10 @@ struct BackupRestore: AsyncParsableCommand {
   private func restore() throws {
     var options = try member.restoreOptions()
     let (archive, plan) = try source.plan()
+    let voters = try archive.voters(of: plan.base.timeline)
     let saved = RestoredMembership.Saved(
-      voters: try archive.voters(of: plan.base.timeline),
-      ids: try archive.keyHolders(in: plan.base.timeline).members)
+      voters: voters?.list, ids: try archive.keyHolders(in: plan.base.timeline).members,
+      voterIDs: voters?.idsByURLs ?? [:])
     try member.chooseMembers(&options, saved)
     Output.writeError(
       "reading the full backup \(plan.base.id) and \(counted(plan.segments.count, "segment")) of timeline \(plan.base.timeline),"

@@ -96,6 +96,10 @@ struct RestoredMemberOptions: ParsableArguments {
 
     options.configuredVoters = membership.flags
     let hasDefaultToken = initialClusterToken == RestoreOptions().clusterToken
+    // A machine that has joined later may lack the cluster's token, but all have the same source.
+    if hasDefaultToken, voters.urls == saved.voters?.urls {
+      options.memberIDs = saved.voterIDs
+    }
     if hasDefaultToken, membership.areFounders(voters, of: saved) {
       options.clusterToken = membership.token
       // The first start arrives at the same cluster, as it does after a restore by an earlier release.
@@ -161,7 +165,7 @@ struct RestoredMemberOptions: ParsableArguments {
     }
     if isDecided {
       Output.writeError(
-        "note: all machines must print the same cluster ID; restore them with the same release\n")
+        "note: all machines must print the same revision and voters, and use the same release\n")
     } else {
       Output.writeError(
         "note: the first start takes the members of the new cluster, and so its IDs, from the server's flags\n"

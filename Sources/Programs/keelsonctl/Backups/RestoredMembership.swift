@@ -9,6 +9,8 @@ struct RestoredMembership {
     var voters: VoterList?
     /// The IDs of the members. In a backup target, they include removed ones.
     var ids: Set<MemberID> = []
+    /// The ID of each voter, by its peer URLs.
+    var voterIDs: [Set<String>: MemberID] = [:]
   }
 
   let peerURLs: [String]
@@ -18,7 +20,7 @@ struct RestoredMembership {
   var token = RestoreOptions().clusterToken
 
   /// Whether the saved cluster began with these voters and this machine's token, and has had no
-  /// others. Only then do all machines have that token: one that was added later may lack it.
+  /// others.
   func areFounders(_ voters: VoterList, of saved: Saved) -> Bool {
     voters.initialIDs(token: token) == saved.ids
   }

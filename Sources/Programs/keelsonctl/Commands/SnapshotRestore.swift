@@ -61,11 +61,14 @@ struct SnapshotRestore: AsyncParsableCommand {
     let directory = member.directory
     let result: RestoreResult
     let saved: RestoredMembership.Saved
+    let level: FeatureLevel?
     do {
       let source = try source()
-      // Parsing rejects a list that is empty, or not fit for a command line.
-      let voters = VoterList(VoterList(of: source.members).description)
-      saved = .init(voters: voters, ids: Set(source.members.map(\.id)))
+      level = try source.level()
+      let voters = SavedVoters(ofSnapshot: source.members)
+      saved = .init(
+        voters: voters?.list, ids: Set(source.members.map(\.id)), voterIDs: voters?.idsByURLs ?? [:]
+      )
       try member.chooseMembers(&options, saved)
       result = try member.create(options) { check in
         try DataDirectory.create(at: directory, from: check.inspecting(source), options: options)
@@ -83,7 +86,7 @@ struct SnapshotRestore: AsyncParsableCommand {
       "restored \(result.records) records\(replayed) at revision \(result.revision) to"
         + " \(directory), "
         + "member \(result.member) of cluster \(result.cluster)\n")
-    member.printNotes(options, saved, level: nil)
+    member.printNotes(options, saved, level: level)
   }
 
   /// Opens the snapshot file or etcd data directory.

@@ -30,6 +30,8 @@ public struct RestoreOptions: Sendable {
   public var marksCompacted = true
   /// The `--initial-cluster` of the member's settings, if the restore has read them.
   package var configuredVoters: VoterList?
+  /// The IDs that members keep, by their peer URLs. Others derive theirs from the token.
+  package var memberIDs: [Set<String>: MemberID] = [:]
 
   /// Whether the revision is raised when the restored cluster starts, instead of during the restore.
   public var jumpsAtStart: Bool { bumpRevision == nil && marksCompacted }
@@ -86,6 +88,9 @@ public struct RestoreSource {
       forEachRecord: forEachRecord)
     alarms = state.alarms
     members = state.members
+    // The records of a later release's snapshot have etcd's format too.
+    let saved = members.compactMap(\.featureLevel).max()
+    level = { saved.map { min($0, .newest) } }
   }
 }
 
@@ -124,7 +129,7 @@ extension DataDirectory {
     defer { lock.release() }
     let initial = try InitialCluster(
       InitialMember(name: options.name, peerURLs: options.peerURLs), among: options.initialMembers,
-      token: options.clusterToken)
+      token: options.clusterToken, ids: options.memberIDs)
     var identity = initial.identity()
     var result = RestoreResult(
       cluster: identity.cluster, member: identity.member, revision: Revision(1))

@@ -10,9 +10,10 @@ struct InitialCluster {
   /// - Parameters:
   ///   - initialMembers: all initial members. Empty for a single-member cluster.
   ///   - clientURLs: this member's client URLs. Peers learn them after it has started.
+  ///   - ids: the IDs that do not derive from the token, by peer URLs.
   init(
     _ own: InitialMember, among initialMembers: [InitialMember], token: String,
-    clientURLs: [String] = []
+    clientURLs: [String] = [], ids: [Set<String>: MemberID] = [:]
   ) throws(MemberError) {
     let initialMembers = initialMembers.isEmpty ? [own] : initialMembers
     // Match by URL, because members discovered through DNS have no known names.
@@ -27,10 +28,15 @@ struct InitialCluster {
     if Set(all).count < all.count {
       throw .file(reason: "two members of the new cluster have the same peer URL")
     }
-    self.own = DerivedIdentifiers.member(peerURLs: own.peerURLs, token: token)
+
+    func id(of member: InitialMember) -> MemberID {
+      ids[Set(member.peerURLs)]
+        ?? DerivedIdentifiers.member(peerURLs: member.peerURLs, token: token)
+    }
+    self.own = id(of: own)
     members = initialMembers.map { initialMember in
       ClusterMember(
-        id: DerivedIdentifiers.member(peerURLs: initialMember.peerURLs, token: token),
+        id: id(of: initialMember),
         name: initialMember.name,
         peerURLs: initialMember.peerURLs.sorted(),
         clientURLs: initialMembers.count == 1 ? clientURLs : [],

@@ -56,6 +56,9 @@ public struct SnapshotMember: Hashable, Sendable {
   public var peerURLs: [String]
   public var clientURLs: [String]
   public var isLearner: Bool
+  /// The cluster's feature level, in a field that etcd ignores. A key of its own would change what
+  /// `snapshot status` counts. Nil in the snapshots of etcd and of earlier releases.
+  package var featureLevel: FeatureLevel?
 
   public init(
     id: MemberID, name: String, peerURLs: [String], clientURLs: [String] = [],

@@ -70,6 +70,9 @@ extension SnapshotMember {
       peerURLs: (value["peerURLs"]?.elements ?? []).compactMap(\.string).map(String.init),
       clientURLs: (value["clientURLs"]?.elements ?? []).compactMap(\.string).map(String.init),
       isLearner: value["isLearner"]?.literal == "true")
+    if let text = value["keelsonFeatureLevel"]?.string, let number = UInt64(String(text)) {
+      featureLevel = FeatureLevel(rawValue: number)
+    }
   }
 }
 

@@ -138,6 +138,9 @@ extension SnapshotMember {
     if isLearner { json += ",\"isLearner\":true" }
     if !name.isEmpty { json += ",\"name\":\(JSONText.quoted(name))" }
     if !clientURLs.isEmpty { json += ",\"clientURLs\":\(jsonArray(clientURLs))" }
+    if let featureLevel {
+      json += ",\"keelsonFeatureLevel\":\"\(featureLevel.rawValue)\""
+    }
     return json + "}"
   }
 }

@@ -231,7 +231,7 @@ final class SimulatedMember: ArchiveSource, @unchecked Sendable {
 
   var id: MemberID { MemberID(UInt64(number + 1)) }
   var otherMembers: [MemberID] { cluster.members.map(\.id).filter { $0 != id } }
-  var voters: VoterList { VoterList([]) }
+  var voters: SavedVoters { SavedVoters(of: []) }
   var store: Store { cluster.store }
   var timeline: TimelineID? { cluster.timeline }
   var isReady: Bool { true }

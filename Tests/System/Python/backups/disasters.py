@@ -81,7 +81,7 @@ class Disasters(Site):
         for machine in self.machines:
             machine.lose_data()
         # An earlier release ignores the settings, as this one does for a copy.
-        self.assertIn("tells no feature level", first.control(*restore, self.folder / "copy"))
+        first.control(*restore, self.folder / "copy")
         (self.folder / "copy").rename(first.data)
         for machine in self.machines[1:]:
             machine.control(*restore, machine.data)
@@ -90,6 +90,23 @@ class Disasters(Site):
             machine.settings["INITIAL_CLUSTER"] = listing(self.machines)
         self.start_all()
         self.check()
+
+    def test_founder_without_the_token(self) -> None:
+        self.use_backups()
+        first = self.bootstrap(3)
+        identifiers = [self.identifier(machine) for machine in self.machines]
+        del self.machines[2].settings["INITIAL_CLUSTER_TOKEN"]
+        self.wait_until_saved()
+        first.control("snapshot", "save", self.folder / "state.db")
+
+        for source in (["backup", "restore"], ["snapshot", "restore", str(self.folder / "state.db")]):
+            for machine in self.machines:
+                machine.lose_data()
+            for machine in self.machines:
+                machine.control(*source, "--data-dir", machine.data)
+            self.start_all()
+            self.check()
+            self.assertEqual([self.identifier(machine) for machine in self.machines], identifiers)
 
     def test_checks_that_test_nothing(self) -> None:
         self.use_backups()

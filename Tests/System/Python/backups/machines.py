@@ -179,4 +179,4 @@ class Site(Case):
         self.check()
         line = f" {listing(self.machines)}\n"
         until(lambda: all("voters" + line in machine.record.read_text() for machine in self.machines), "the records")
-        until(lambda: [file.read_text() for file in self.target.glob("*/voters/*")] == ["keelson-voters 1" + line], "the target")
+        until(lambda: [file.read_text().split()[2:3] for file in self.target.glob("*/voters/*")] == [line.split()], "the target")

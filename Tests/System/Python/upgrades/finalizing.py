@@ -80,6 +80,11 @@ class Finalizing(Case):
             return int(page.split("\nkeelson_feature_level ")[1].split()[0])
 
         self.assertEqual(restored_level(is_manual=False), 4)
+        cluster.ctl("snapshot", "save", self.folder / "state.db")
+        self.assertIn(b'"keelsonFeatureLevel":"4"', (self.folder / "state.db").read_bytes())
+        notes = cluster.attempt("snapshot", "restore", self.folder / "state.db", "--data-dir", self.folder / "restored").stderr
+        self.assertIn("stays at feature level 4", notes)
+
         # The release of level 4 did not write this field.
         for file in target.glob("*/full/*.json"):
             manifest = json.loads(file.read_text())
