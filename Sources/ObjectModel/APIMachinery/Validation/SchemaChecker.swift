@@ -67,7 +67,9 @@ public struct SchemaChecker {
     }
     guard isCustom, !path.isInStatus, WorkBudget.spend(steps: contents.fields.count) else { return }
     for field in contents.fields where field.isRequired && WorkBudget.spend(steps: members.count) {
-      if let node = node[field.name], !node.isNull { continue }
+      if let node = node[field.name], !node.isNull || field.isNullable { continue }
+      // A server fills in defaults before it validates.
+      if field.defaultValue != nil { continue }
       report(
         .required, node.position, "\(title(type)) has no \(field.name), which is required",
         field: path.isRoot ? field.name : "\(path.text).\(field.name)")
