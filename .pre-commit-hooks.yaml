@@ -4,6 +4,6 @@
   entry: keelsonctl validate
   language: system
   files: \.ya?ml$
-  exclude: (^|/)(\.|kustomization\.ya?ml$)
-  # CRDs and policies apply to the other files of the same run.
+  exclude: (^|/)\.
+  # Each run reads the whole repository.
   require_serial: true

@@ -24,6 +24,8 @@ package struct ManifestSearch: Sendable {
   package var takesKustomizations = false
   /// Shell patterns for the files and folders to skip.
   package var excluded: [String] = []
+  /// Whether broken links and folders that cannot be read are skipped. Otherwise they are errors.
+  var skipsUnreadable = false
 
   private static let depthMax = 64
   private static let endings = [".yaml", ".yml", ".json"]
@@ -72,9 +74,15 @@ package struct ManifestSearch: Sendable {
     for name in names {
       let path = folder.hasSuffix("/") ? folder + name : folder + "/" + name
       if excludes(path, depth: depth) { continue }
+      // A broken link matters only if it has the name of a manifest.
+      let isManifest =
+        Self.endings.contains(where: name.hasSuffix) || Self.kustomizations.contains(name)
+      if skipsUnreadable, unsafe access(path, R_OK) != 0 { continue }
+      if takesKustomizations, !isManifest, unsafe access(path, F_OK) != 0, errno == ENOENT {
+        continue
+      }
       switch try Self.status(of: path).st_mode & S_IFMT {
-      case S_IFREG
-      where Self.endings.contains(where: name.hasSuffix) || Self.kustomizations.contains(name):
+      case S_IFREG where isManifest:
         files.append(PathFile(path: path))
       case S_IFDIR where isRecursive && (followsLinks || !Self.isLink(path)):
         files += try list(path, depth: depth + 1, &visited)

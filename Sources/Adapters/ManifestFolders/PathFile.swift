@@ -1,4 +1,5 @@
 internal import Glibc
+internal import KeelsonDescriptors
 package import KeelsonDocuments
 internal import KeelsonManifests
 package import KeelsonPrimitives
@@ -15,6 +16,9 @@ package struct PathFile: ManifestFile {
     var status = stat()
     return unsafe stat(path, &status) == 0 ? Int(status.st_size) : nil
   }
+
+  /// The whole file; nil on failure, with the reason in `errno`.
+  var contents: Bytes? { Descriptor.contents(of: path, bytesMax: RepositoryLimits.renderedBytes) }
 
   package func open() throws(SourceError) -> any DocumentSource {
     let descriptor = unsafe Glibc.open(path, O_RDONLY | O_CLOEXEC)
@@ -53,5 +57,14 @@ extension SourceError {
   /// The error for the current `errno`.
   package static var lastError: SourceError {
     SourceError(unsafe ByteString(String(cString: strerror(errno)).lowercased()))
+  }
+}
+
+extension ManifestFile {
+  /// The documents that can be parsed, with the items of lists in place of these.
+  var objects: [SourceNode] {
+    var objects: [SourceNode] = []
+    forEachObject { objects.append($0) }
+    return objects
   }
 }

@@ -42,6 +42,9 @@ struct ObjectCreation: Sendable {
     if errors.isEmpty {
       errors = strategy.validateContent(of: object, replacing: nil, subresource: nil)
     }
+    if !errors.isEmpty, let isExcused = target.options.excusesError {
+      errors.removeAll(where: isExcused)
+    }
     if !errors.isEmpty { throw target.invalid(errors, object) }
     let shown = admission.needsSlowAdmission(.create) ? target.inResponseForm(object) : nil
     let warnings =

@@ -70,6 +70,9 @@ struct ObjectUpdate: Sendable {
     if errors.isEmpty {
       errors = strategy.validateContent(of: new, replacing: old, subresource: subresource)
     }
+    if !errors.isEmpty, let isExcused = target.options.excusesError {
+      errors.removeAll(where: isExcused)
+    }
     if !errors.isEmpty { throw target.invalid(errors, new) }
     new = FieldOwnership.keepingTimes(new, of: old)
     if subresource == nil {

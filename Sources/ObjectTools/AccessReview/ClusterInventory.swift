@@ -38,6 +38,9 @@ struct ClusterInventory {
   /// Reads the objects. What cannot be read is assumed to exist, so that no path is missed.
   init(_ source: any ObjectSource, _ grants: [RoleGrant]) async throws {
     let isOffline = source.traits.isOffline
+    // Manifests hold no Nodes, but the cluster that they are for does.
+    hasControlPlaneNode = isOffline
+    if isOffline { names[.nodes] = ["": [""]] }
     for type in Self.types + Self.workloads {
       let reason = try await source.readAvailable(type, in: nil) {
         if let object = $0.value { add(object, type, isOffline: isOffline) }

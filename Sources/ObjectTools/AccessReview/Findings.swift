@@ -21,6 +21,8 @@ package struct Finding {
   var chain: [Chain.Link] = []
   /// Why the finding is accepted, if it is.
   var reason: ByteString?
+  /// The clusters that have it, if the input has several.
+  var clusters: [ByteString] = []
 
   var severity: Severity {
     switch check {
@@ -41,10 +43,12 @@ package struct Finding {
       "chain": .array(steps), "check": .string(check.rawValue), "message": .string(message),
       "severity": .string(severity.rawValue), "subject": .string(subject),
     ]).with("reason", reason.map(Value.string))
+      .with("clusters", clusters.isEmpty ? nil : Value(strings: clusters))
   }
 
   var text: ByteString {
     var lines = ["\(check.rawValue): \(subject) \(message) [\(severity.rawValue)]"]
+    if !clusters.isEmpty { lines.append("  in " + clusters.joined(separator: ", ")) }
     for (number, step) in chain.enumerated() {
       lines += ["  \(number + 1). \(step.text)"] + step.evidence.map { "       " + $0 }
     }
@@ -106,11 +110,41 @@ package struct Findings {
       let suppression = finding.reason.map {
         Value.object(["justification": .string(TerminalText.lines($0)), "kind": "external"])
       }
+      // Either all results of a run have the property, or none (section 3.27.23).
       return SARIF.result(finding.check.rawValue, level, finding.text, in: path)
-        .with("suppressions", suppression.map { .array([$0]) })
+        .with("suppressions", accepted.isEmpty ? nil : .array(suppression.map { [$0] } ?? []))
     }
     return SARIF.log(
       results, rules: Finding.Check.allCases.map { .object(["id": .string($0.rawValue)]) },
       unread: isIncomplete ? unseen : [])
+  }
+}
+
+extension Findings {
+  /// Combines the results for the clusters of a repository. A finding of several is listed once.
+  /// - Parameter reworded: returns a text as users should see it.
+  package init(
+    merging parts: [(cluster: ByteString, findings: Findings)], unseen: [ByteString],
+    rewording reworded: (ByteString) -> ByteString
+  ) {
+    var seen: Set<ByteString> = []
+    self.init(
+      unseen: (unseen + parts.flatMap(\.findings.unseen)).filter { seen.insert($0).inserted },
+      isIncomplete: parts.contains(where: \.findings.isIncomplete))
+
+    var indexes: [ByteString: Int] = [:]
+    for (cluster, findings) in parts {
+      for var finding in findings.open {
+        finding.subject = reworded(finding.subject)
+        finding.message = reworded(finding.message)
+        for (number, step) in finding.chain.enumerated() {
+          finding.chain[number].text = reworded(step.text)
+          finding.chain[number].evidence = step.evidence.map(reworded)
+        }
+        let index = indexes[finding.text] ?? open.count
+        if indexes.updateValue(index, forKey: finding.text) == nil { open.append(finding) }
+        if parts.count > 1 { open[index].clusters.append(cluster) }
+      }
+    }
   }
 }

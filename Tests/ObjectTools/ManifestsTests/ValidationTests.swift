@@ -9,7 +9,7 @@ func validating(
 ) async throws -> ManifestValidation.Findings {
   let validation = ManifestValidation(options, now: { 1_700_000_000 }, random: { 2 })
   #expect(try await validation.assume([MemoryFile(context)]) == [])
-  return try await validation.validate([MemoryFile(text)])
+  return try await validation.validate([ClusterManifests([MemoryFile(text)])])
 }
 
 @Suite("Validation without a server")
@@ -86,7 +86,7 @@ struct ValidationTests {
     let cake = manifest("Cake", "a", "size: 9", in: "example.test/v1")
     let texts = [cake, crd("Cake", size: "maximum: 5") + cake, crd("Cake") + cake]
     let findings = try await ManifestValidation(ImportOptions(), now: { 1 }, random: { 2 })
-      .validate(units: texts.map { [MemoryFile($0)] })
+      .validate(texts.map { ClusterManifests([MemoryFile($0)]) })
     #expect(findings.summary.applied == 4)
     #expect(findings.summary.failed == 1)
     #expect(findings.warnings == [])

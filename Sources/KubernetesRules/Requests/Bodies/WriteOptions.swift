@@ -18,6 +18,8 @@ public struct WriteOptions: Sendable {
   package var isPreview = false
   /// Whether policies and webhooks are told that nothing will be stored.
   package var reportsDryRun: Bool { isDryRun || isPreview }
+  /// For offline validation, whether an error is due to a stand-in value, and so does not count.
+  package var excusesError: (@Sendable (FieldError) -> Bool)?
   /// The `fieldManager` parameter; empty if unset.
   public var fieldManager = ""
   public var userAgent = ""

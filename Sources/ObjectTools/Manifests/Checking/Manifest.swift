@@ -32,6 +32,7 @@ public struct Manifest: Hashable, Sendable {
   public var root: SourceNode?
   /// Violations of a CRD's schema. A stored object may keep those that it has (ratcheting).
   var errorsIfNew: [ManifestError] = []
+  var unknownValues: UnknownValues?
   var purpose = Purpose.input
 
   var key: Bytes { type.key(namespace: namespace, name: name) }

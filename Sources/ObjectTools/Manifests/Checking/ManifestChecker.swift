@@ -22,6 +22,10 @@ public struct ManifestChecker: Sendable {
   var expandsLists = true
   /// The kinds to leave out, in lowercase: `kind` or `apiVersion/kind`.
   var skippedKinds: Set<ByteString> = []
+  /// Whether strings may contain `UnknownValues.marker`.
+  var hasUnknownValues = false
+  /// The kinds that have no CRD. A catalog may have supplied other versions of them.
+  var kindsWithoutCRD: Set<GroupVersionKind> = []
 
   public enum Outcome {
     case manifest(Manifest, warnings: [ManifestError])
@@ -63,14 +67,17 @@ public struct ManifestChecker: Sendable {
     func failure(_ position: Position, _ message: ByteString) -> ManifestError {
       ManifestError(file: file, position: position, message: message)
     }
-    func skipped(_ subject: ByteString = "", because reason: ByteString) -> [Outcome] {
+    func skipped(
+      _ subject: ByteString = "", because reason: ByteString, _ cause: Omission.Cause? = nil
+    ) -> [Outcome] {
       var notice = failure(node.position, "\(subject)skipped, because \(reason)")
       notice.isSkipped = true
+      notice.omission = cause.map { Omission($0, kindOf: node) }
       return [.unknown(notice)]
     }
     if isOffline, let encrypted = SOPSDocument(node) {
       return encrypted.secret.map { check($0, file: file, assumed: assumed) }
-        ?? skipped(because: "SOPS has encrypted more than the values of a Secret")
+        ?? skipped(because: "SOPS has encrypted more than the values of a Secret", .encrypted)
     }
     guard let members = node.members else {
       let hint = UnusualWhitespace.hint(node.string ?? "")
@@ -100,7 +107,7 @@ public struct ManifestChecker: Sendable {
     if !skippedKinds.isEmpty,
       !skippedKinds.isDisjoint(with: [kind, "\(apiVersion)/\(kind)"].map { $0.lowercased() })
     {
-      return skipped(because: "--skip names \(kind)")
+      return skipped(because: "--skip names \(kind)", .requested)
     }
     let type = table.type(apiVersion: apiVersion, kind: kind)
     // This precedes the checks, because a hook may have a generated name or an unknown kind.
@@ -121,15 +128,18 @@ public struct ManifestChecker: Sendable {
     guard let type else {
       let position = members.first { $0.name == "kind" }?.node.position ?? node.position
       var error = failure(position, table.errorMessage(apiVersion: apiVersion, kind: kind))
-      let group = ResourceTable.groupAndVersion(apiVersion).group
-      error.lacksCRD =
-        group.contains(".")
-        && table.types(inGroup: group).allSatisfy { $0.isCustom && $0.kind != kind }
+      let identity = GroupVersionKind(apiVersion: apiVersion, kind: kind)
+      if table.lacksCRD(for: identity) || kindsWithoutCRD.contains(identity) {
+        error.omission = Omission(.missingSchema, kindOf: node)
+      }
       return [.unknown(error)]
     }
+    let schema = StorageVersion.schema(of: type, apiVersion, in: table.schema)
+    var root = node
+    let unknownValues = hasUnknownValues ? UnknownValues(replacingIn: &root, schema) : nil
     var object = ObjectChecker(
-      file: file, type: type, schema: StorageVersion.schema(of: type, apiVersion, in: table.schema),
-      apiVersion: apiVersion, root: node, rules: self)
+      file: file, type: type, schema: schema, apiVersion: apiVersion, root: root, rules: self,
+      unknownValues: unknownValues)
     do throws(WorkBudget.Limit) {
       return try WorkBudget.run(or: \.self) { () throws(WorkBudget.Limit) in [object.checked()] }
     } catch {

@@ -13,8 +13,8 @@ public struct ManifestError: Error, Hashable, Sendable, ByteStringConvertible {
   public var cause: FieldError?
   /// The HTTP status code with which an API server would reject the object.
   var code = 422
-  /// Whether the kind is unknown, and could be a custom one.
-  var lacksCRD = false
+  /// Why the object or file was not checked, if that is what the message says.
+  package var omission: Omission?
   /// Whether the object is left out on purpose.
   var isSkipped = false
 

@@ -11,6 +11,7 @@ struct ObjectChecker {
   let apiVersion: ByteString
   let root: SourceNode
   let rules: ManifestChecker
+  let unknownValues: UnknownValues?
   private(set) var findings: [Diagnostic] = []
 
   mutating func checked() -> ManifestChecker.Outcome {
@@ -37,6 +38,9 @@ struct ObjectChecker {
     findings += fields.diagnostics.filter { finding in
       !findings.contains { $0.position == finding.position }
     }
+    if let unknownValues {
+      findings.removeAll { unknownValues.isUnknown(at: $0.position) }
+    }
     guard let name else { return outcome(nil) }
     let isRatcheted = hasIdentity && hasOnlySchemaViolations(metadata)
     guard isRatcheted || findings.allSatisfy(\.isStrictOnly) else {
@@ -51,6 +55,7 @@ struct ObjectChecker {
       file: file, position: root.position, type: type, schema: schema, namespace: namespace,
       namespacePosition: metadata["namespace"]?.position ?? root.position, name: name,
       object: object, applied: applied, root: root, purpose: rules.isExport ? .export : .input)
+    manifest.unknownValues = unknownValues
     if isRatcheted {
       manifest.errorsIfNew = errors
       return .manifest(manifest, warnings: [])
@@ -124,6 +129,7 @@ struct ObjectChecker {
         report(node.position, "metadata.namespace \"\(text)\" \(errorMessage)")
         return nil
       }
+      if unknownValues?.isUnknown(at: node.position) == true { return text }
       if rules.requiresNamespace, text != rules.defaultNamespace {
         report(
           node.position,

@@ -26,12 +26,18 @@ package struct ImportOptions: Sendable {
   package var release = KubernetesRelease.newest
   /// For validation, the kinds to leave out: `KIND` or `APIVERSION/KIND`.
   package var skippedKinds: [ByteString] = []
-  /// For validation, whether an error is about a variable that is substituted before the apply.
-  package var isAboutVariable: (@Sendable (ManifestError) -> Bool)?
+  /// For validation, whether strings may contain `UnknownValues.marker`.
+  package var hasUnknownValues = false
+  /// For validation, the files whose objects are in the cluster, but are not reported.
+  package var contextFiles: Set<ByteString> = []
   package var limits = DocumentLimits()
 
   /// The kinds that are known before the store's and the input's CRDs are read.
   var kinds = ResourceTable.kubernetes
+  /// For validation, the kinds whose schemas were looked up in catalogs.
+  var kindsWithoutCRD: Set<GroupVersionKind> = []
+  /// For validation, the CEL source of each admission policy, by its name.
+  var policySources: [ByteString: ByteString] = [:]
   var membership: Membership?
   /// Whether any error discards the whole plan, so that prunes need not wait for the input.
   var isAllOrNothing = false

@@ -37,6 +37,24 @@ extension Manifest {
     return [errorMessage(error.explanation)]
   }
 
+  /// Returns a notice if a failure may be due to an unknown value, and has cut the checks short.
+  /// - Parameter policies: the CEL source of each admission policy, by its name.
+  func noticeIfUndecided(_ failure: WriteFailure, policies: [ByteString: ByteString])
+    -> ManifestError?
+  {
+    guard let unknownValues, let root, case .rejected(let error) = failure else { return nil }
+    let causes = error.details?.causes ?? []
+    let lacksRules = causes.count == 1 && causes[0].message.contains("rules were not checked")
+    let policy = policies.first { error.message.contains("olicy '\($0.key)' with binding") }
+    // The denials of Pod Security and LimitRanges name the fields that they are about.
+    let rule = policy?.value ?? (error.code == 403 ? error.explanation : "")
+    guard lacksRules || unknownValues.areRead(by: rule) else { return nil }
+
+    var notice = errorMessage("skipped, because a rule reads a variable whose value is unknown")
+    notice.omission = Omission(.unknownValue, kindOf: root)
+    return notice
+  }
+
   func errorMessage(_ reason: ByteString, at location: Position? = nil) -> ManifestError {
     ManifestError(file: file, position: location ?? position, message: "\(title): \(reason)")
   }

@@ -15,6 +15,25 @@ public protocol ManifestFile: Sendable {
 extension ManifestFile {
   public var byteCount: Int? { nil }
 
+  /// Calls `body` for each document that is not empty, or for its items if it is a list.
+  /// - Parameter words: if not empty, documents that contain none of them may be skipped.
+  /// - Returns: the first error. Documents with errors are skipped.
+  @discardableResult
+  package func forEachObject(mentioning words: [StaticString] = [], _ body: (SourceNode) -> Void)
+    -> SyntaxError?
+  {
+    let source: any DocumentSource
+    do { source = try open() } catch { return SyntaxError(.start, error.message) }
+    var reader = DocumentReader(source, limits: .init(), splitsLists: true, mentioning: words)
+    var firstError: SyntaxError?
+    while true {
+      do {
+        guard let node = try reader.next() else { return firstError }
+        if !node.isNull { body(node) }
+      } catch { firstError = firstError ?? error }
+    }
+  }
+
   /// Whether `keelsonctl export` wrote the file.
   func isExport() throws(SourceError) -> Bool {
     let header = ManifestExport.header.utf8.dropLast()

@@ -59,6 +59,8 @@ package struct ManifestImport {
       table: options.kinds, defaultNamespace: options.namespace ?? options.defaultNamespace,
       requiresNamespace: options.namespace != nil, mode: options.validation)
     checker.allowsRatcheting = true
+    checker.hasUnknownValues = options.hasUnknownValues
+    checker.kindsWithoutCRD = options.kindsWithoutCRD
     checker.isOffline = options.isOffline
     checker.skipsHooks = !options.isOffline
     // A version's manifest was admitted as one object. Its field `items` is only data.
@@ -266,7 +268,8 @@ package struct ManifestImport {
       }
       reject(errors.sorted { $0.position ?? .start < $1.position ?? .start })
 
-    case .unknown(var error) where options.ignoresMissingSchemas && error.lacksCRD:
+    case .unknown(var error)
+    where options.ignoresMissingSchemas && error.omission?.cause == .missingSchema:
       error.message = "skipped, because \(error.message)"
       if pass == .remaining { queue.add(.skipped(error)) }
     case .unknown(let notice) where notice.isSkipped:
@@ -351,7 +354,12 @@ package struct ManifestImport {
       case .done(let manifest, .failure(let error)):
         // The real manifest follows its placeholder, and reports the error.
         if isFinal(error) || manifest.purpose == .placeholder { continue }
-        fail(manifest.errorMessages(about: error), report)
+        if let notice = manifest.noticeIfUndecided(error, policies: options.policySources) {
+          summary.skipped += 1
+          report(.skipped(notice))
+        } else {
+          fail(manifest.errorMessages(about: error), report)
+        }
       case .warned(let warnings): for warning in warnings { report(.warned(warning)) }
       case .skipped(let notice):
         summary.skipped += 1
@@ -363,14 +371,9 @@ package struct ManifestImport {
   }
 
   mutating func fail(_ errors: [ManifestError], _ report: Report) {
-    let certain = errors.filter { options.isAboutVariable?($0) != true }
-    if certain.isEmpty, var notice = errors.first {
-      notice.message = "skipped, because it has a variable for Flux to substitute"
-      summary.skipped += 1
-      return report(.skipped(notice))
-    }
+    if let file = errors.first?.file, options.contextFiles.contains(file) { return }
     summary.failed += 1
-    for error in certain { report(.failed(error)) }
+    for error in errors { report(.failed(error)) }
   }
 
   private mutating func settle(_ manifest: Manifest, _ result: ImportResult, _ report: Report) {
@@ -400,7 +403,10 @@ package struct ManifestImport {
     if !result.isTracked, options.membership == nil, !options.isOffline {
       report(.warned(manifest.untracked))
     }
-    for warning in result.warnings { report(.warned(manifest.warning(warning))) }
+    for warning in result.warnings.map(manifest.warning)
+    where manifest.unknownValues?.isUnknown(at: warning.position) != true {
+      report(.warned(warning))
+    }
     let difference =
       result.after.map { ObjectDifference.text(manifest.reference, result.before, $0) } ?? ""
     report(.imported(manifest, result.action, difference: difference))

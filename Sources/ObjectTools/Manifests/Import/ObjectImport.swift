@@ -80,6 +80,9 @@ final class ObjectImport: Sendable {
   {
     var (manifest, writeOptions) = (manifest, writeOptions)
     writeOptions.fieldManager = Self.fieldManager
+    if let unknown = manifest.unknownValues, let root = manifest.root {
+      writeOptions.excusesError = { unknown.mayCause($0, in: root) }
+    }
     let reference = manifest.reference
     let membership = manifest.purpose == .applySetParent ? nil : options.membership
     do throws(APIError) {

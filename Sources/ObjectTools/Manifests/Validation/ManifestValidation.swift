@@ -1,4 +1,4 @@
-internal import KeelsonAPIMachinery
+package import KeelsonAPIMachinery
 internal import KeelsonAdmission
 package import KeelsonDocuments
 package import KeelsonObjectClient
@@ -19,47 +19,71 @@ package struct ManifestValidation {
     package var warnings: [ManifestError] = []
     package var skipped: [ManifestError] = []
     package var summary = ImportSummary()
+    /// The number of failures in `summary` that are about a folder, and not about an object.
+    package var renderFailures = 0
+    package var unknownVariables: [ByteString] = []
   }
+
+  /// Returns the schema of a kind that has no CRD, or nil if there is none.
+  package typealias SchemaLookup = (GroupVersionKind) async throws -> CatalogSchema?
 
   private var options: ImportOptions
   private let now: @Sendable () -> Int64
   private let random: @Sendable () -> UInt64
   /// What the cluster is said to hold already.
-  package let context = StagedStore()
+  package let context: StagedStore
 
   private static let webhookTypes: [ResourceType] = [
     .mutatingWebhookConfigurations, .validatingWebhookConfigurations,
   ]
 
+  /// - Parameter stored: objects of a real cluster, which need no check.
   package init(
-    _ options: ImportOptions, now: @escaping @Sendable () -> Int64,
+    _ options: ImportOptions, stored: [StoredRecord] = [], now: @escaping @Sendable () -> Int64,
     random: @escaping @Sendable () -> UInt64
   ) {
     (self.options, self.now, self.random) = (options, now, random)
     self.options.isOffline = true
+    context = StagedStore(holding: stored)
   }
 
   /// Adds objects that the cluster has, such as CRDs and policies, and returns their errors.
   package func assume(_ files: [any ManifestFile]) async throws(StoreFailure) -> [ManifestError] {
     var options = options
     (options.defaultNamespace, options.namespace) = (options.namespace ?? "default", nil)
+    options.contextFiles = []
+    // An object without a CRD has no effect on the others.
+    options.ignoresMissingSchemas = true
     return try await run(files, into: context, options, AdmissionPolicies()).errors
   }
 
-  /// Validates each unit as the input for a cluster of its own. CRDs serve all units.
-  package func validate(units: [[any ManifestFile]]) async throws(StoreFailure) -> Findings {
-    var options = options
-    if units.count > 1 {
-      var crds = ManifestImport(
-        into: StagedStore(over: context), options: options, now: now, random: random)
-      try await crds.run(.namespacesAndCRDs, over: units.flatMap(\.self)) { _ in }
-      try await crds.loadCRDs()
-      options.kinds = crds.table
+  /// Validates the manifests of each cluster together. Those of no declared cluster may belong to
+  /// any, so they share CRDs with all others.
+  package func validate(_ clusters: [ClusterManifests], schemas: SchemaLookup? = nil) async throws
+    -> Findings
+  {
+    var shared = options.kinds
+    var everywhere = options.kinds
+    let undeclared = clusters.filter { !$0.isDeclared }
+    if clusters.count > 1, !undeclared.isEmpty {
+      shared = try await kinds(options.kinds, withCRDsOf: undeclared)
+      everywhere = try await kinds(shared, withCRDsOf: clusters.filter(\.isDeclared))
     }
 
+    var catalog = schemas.map(CatalogTypes.init)
     var all = Findings()
-    for files in units {
-      let found = try await validate(files, options)
+    for cluster in clusters
+    where !cluster.files.allSatisfy({ options.contextFiles.contains($0.name) }) {
+      var options = options
+      options.kinds = cluster.isDeclared ? shared : everywhere
+      if catalog != nil {
+        let defined = try await kinds(options.kinds, withCRDsOf: [cluster])
+        options.kindsWithoutCRD = cluster.customKinds().filter(defined.lacksCRD)
+        try await catalog?.define(options.kindsWithoutCRD, in: &options.kinds)
+      }
+
+      let isAlone = cluster.isDeclared || clusters.count == 1
+      let found = try await validate(cluster, options, mayBePart: !isAlone)
       all.valid += found.valid
       all.errors += found.errors
       // The warnings without a position are the same for each unit.
@@ -72,32 +96,59 @@ package struct ManifestValidation {
     return all
   }
 
-  package func validate(_ files: [any ManifestFile]) async throws(StoreFailure) -> Findings {
-    try await validate(units: [files])
+  private func kinds(_ known: ResourceTable, withCRDsOf clusters: [ClusterManifests])
+    async throws(StoreFailure) -> ResourceTable
+  {
+    var options = options
+    options.kinds = known
+    var crds = ManifestImport(
+      into: StagedStore(over: context), options: options, now: now, random: random)
+    try await crds.run(.namespacesAndCRDs, over: clusters.flatMap(\.files)) { _ in }
+    try await crds.loadCRDs()
+    return crds.table
   }
 
+  /// - Parameter mayBePart: whether other parts of the input may go to the same cluster.
   private func validate(
-    _ files: [any ManifestFile], _ options: ImportOptions
+    _ cluster: ClusterManifests, _ options: ImportOptions, mayBePart: Bool
   ) async throws(StoreFailure) -> Findings {
+    let files = cluster.files
     let all = StagedStore(over: context)
     var findings = try await run(files, into: all, options, AdmissionPolicies())
 
     // Policies and their parameters may come last in the input, so they need a second run.
     let webhooks = Self.webhookTypes.map { $0.prefix() }
-    let policies = AdmissionPolicies().updated(
-      try await all.records(at: AdmissionPolicies.prefixes.filter { !webhooks.contains($0) }))
+    let prefixes = AdmissionPolicies.prefixes.filter { !webhooks.contains($0) }
+    let records = try await all.records(at: prefixes)
+    let policies = AdmissionPolicies().updated(records)
     if !policies.isEmpty {
+      var options = options
+      for case let policy? in records.map({ StoredValue($0.value).object }) {
+        options.policySources[policy.string("metadata", "name"), default: ""] +=
+          Self.expressions(in: policy["spec"] ?? .null)
+      }
       findings = try await run(
         files, into: StagedStore(over: context), options, policies,
         parameters: policies.haveParameters ? all : nil)
     }
 
+    if mayBePart, try await context.records(at: prefixes).count < records.count {
+      let text =
+        "its admission policies were applied only to its own objects, because neither Flux nor "
+        + "Argo CD tells its cluster; name them with --with to apply them to all"
+      findings.warnings.append(ManifestError(file: cluster.name, position: nil, message: text))
+    }
     for type in Self.webhookTypes + [.resourceQuotas]
     where try await !all.records(at: [type.prefix()]).isEmpty {
       let text = "they take effect only in a cluster, so nothing was checked against them"
       findings.warnings.append(ManifestError(file: type.plural, position: nil, message: text))
     }
     return findings
+  }
+
+  private static func expressions(in value: Value) -> ByteString {
+    let parts = value.elements ?? value.object?.members.map(\.value) ?? []
+    return value.string("expression") + " " + parts.map(expressions).joined()
   }
 
   private func run(
@@ -121,7 +172,13 @@ package struct ManifestValidation {
       case .pruned, .progressed, .changedAccess: break
       }
     }
-    findings.summary = summary
+
+    findings.valid.removeAll { options.contextFiles.contains($0.file) }
+    findings.warnings.removeAll { options.contextFiles.contains($0.file) }
+    findings.skipped.removeAll { options.contextFiles.contains($0.file) }
+    findings.summary.created = findings.valid.count
+    findings.summary.skipped = findings.skipped.count
+    findings.summary.failed = summary.failed
     return findings
   }
 }

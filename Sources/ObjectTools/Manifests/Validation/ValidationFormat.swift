@@ -9,29 +9,39 @@ package enum ValidationFormat: ByteString, CaseIterable, Sendable {
   package func render(_ findings: ManifestValidation.Findings) -> ByteString {
     let summary = findings.summary
     let totals = "\(summary.applied) valid, \(summary.failed) invalid, \(summary.skipped) skipped"
-    let warnings = findings.skipped + findings.warnings
+    let coverage = Coverage(findings)
+    let warnings = coverage.warnings + findings.warnings
     let lines: [ByteString] =
       switch self {
-      case .text: warnings.map { "Warning: \($0)" } + findings.errors.map(\.description) + [totals]
-      case .json: [ByteString(decoding: Self.json(findings).json)]
+      case .text: Self.messages(findings) + coverage.lines + [totals]
+      case .json: [ByteString(decoding: Self.json(findings, coverage).json)]
       case .junit: Self.junit(findings)
       case .sarif: [ByteString(decoding: Self.sarif(findings.errors, warnings).json)]
       case .github:
         warnings.map { Self.workflowCommand("warning", $0) }
-          + findings.errors.map { Self.workflowCommand("error", $0) } + [totals]
+          + findings.errors.map { Self.workflowCommand("error", $0) }
+          + [coverage.headline, totals].compactMap(\.self)
       }
     return lines.joined(separator: "\n") + "\n"
   }
 
-  private static func json(_ findings: ManifestValidation.Findings) -> Value {
+  private static func messages(_ findings: ManifestValidation.Findings) -> [ByteString] {
+    findings.warnings.map { "Warning: \($0)" } + findings.errors.map(\.description)
+  }
+
+  private static func json(_ findings: ManifestValidation.Findings, _ coverage: Coverage) -> Value {
     let summary: Value.Object = [
+      "checked": .integer(Int64(coverage.checked)),
       "invalid": .integer(Int64(findings.summary.failed)),
       "skipped": .integer(Int64(findings.summary.skipped)),
+      "unchecked": .integer(Int64(coverage.unchecked)),
       "valid": .integer(Int64(findings.summary.applied)),
     ]
     return .object([
       "errors": .array(findings.errors.map(\.value)),
       "skipped": .array(findings.skipped.map(\.value)), "summary": .object(summary),
+      "unchecked": coverage.value,
+      "unknownVariables": .array(findings.unknownVariables.map(Value.string)),
       "warnings": .array(findings.warnings.map(\.value)),
     ])
   }

@@ -1,8 +1,6 @@
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonLinuxEnvironment
-internal import KeelsonManifestFolders
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 
@@ -49,26 +47,17 @@ struct InputOptions: ParsableArguments {
     return ["namespace": namespace, "fieldValidation": mode].compactMapValues(\.self)
   }
 
-  func files(
-    for command: String, and paths: [String] = [], takingFolder take: (([PathFile]) -> Void)? = nil
-  ) throws(Failure) -> [any ManifestFile] {
-    let lists = filename.flatMap { $0.split(separator: ",").map(String.init) }
-    guard !(lists + paths + kustomize).isEmpty else {
+  /// Returns the values of `-f`, followed by `paths`.
+  func names(for command: String, and paths: [String] = []) throws(Failure) -> [String] {
+    let names = filename.flatMap { $0.split(separator: ",").map(String.init) } + paths
+    guard !(names + kustomize).isEmpty else {
       throw .badArguments("\(command) command needs a file: -f")
     }
-    return try ManifestFiles.find(
-      lists + paths, isRecursive: recursive, excluding: exclude, takingFolder: take)
-      + kustomize.map(Self.rendered)
+    return names
   }
 
-  private static func rendered(_ folder: String) throws(Failure) -> any ManifestFile {
-    let command: [String]
-    do { command = try Kustomization.command() } catch { throw Failure(searching: error) }
-    do {
-      let output = try Subprocess.output(
-        of: command + ["--", folder], bytesMax: Kustomization.renderedBytesMax,
-        encoding: ArgumentText.bytes)
-      return LoadedFile(name: "\(folder) (rendered)", bytes: output)
-    } catch { throw Failure(error) }
+  func files(for command: String) throws(Failure) -> [any ManifestFile] {
+    try ManifestFiles.find(names(for: command), isRecursive: recursive, excluding: exclude)
+      + kustomize.map(ManifestFiles.rendered)
   }
 }

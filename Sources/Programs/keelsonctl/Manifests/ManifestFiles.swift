@@ -8,14 +8,11 @@ internal import KeelsonPrimitives
 /// Finds the files that `-f` names.
 enum ManifestFiles {
   /// Resolves file names, directory names and `-` (standard input). `isRecursive` includes subdirectories.
-  /// - Parameter takingFolder: receives each folder's files, kustomizations too, in place of the result.
   static func find(
-    _ names: [String], isRecursive: Bool, excluding patterns: [String] = [],
-    takingFolder take: (([PathFile]) -> Void)? = nil
+    _ names: [String], isRecursive: Bool, excluding patterns: [String] = []
   ) throws(Failure) -> [any ManifestFile] {
     var search = ManifestSearch()
     (search.isRecursive, search.excluded) = (isRecursive, patterns)
-    search.takesKustomizations = take != nil
     var files: [any ManifestFile] = []
     for name in names {
       if name == "-" {
@@ -29,9 +26,7 @@ enum ManifestFiles {
       guard unsafe stat(name, &status) == 0 else { throw .ofSystem(name) }
       switch status.st_mode & S_IFMT {
       case S_IFDIR:
-        let found: [PathFile]
-        do { found = try search.files(in: name) } catch { throw Failure(searching: error) }
-        if let take { take(found) } else { files += found }
+        do { files += try search.files(in: name) } catch { throw Failure(searching: error) }
       case S_IFREG: if !search.excludes(name) { files.append(PathFile(path: name)) }
       default:
         // Spool the input to a file, because a pipe can be read only once.
@@ -43,9 +38,18 @@ enum ManifestFiles {
     }
     return files
   }
+
+  /// Renders the folder that `-k` names.
+  static func rendered(_ folder: String) throws(Failure) -> any ManifestFile {
+    do { return try Repository.rendered(folder) } catch { throw Failure(searching: error) }
+  }
 }
 
 extension Failure {
+  init(_ errors: [ManifestError], heading: String = "") {
+    self.init(.error, heading + errors.map { "\($0)" }.joined(separator: "\n"))
+  }
+
   init(searching failure: ManifestSearch.Failure) {
     self.init(failure.isInputOutput ? .inputOutput : .error, failure.message)
   }

@@ -1,8 +1,14 @@
 internal import ArgumentParser
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
 internal import KeelsonKinds
 internal import KeelsonManifestFolders
 internal import KeelsonManifests
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
 internal import KeelsonPrimitives
+internal import KeelsonSerialization
+internal import KeelsonSourceClients
 
 struct Validate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -14,17 +20,20 @@ struct Validate: AsyncParsableCommand {
       CEL rules, LimitRanges, Pod Security and admission policies. Namespaces, service accounts \
       and classes that the input lacks are assumed to exist.
 
-      In a folder, each kustomization that no other one includes is rendered and checked on its \
-      own. Helm charts and the files of other tools are skipped.
+      A repository is read as Flux or Argo CD would apply it, and the objects of each cluster are \
+      checked together. Helm charts and the files of other tools are skipped. The summary says \
+      what was not checked, and why.
 
       The exit code is 0 if all objects are valid, 1 if some are not, and 2 if it could not run.
       """,
     examples: [
       "keelsonctl validate -R -f manifests/ --with crds/",
+      "keelsonctl validate -R -f . --schema-location ../CRDs-catalog",
       "helm template shop ./chart | keelsonctl validate -f - -o junit",
     ])
 
   @OptionGroup var input: InputOptions
+  @OptionGroup var reading: RepositoryOptions
 
   @Option(
     valueName: "file",
@@ -32,11 +41,28 @@ struct Validate: AsyncParsableCommand {
     completion: .file())
   var with: [String] = []
 
+  @Flag(help: "Read CRDs, policies and Namespaces from the cluster of the kubeconfig.")
+  var withCluster = false
+
+  @OptionGroup var kube: KubeconfigOptions
+
+  @Option(
+    valueName: "location",
+    help: "A folder, URL or template with JSON Schemas of custom kinds; may be repeated.",
+    completion: .directory)
+  var schemaLocation: [String] = []
+
   @Option(valueName: "kind", help: "Skip the objects of this kind; may be repeated.")
   var skip: [String] = []
 
-  @Flag(help: "Skip custom resources whose CRD is not given.")
+  @Flag(help: "Skip custom resources that have no CRD and no schema.")
   var ignoreMissingSchemas = false
+
+  @Flag(help: "Exit with 1 if objects could not be checked.")
+  var failOnUnchecked = false
+
+  @Flag(help: "Print the objects of each cluster with their source files, and check nothing.")
+  var render = false
 
   @Option(
     valueName: "version",
@@ -69,32 +95,75 @@ struct Validate: AsyncParsableCommand {
     options.release = release
     options.ignoresMissingSchemas = ignoreMissingSchemas
     options.skippedKinds = skip.flatMap { $0.split(separator: ",") }.map { ByteString(String($0)) }
-    var inFolders: [PathFile] = []
-    let named = try input.files(for: "validate", and: paths) { inFolders += $0 }
-    let repository: Repository
-    do { repository = try Repository(inFolders) } catch { throw Failure(searching: error) }
-    options.isAboutVariable = repository.isAboutVariable
-    let validation = ManifestValidation(
-      options, now: { WallClock.seconds }, random: { SystemRandomNumberGenerator.number })
+    let locations = try SchemaLocations(schemaLocation)
 
-    let problems = try await validation.assume(
-      ManifestFiles.find(with, isRecursive: true, excluding: input.exclude))
-    guard problems.isEmpty else {
-      throw Failure(
-        .error, problems.reduce("the manifests of --with are invalid:") { "\($0)\n\($1)" })
-    }
-    let units = [named + repository.files].filter { !$0.isEmpty } + repository.units
-    var findings = try await validation.validate(units: units)
+    let names = try input.names(for: "validate", and: paths)
+    let repository = try reading.read(
+      names, kustomizations: input.kustomize, isRecursive: input.recursive, excluding: input.exclude
+    )
+    if render { return try printObjects(of: repository) }
+
+    let validation = try await validation(of: repository, options)
+    var lookUp: ManifestValidation.SchemaLookup?
+    if !schemaLocation.isEmpty { lookUp = { try await locations.schema(of: $0) } }
+    var findings = try await validation.validate(repository.clusters, schemas: lookUp)
     let objects = findings.summary.objects
     repository.complete(&findings)
     // A renderer that has failed leaves empty input, which must not pass.
-    guard objects > 0 || findings.summary.failed > 0 || named.isEmpty && inFolders.isEmpty else {
+    guard objects > 0 || findings.summary.failed > 0 || !repository.expectsObjects else {
       throw Failure(.error, "the files hold no objects")
     }
+
     Output.write(format.render(findings))
     if findings.errors.contains(where: { $0.position == nil }) {
       throw Failure(.inputOutput, "a file cannot be read")
     }
     if findings.summary.failed > 0 { throw CheckFailed() }
+    if failOnUnchecked, Coverage(findings).hasGaps {
+      Output.writeError("Error: some objects were not checked, and --fail-on-unchecked is set\n")
+      throw CheckFailed()
+    }
+  }
+
+  /// Returns a validation whose cluster has the objects of `--with-cluster` and `--with`.
+  private func validation(of repository: Repository, _ options: ImportOptions) async throws
+    -> ManifestValidation
+  {
+    let given = try reading.read(with, isRecursive: true, excluding: input.exclude)
+    var stored: [StoredRecord] = []
+    if withCluster {
+      let kinds = Set((repository.clusters + given.clusters).flatMap { $0.customKinds() })
+      stored = try await APISource(kube.connect()).validationRecords(for: kinds)
+    }
+
+    var options = options
+    options.hasUnknownValues = repository.hasUnknownValues || given.hasUnknownValues
+    options.contextFiles = repository.contextFiles
+    let validation = ManifestValidation(
+      options, stored: stored, now: { WallClock.seconds },
+      random: { SystemRandomNumberGenerator.number })
+    let invalid = try await validation.assume(given.clusters.flatMap(given.input))
+    let problems = given.errors + invalid.map(given.traced)
+    guard problems.isEmpty else {
+      throw Failure(problems, heading: "the manifests of --with are invalid:\n")
+    }
+    for notice in given.skipped where notice.omission?.cause.leavesGap == true {
+      Output.writeError("Warning: \(notice)\n")
+    }
+    return validation
+  }
+
+  private func printObjects(of repository: Repository) throws {
+    var errors = repository.errors
+    for cluster in repository.clusters {
+      errors += repository.forEachObject(in: cluster) { object, source, renderer in
+        var comments: [ByteString] = ["Cluster: \(cluster.name)", "Source: \(source)"]
+        if let renderer { comments.append("Rendered by: \(renderer)") }
+        let header = comments.map { "# \(TerminalText.printable($0))\n" as ByteString }.joined()
+        Output.write(repository.revealed("---\n" + header + object.yaml))
+      }
+    }
+    for message in repository.skipped + errors { Output.writeError("\(message)\n") }
+    if !errors.isEmpty { throw CheckFailed() }
   }
 }

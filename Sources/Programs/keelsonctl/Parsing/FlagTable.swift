@@ -17,6 +17,7 @@ enum FlagTable {
   static let switches: Set<String> = [
     "atomic", "prune-contents", "ignore-missing-schemas", "list", "wait", "rollback-on-failure",
     "help", "version", "prefix", "from-key", "range", "prev-kv", "ignore-value", "ignore-lease",
+    "with-cluster", "fail-on-unchecked", "fetch-remote-bases", "render",
     "ignore-pods", "resource-names", "indirect",
     "keys-only", "count-only", "print-value-only", "stream", "interactive", "progress-notify",
     "physical", "once", "keys", "cluster", "recursive", "dry-run", "all-namespaces",
@@ -50,7 +51,7 @@ enum FlagTable {
     "lease", "rev", "limit", "order", "sort-by", "consistency", "min-mod-rev", "max-mod-rev",
     "min-create-rev", "max-create-rev", "filename", "namespace", "output", "snapshot", "selector",
     "field-selector", "revision", "label-columns", "api-group", "api-version", "verbs",
-    "categories",
+    "categories", "schema-location", "var",
     "data-dir", "wal-dir", "name", "initial-advertise-peer-urls", "initial-cluster",
     "initial-cluster-token", "bump-revision", "peer-urls", "new-user-password", "ttl",
     "dest-prefix", "max-txn-ops", "dest-cacert", "dest-cert", "dest-key", "dest-user",

@@ -82,14 +82,11 @@ struct Plugin: ParsableCommand {
         similar: CommandTree.similar(to: name, among: configuration.subcommands))
       throw Failure(.error, ParseFailure.lines(for: unknown).joined(separator: "\n"))
     }
-    // As in kubectl, every command accepts a namespace, and `validate` accepts a server.
+    // As in kubectl, every command accepts a namespace.
     if command == UI.self || command == KubeSuggestRole.self,
       let flag = words.firstIndex(where: { $0.hasPrefix("--namespace=") })
     {
       flags.selection.namespace = String(words.remove(at: flag).trimmingPrefix("--namespace="))
-    }
-    if command == Validate.self {
-      words.removeAll { $0.hasPrefix("--kubeconfig=") || $0.hasPrefix("--context=") }
     }
     let isInKube = Kube.configuration.subcommands.contains { $0 == command }
     return (isInKube ? ["kube", name] : [name]) + words

@@ -2,6 +2,8 @@ internal import ArgumentParser
 internal import KeelsonAccessReview
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
+internal import KeelsonManifestFolders
+internal import KeelsonManifests
 internal import KeelsonPrimitives
 
 struct KubeCheckAccess: AsyncParsableCommand {
@@ -35,16 +37,21 @@ struct KubeCheckAccess: AsyncParsableCommand {
   )
   var accepted: String?
 
+  @Option(
+    valueName: "glob", help: "With -f, skip the files and folders that match; may be repeated.")
+  var exclude: [String] = []
+
   @Argument(help: .private) var words: [String] = []
 
   @OptionGroup var review: ReviewOptions
+  @OptionGroup var reading: RepositoryOptions
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   func run() async throws {
     if let word = words.first {
       throw Failure.badArguments("check-access takes no arguments; for manifests, use -f \(word)")
     }
-    if namespace != nil, review.manifests.filename.isEmpty {
+    if namespace != nil, review.manifests.first == nil {
       throw Failure.badArguments("--namespace needs -f: a cluster is checked as a whole")
     }
     let threshold = Finding.Severity(rawValue: ByteString(failOn))
@@ -54,8 +61,7 @@ struct KubeCheckAccess: AsyncParsableCommand {
 
     var findings: Findings
     do {
-      findings = try await review.target(global, namespace: namespace, formats: ["json", "sarif"])
-        .findings()
+      findings = try await check()
     } catch { throw Failure(.badConnection, Failure(error).message) }
     if let accepted {
       do {
@@ -63,11 +69,13 @@ struct KubeCheckAccess: AsyncParsableCommand {
           throw Failure(.error, "it cannot be read")
         }
         try findings.accept(OrderedValue(yaml: text, limits: DocumentLimits()).value)
+      } catch let error as SyntaxError {
+        throw Failure(.badConnection, "\(accepted):\(error.position): \(error.message)")
       } catch { throw Failure(.badConnection, "\(accepted): \(Failure(error).message)") }
     }
 
     if review.output == "sarif" {
-      let input = review.manifests.filename.first ?? accepted
+      let input = review.manifests.first ?? accepted
       Output.write(
         findings.sarif(about: input.map(ByteString.init)).indentedJSON + [UInt8(ascii: "\n")])
     } else {
@@ -78,5 +86,32 @@ struct KubeCheckAccess: AsyncParsableCommand {
       throw Failure(
         .badConnection, "the check is incomplete: not all roles and bindings can be read")
     }
+  }
+
+  private func check() async throws -> Findings {
+    let formats = ["json", "sarif"]
+    let manifests = review.manifests
+    if manifests.first == nil {
+      return try await review.target(global, formats: formats).findings()
+    }
+
+    try review.checkFlags(namespace: namespace, formats: formats)
+    let repository = try reading.read(
+      manifests.filename, kustomizations: manifests.kustomize, isRecursive: manifests.recursive,
+      excluding: exclude)
+    guard repository.errors.isEmpty else { throw Failure(repository.errors) }
+    let clusters = repository.clusters.filter { !repository.input(of: $0).isEmpty }
+    try manifests.checkInput(clusters.flatMap(repository.input))
+
+    var parts: [(cluster: ByteString, findings: Findings)] = []
+    for cluster in clusters {
+      let source = try await ManifestOptions.source(
+        holding: repository.input(of: cluster), of: repository, in: namespace)
+      parts.append((cluster.name, try await ReviewTarget(source).findings()))
+    }
+    let unread = repository.skipped.compactMap(\.omission).filter { $0.cause != .otherTool }
+    return Findings(
+      merging: parts, unseen: unread.map { "\($0.cause.title): \($0.subject)" },
+      rewording: repository.revealed)
   }
 }

@@ -15,10 +15,7 @@ struct ReviewOptions: ParsableArguments {
   @OptionGroup var source: SourceOptions
   @OptionGroup var manifests: ManifestOptions
 
-  /// - Parameter namespace: that of the manifests that name none.
-  func target(_ global: ConnectionOptions, namespace: String? = nil, formats: [String] = ["json"])
-    async throws -> ReviewTarget
-  {
+  func checkFlags(namespace: String?, formats: [String]) throws {
     if let output, !formats.contains(output) {
       let known = formats.joined(separator: " or ")
       throw Failure(.badFeature, "unsupported output format \"\(output)\": there is only \(known)")
@@ -26,6 +23,14 @@ struct ReviewOptions: ParsableArguments {
     if let complaint = namespace.map(ByteString.init).flatMap(NamespaceName.errorMessage) {
       throw Failure.badArguments("--namespace \(complaint)")
     }
+    try source.checkChoice(manifests)
+  }
+
+  /// - Parameter namespace: that of the manifests that name none.
+  func target(_ global: ConnectionOptions, namespace: String? = nil, formats: [String] = ["json"])
+    async throws -> ReviewTarget
+  {
+    try checkFlags(namespace: namespace, formats: formats)
     return try await ReviewTarget(source.open(global, or: manifests, in: namespace))
   }
 

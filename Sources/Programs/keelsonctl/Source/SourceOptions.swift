@@ -37,16 +37,11 @@ struct SourceOptions: ParsableArguments {
     return revision.map { .revision(Revision($0)) }
   }
 
-  /// - Parameter namespace: that of the manifests that name none.
-  func open(
-    _ global: ConnectionOptions, or manifests: ManifestOptions? = nil, in namespace: String? = nil
-  )
-    async throws -> any ObjectSource
-  {
-    let moment = try moment()
+  /// Throws if the flags name more than one source.
+  func checkChoice(_ manifests: ManifestOptions?) throws {
     let given = [
       ("--kubeconfig", server.kube.kubeconfig), ("--snapshot", snapshot),
-      ("--target", archive.target), ("-f", manifests?.filename.first),
+      ("--target", archive.target), ("-f", manifests?.first),
     ].filter { $0.1 != nil }.map(\.0)
     guard given.count < 2 else {
       throw Failure.badArguments("\(given[1]) cannot be combined with \(given[0])")
@@ -54,11 +49,20 @@ struct SourceOptions: ParsableArguments {
     if archive.timeline != nil, archive.target == nil {
       throw Failure.badArguments("--timeline needs --target")
     }
-
-    if let manifests, !manifests.filename.isEmpty {
-      guard moment == nil else { throw Failure.badArguments("manifests have no past states") }
-      return try await manifests.open(in: namespace)
+    if manifests?.first != nil, try moment() != nil {
+      throw Failure.badArguments("manifests have no past states")
     }
+  }
+
+  /// - Parameter namespace: that of the manifests that name none.
+  func open(
+    _ global: ConnectionOptions, or manifests: ManifestOptions? = nil, in namespace: String? = nil
+  )
+    async throws -> any ObjectSource
+  {
+    let moment = try moment()
+    try checkChoice(manifests)
+    if let manifests, manifests.first != nil { return try await manifests.open(in: namespace) }
     guard let (backup, revision) = try backup(at: moment) else {
       return try await server.open(global, at: moment)
     }
@@ -94,29 +98,50 @@ struct ManifestOptions: ParsableArguments {
   @Flag(name: [.customShort("R"), .long], help: "Also read subfolders.")
   var recursive = false
 
+  @Option(
+    name: [.customShort("k"), .long], valueName: "folder",
+    help: "The same for a folder to render with kustomize, or else kubectl.", completion: .directory
+  )
+  var kustomize: [String] = []
+
+  /// The first input; nil if the command reads no manifests.
+  var first: String? { filename.first ?? kustomize.first }
+
   fileprivate func open(in namespace: String?) async throws -> any ObjectSource {
+    let files =
+      try ManifestFiles.find(filename, isRecursive: recursive)
+      + kustomize.map(ManifestFiles.rendered)
+    try checkInput(files)
+    return try await Self.source(holding: files, in: namespace)
+  }
+
+  /// Returns a new cluster with the objects of the files.
+  static func source(
+    holding files: [any ManifestFile], of repository: Repository? = nil, in namespace: String?
+  ) async throws -> any ObjectSource {
     var options = ImportOptions()
-    (options.namespace, options.ignoresMissingSchemas) = (namespace.map(ByteString.init), true)
+    options.namespace = namespace.map(ByteString.init)
+    options.hasUnknownValues = repository?.hasUnknownValues ?? false
     let validation = ManifestValidation(
       options, now: { WallClock.seconds }, random: { SystemRandomNumberGenerator.number })
-    let files = try ManifestFiles.find(filename, isRecursive: recursive)
-    // Empty input usually means that the tool which wrote it has failed.
-    if files.allSatisfy({ $0.byteCount == 0 }) { throw Failure(.error, "the manifests are empty") }
-    if !recursive { warnOfSubfolders(besides: files) }
-    let errors = try await validation.assume(files)
-    guard errors.isEmpty else {
-      throw Failure(.error, errors.map { "\($0)" }.joined(separator: "\n"))
-    }
+    let errors = try await validation.assume(files).map { repository?.traced($0) ?? $0 }
+    guard errors.isEmpty else { throw Failure(errors) }
     let source = StoreSource(validation.context)
     source.traits.isOffline = true
     return source
   }
 
-  private func warnOfSubfolders(besides files: [any ManifestFile]) {
+  /// Throws for empty input, and warns of subfolders that were not read.
+  func checkInput(_ files: [any ManifestFile]) throws {
+    // Empty input usually means that the tool which wrote it has failed.
+    if files.allSatisfy({ $0.byteCount == 0 }) { throw Failure(.error, "the manifests are empty") }
+    if recursive { return }
     var search = ManifestSearch()
-    (search.isRecursive, search.takesKustomizations) = (true, true)
+    search.takesKustomizations = true
+    let read = filename.flatMap { (try? search.files(in: $0)) ?? [] }
+    search.isRecursive = true
     let all = filename.flatMap { (try? search.files(in: $0)) ?? [] }
-    let skipped = Set(all.map(\.name)).subtracting(files.map(\.name))
+    let skipped = Set(all.map(\.name)).subtracting(read.map(\.name) + files.map(\.name))
     guard let first = skipped.min() else { return }
     Output.writeError(
       "Warning: files in subfolders are not read without -R, such as \(TerminalText.printable(first))\n"

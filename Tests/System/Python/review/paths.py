@@ -184,7 +184,7 @@ class Paths(Case):
         [run] = json.loads(check("-o", "sarif", accepted=[path]).stdout)["runs"]
         results = [(each["ruleId"], each["level"], each.get("suppressions")) for each in run["results"]]
         self.assertEqual(
-            results, [("wildcard", "note", None), ("escalation", "error", [{"kind": "external", "justification": path["reason"]}])]
+            results, [("wildcard", "note", []), ("escalation", "error", [{"kind": "external", "justification": path["reason"]}])]
         )
         self.assertEqual(run["results"][0]["locations"][0]["physicalLocation"]["artifactLocation"]["uri"], f"file://{files}")
 

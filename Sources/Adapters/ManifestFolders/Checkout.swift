@@ -1,0 +1,26 @@
+/// The folder that the paths in a repository's files must not leave.
+struct Checkout: Hashable {
+  let root: String
+  /// Whether Git marks the root. Otherwise it is the working directory, or the folder of the input.
+  let isGit: Bool
+
+  /// - Parameter folder: a canonical path.
+  init(around folder: String) {
+    let marked = Paths.ancestry(of: folder).first { Paths.canonical($0 + "/.git") != nil }
+    let working = Paths.canonical(".") ?? "/"
+    isGit = marked != nil
+    root = marked ?? (working != "/" && Paths.isWithin(folder, working) ? working : folder)
+  }
+
+  /// Git's own files do not count, because they may hold the credentials of a CI job.
+  func contains(_ path: String) -> Bool {
+    Paths.isWithin(path, root) && !Paths.isWithin(path, root + "/.git")
+  }
+
+  /// Whether the kustomization in `folder` may name a path.
+  func allows(_ path: String, from folder: String) -> Bool {
+    if contains(path) { return true }
+    // Without Git the root is a guess, so what kustomize allows by itself stays allowed.
+    return !isGit && (Paths.isFolder(path) || Paths.isWithin(path, folder))
+  }
+}

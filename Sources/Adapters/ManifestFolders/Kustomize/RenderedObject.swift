@@ -1,0 +1,104 @@
+internal import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonPrimitives
+
+/// An object as it reaches a cluster, with the means to trace its fields back to the source files.
+struct RenderedObject {
+  var value: Value
+  /// The canonical path of the file that it comes from.
+  let origin: String
+  /// The file that has rendered it, unless that is the origin.
+  var renderer: String?
+  /// The files with patches that may have changed it, the last applied first.
+  var patches: [String] = []
+
+  init(_ value: Value, from origin: String) {
+    self.value = value
+    self.origin = origin
+  }
+
+  /// One step from a map or a list to a part of it.
+  private enum Step {
+    case member(ByteString)
+    /// An element is known by its name if it has one, because patches reorder lists.
+    case element(Int, name: ByteString?)
+  }
+
+  /// Returns the source of a position in the object's JSON, or else that of the nearest field.
+  /// - Parameter read: returns the documents of a file.
+  func source(of position: Position, read: (String) -> [SourceNode])
+    -> (file: String, position: Position)
+  {
+    guard let root = LoadedFile(name: "", bytes: value.json).objects.first,
+      let field = Self.field(at: position, in: root)
+    else { return (origin, .start) }
+
+    func find(in document: SourceNode) -> (position: Position, isExact: Bool) {
+      var node = document
+      var key: Position?
+      for step in field.steps {
+        guard let next = Self.part(step, of: node) else { return (node.position, false) }
+        node = next.node
+        key = next.key
+      }
+      return field.isKey ? (key ?? node.position, true) : (node.position, node.value == field.value)
+    }
+
+    let own = counterpart(among: read(origin)).map(find)
+    for file in own?.isExact == true ? [] : patches {
+      if let found = counterpart(among: read(file)).map(find), found.isExact {
+        return (file, found.position)
+      }
+    }
+    return (origin, own?.position ?? .start)
+  }
+
+  /// A rendered name may have a prefix and a suffix.
+  private func counterpart(among documents: [SourceNode]) -> SourceNode? {
+    func name(_ node: SourceNode) -> ByteString { node["metadata"]?["name"]?.string ?? "" }
+    let rendered = value.string("metadata", "name")
+    let ofKind = documents.filter { $0["kind"]?.string == value["kind"]?.string }
+    let named = ofKind.filter { rendered.contains(name($0)) }
+    return named.first { $0["metadata"]?.value == value["metadata"] }
+      ?? named.max { name($0).count < name($1).count }
+      ?? ofKind.first { name($0).contains("${") } ?? ofKind.first
+  }
+
+  private static func part(_ step: Step, of node: SourceNode) -> (node: SourceNode, key: Position?)?
+  {
+    switch step {
+    case .member(let name):
+      return node.members?.first { $0.name == name }.map { ($0.node, $0.position) }
+    case .element(let index, let name):
+      let elements = node.elements ?? []
+      let atIndex = elements.dropFirst(index).prefix(1)
+      let found =
+        (atIndex + elements).first { $0["name"]?.string == name }
+        ?? atIndex.first { $0["name"]?.string?.contains("${") == true }
+      return found.map { ($0, nil) }
+    }
+  }
+
+  private struct Field {
+    var steps: [Step] = []
+    /// Whether the position is that of the field's name.
+    var isKey = false
+    var value = Value.null
+  }
+
+  private static func field(at position: Position, in node: SourceNode) -> Field? {
+    if node.position == position { return Field(value: node.value) }
+    for member in node.members ?? [] {
+      if member.position == position { return Field(steps: [.member(member.name)], isKey: true) }
+      guard var found = field(at: position, in: member.node) else { continue }
+      found.steps.insert(.member(member.name), at: 0)
+      return found
+    }
+    for (index, element) in (node.elements ?? []).enumerated() {
+      guard var found = field(at: position, in: element) else { continue }
+      found.steps.insert(.element(index, name: element["name"]?.string), at: 0)
+      return found
+    }
+    return nil
+  }
+}

@@ -1,0 +1,198 @@
+internal import KeelsonDescriptors
+internal import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonPrimitives
+
+/// What the files of a repository are, and which include which. All paths are canonical.
+final class FileIndex {
+  /// All that a kustomization or a folder is made of.
+  struct Parts {
+    /// The files whose objects it includes.
+    var resources: [String] = []
+    /// Kustomization files, patches and the inputs of generators, the outermost first.
+    var settings: [String] = []
+
+    var all: [String] { resources + settings }
+  }
+
+  let checkout: Checkout
+  /// The files that no kustomization uses, and the kustomizations that no other one includes.
+  private(set) var tops: [String] = []
+  /// The Kustomizations and Applications as they are written, by file.
+  private(set) var syncs: [String: [Sync]] = [:]
+  /// The files that may hold a CRD.
+  private(set) var crdFiles: Set<String> = []
+  /// The files that may hold rules of admission.
+  private(set) var policyFiles: Set<String> = []
+  /// The files with `${`.
+  private(set) var templates: Set<String> = []
+  private(set) var usesPostBuild = false
+  private var kustomizations: [String: Kustomization?] = [:]
+  private var references: [String: [(path: String, role: Kustomization.Role)]] = [:]
+
+  /// The API groups of files that configure a tool, and go to no cluster.
+  private static let toolGroups: Set<ByteString> = [
+    "builtin", "kustomize.config.k8s.io", "config.kubernetes.io", "viaduct.ai", "kpt.dev",
+    "fn.kpt.dev", "skaffold", "kind.x-k8s.io", "k3d.io", "ctlptl.dev", "eksctl.io", "backstage.io",
+    "k0sctl.k0sproject.io", "kubeadm.k8s.io", "kubelet.config.k8s.io", "kubeproxy.config.k8s.io",
+    "kubescheduler.config.k8s.io", "apiserver.config.k8s.io", "audit.k8s.io", "kuttl.dev",
+    "cli.kyverno.io", "chainsaw.kyverno.io", "meta.pkg.crossplane.io", "kbld.k14s.io",
+    "kapp.k14s.io", "vendir.k14s.io", "tanka.dev", "schema.plugin.fluxcd.io",
+  ]
+
+  init(_ files: [String], in checkout: Checkout) {
+    self.checkout = checkout
+    for file in files { survey(file) }
+
+    let all = files.compactMap(kustomization(at:))
+    let used = Set(all.flatMap { references(of: $0).map(\.path) })
+    tops = files.filter { !used.contains(kustomization(at: $0)?.folder ?? $0) }
+    // Those that no top reaches include each other, which rendering reports.
+    let reached = Set(tops.flatMap { parts(of: $0).all })
+    tops += all.map(\.path).filter { !reached.contains($0) }
+  }
+
+  private func survey(_ file: String) {
+    let text = ByteString(decoding: PathFile(path: file).contents ?? [])
+    if text.contains("CustomResourceDefinition") { crdFiles.insert(file) }
+    if text.contains("${") { templates.insert(file) }
+    if ["AdmissionPolicy", "LimitRange", "pod-security."].contains(where: {
+      text.contains($0 as ByteString)
+    }) {
+      policyFiles.insert(file)
+    }
+
+    guard Sync.keywords.contains(where: { text.contains(ByteString($0.description)) }),
+      chart(of: file) == nil
+    else { return }
+    usesPostBuild = usesPostBuild || text.contains("postBuild")
+    PathFile(path: file).forEachObject(mentioning: Sync.keywords) { node in
+      for sync in Sync.all(in: RenderedObject(node.value, from: file)) {
+        syncs[file, default: []].append(sync)
+      }
+    }
+  }
+
+  // MARK: Kustomizations
+
+  func kustomization(in folder: String) -> Kustomization? {
+    if let known = kustomizations[folder] { return known }
+    let found = Kustomization.read(in: folder)
+    kustomizations[folder] = .some(found)
+    return found
+  }
+
+  /// Returns nil unless the file is a kustomization.
+  func kustomization(at file: String) -> Kustomization? {
+    guard ManifestSearch.kustomizations.contains(Paths.name(of: file)) else { return nil }
+    return kustomization(in: Paths.parent(of: file))
+  }
+
+  func references(of source: Kustomization) -> [(path: String, role: Kustomization.Role)] {
+    let isAsWritten = kustomization(in: source.folder)?.content == source.content
+    if isAsWritten, let known = references[source.folder] { return known }
+    let found = source.references.filter { checkout.allows($0.path, from: source.folder) }
+    if isAsWritten { references[source.folder] = found }
+    return found
+  }
+
+  func parts(of file: String) -> Parts {
+    kustomization(at: file).map(parts(of:)) ?? Parts(resources: [file])
+  }
+
+  func parts(of root: Kustomization) -> Parts {
+    var parts = Parts()
+    var seen: Set = [root.folder]
+    var pending = [(source: root, holdsObjects: true)][...]
+    while let (source, holdsObjects) = pending.popFirst() {
+      if kustomization(at: source.path) != nil { parts.settings.append(source.path) }
+      for (path, role) in references(of: source) where seen.insert(path).inserted {
+        let isResource = holdsObjects && (role == .resource || role == .component)
+        if let inner = kustomization(in: path) {
+          pending.append((inner, isResource))
+        } else if isResource, Paths.isFile(path) {
+          parts.resources.append(path)
+        } else if Paths.isFile(path) {
+          parts.settings.append(path)
+        }
+      }
+    }
+    return parts
+  }
+
+  /// Returns the kustomization that Flux or Argo CD builds for a folder.
+  func kustomization(for sync: Sync, in folder: String) -> Kustomization {
+    if let own = kustomization(in: folder) { return sync.edited(own) }
+    var resources: [Value] = []
+    var pending = [""]
+    while let prefix = pending.popLast() {
+      let names = Directory.names(in: "\(folder)/\(prefix)") ?? []
+      for entry in names.sorted().filter({ !$0.hasPrefix(".") }).map({ prefix + $0 }) {
+        let path = "\(folder)/\(entry)"
+        let isFolder = Paths.isFolder(path)
+        guard sync.takes(entry, isFolder: isFolder) else { continue }
+        if isFolder, !sync.isFlux || kustomization(in: path) == nil {
+          if Paths.canonical(path) == path { pending.append(entry + "/") }
+        } else if isFolder || entry.hasSuffix(".jsonnet") || omission(of: path) == nil {
+          resources.append(.string(ByteString(entry)))
+        }
+      }
+    }
+    let content = Value.object(["resources": .array(resources)])
+    return sync.edited(Kustomization(path: sync.object.origin, folder: folder, content: content))
+  }
+
+  // MARK: Other tools
+
+  /// Returns the folder of the Helm chart that a file is a template or a setting of.
+  private func chart(of file: String) -> String? {
+    let parent = Paths.parent(of: file)
+    return Paths.ancestry(of: parent, upTo: checkout.root).first { folder in
+      (folder == parent || Paths.isWithin(file, folder + "/templates"))
+        && Paths.isFile(folder + "/Chart.yaml")
+    }
+  }
+
+  /// Returns why a file is no manifest, if so. One with a mistake still has a field of an object.
+  func omission(of path: String) -> Omission? {
+    guard let start = try? PathFile(path: path).open().read(upTo: 1 << 20), !start.isEmpty else {
+      return nil
+    }
+    var holdsObject = false
+    var holdsOther = false
+    let error = LoadedFile(name: "", bytes: start).forEachObject { document in
+      let isObject = ["apiVersion", "kind", "metadata"].contains { document[$0] != nil }
+      if isObject, !Self.configuresTool(document) {
+        holdsObject = true
+      } else {
+        holdsOther = true
+      }
+    }
+
+    if let chart = chart(of: path) {
+      // A manifest beside Chart.yaml, such as the output of the chart, is no part of it.
+      let isBeside = Paths.parent(of: path) == chart && error == nil
+      let hasKind =
+        isBeside
+        && PathFile(path: path).objects.contains { $0["kind"] != nil && $0["apiVersion"] != nil }
+      if !hasKind { return Omission(.chart, ByteString(Paths.relative(chart, to: checkout.root))) }
+    }
+    let text = "\n" + ByteString(decoding: start)
+    let isBroken = error != nil && text.contains(holdsOther ? "\napiVersion:" : "apiVersion")
+    if holdsObject || isBroken { return nil }
+    return Omission(.otherTool, ByteString(Paths.relative(path, to: checkout.root)))
+  }
+
+  private static func configuresTool(_ document: SourceNode) -> Bool {
+    let apiVersion = document["apiVersion"]?.string ?? ""
+    let group = ByteString(apiVersion.prefix { $0 != "/" })
+    // The documents of Talos have neither a group nor metadata.
+    if group == "v1alpha1" { return document["metadata"] == nil }
+    let annotations = document["metadata"]?["annotations"]
+    let isKubeconfig = apiVersion == "v1" && document["kind"]?.string == "Config"
+    // Grafana numbers the versions of its files.
+    let isNumbered = document["apiVersion"]?.value == 1 && document["kind"] == nil
+    return toolGroups.contains(group) || isKubeconfig || isNumbered
+      || annotations?["config.kubernetes.io/local-config"]?.string == "true"
+  }
+}

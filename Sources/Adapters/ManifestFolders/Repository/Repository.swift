@@ -1,0 +1,206 @@
+package import KeelsonDocuments
+package import KeelsonManifests
+package import KeelsonPrimitives
+
+/// The objects that a repository sends to each of its clusters, with the files that they come from.
+///
+/// The input may be any part of the repository. The other objects of its clusters are read too,
+/// because they hold variables, CRDs and policies.
+package final class Repository {
+  package struct Options {
+    package var search = ManifestSearch()
+    /// The values of variables that the repository lacks.
+    package var variables: [ByteString: ByteString] = [:]
+    package var fetchesRemoteBases = false
+
+    package init() {}
+  }
+
+  package private(set) var clusters: [ClusterManifests] = []
+  /// The names of the files in `clusters` that are not part of the input.
+  package private(set) var contextFiles: Set<ByteString> = []
+  /// What could not be rendered.
+  package private(set) var errors: [ManifestError] = []
+  package private(set) var skipped: [ManifestError] = []
+  /// Whether input without objects is a mistake. Named files may all belong to other tools.
+  package private(set) var expectsObjects = false
+
+  let options: Options
+  let markers = VariableMarkers()
+  /// The manifests that no kustomization and no cluster uses.
+  var looseFiles: [any ManifestFile] = []
+  /// The paths as the user knows them, by canonical path.
+  private var names: [String: String] = [:]
+  /// The objects that are not files on the disk, by the names of their files in `clusters`.
+  private var rendered: [ByteString: RenderedObject] = [:]
+  private var reported: Set<ManifestError> = []
+  private var unknownVariables: Set<ByteString> = []
+  private var parsed: [String: [SourceNode]] = [:]
+  private let workingFolder = Paths.canonical(".") ?? "/"
+
+  /// - Parameter paths: regular files and folders.
+  /// - Parameter others: input that has no place in a repository, such as standard input.
+  package init(_ paths: [String], and others: [any ManifestFile] = [], _ options: Options)
+    throws(ManifestSearch.Failure)
+  {
+    self.options = options
+    var search = options.search
+    search.takesKustomizations = true
+
+    var selections: [Selection] = []
+    for path in paths {
+      guard let real = Paths.canonical(path) else { throw .init(reading: path) }
+      let isFolder = Paths.isFolder(real)
+      let checkout = Checkout(around: isFolder ? real : Paths.parent(of: real))
+      let index = selections.firstIndex { $0.checkout == checkout } ?? selections.count
+      if index == selections.count { selections.append(Selection(checkout: checkout)) }
+
+      if isFolder {
+        selections[index].folders.append(real)
+      } else {
+        selections[index].namedFiles.insert(real)
+      }
+      for name in isFolder ? try search.files(in: path).map({ String($0.name) }) : [path] {
+        guard let file = Paths.canonical(name) else { throw .init(reading: name) }
+        if checkout.isGit, !checkout.contains(file) {
+          let message: ByteString = "the link leads out of the repository"
+          errors.append(ManifestError(file: ByteString(name), position: .start, message: message))
+        } else if names[file] == nil {
+          names[file] = name
+          selections[index].files.append(file)
+        }
+      }
+    }
+
+    for selection in selections { try RepositoryReader(selection, into: self).read() }
+    looseFiles += others
+    expectsObjects =
+      selections.contains { !$0.folders.isEmpty }
+      || looseFiles.contains { !contextFiles.contains($0.name) }
+    if !looseFiles.isEmpty {
+      clusters.insert(ClusterManifests(looseFiles, name: "files outside kustomizations"), at: 0)
+    }
+  }
+
+  /// Renders one kustomization for `-k`. Nothing is left out, because the result may be applied.
+  package static func rendered(_ folder: String) throws(ManifestSearch.Failure) -> LoadedFile {
+    guard let real = Paths.canonical(folder) else {
+      throw .init("\(folder): there is no such folder")
+    }
+    guard let root = Kustomization.read(in: real) else {
+      throw .init("\(folder): the folder has no kustomization.yaml")
+    }
+    let build = try KustomizeBuild(in: Checkout(around: real), fetchesRemotes: true)
+    let result = Result { () throws(KustomizeBuild.Problem) in try build.objects(of: root) }
+    if let omitted = build.omissions.first?.omission.subject {
+      throw .init("\(omitted) needs Helm or a plugin; render the folder yourself, and use -f -")
+    }
+    do {
+      let text = try result.get().map(\.value.yaml).joined(separator: "---\n")
+      return LoadedFile(name: "\(folder) (rendered)", bytes: Bytes(text.utf8))
+    } catch { throw .init("\(error.file):\(error.position): \(error.message)") }
+  }
+
+  // MARK: Collecting
+
+  func name(of path: String) -> ByteString {
+    ByteString(names[path] ?? Paths.relative(path, to: workingFolder))
+  }
+
+  func add(_ cluster: ClusterManifests) { clusters.append(cluster) }
+
+  func file(at path: String, isSelected: Bool) -> any ManifestFile {
+    if !isSelected { contextFiles.insert(name(of: path)) }
+    return PathFile(path: String(name(of: path)))
+  }
+
+  func file(for object: RenderedObject, isSelected: Bool) -> any ManifestFile {
+    let file = LoadedFile(
+      name: "\(object.origin) (object \(rendered.count))", bytes: object.value.json)
+    rendered[file.name] = object
+    if isSelected {
+      unknownVariables.formUnion(markers.names(in: ByteString(decoding: file.bytes)))
+    } else {
+      contextFiles.insert(file.name)
+    }
+    return file
+  }
+
+  func fail(_ path: String, at position: Position = .start, _ message: ByteString) {
+    let error = ManifestError(file: name(of: path), position: position, message: revealed(message))
+    if reported.insert(error).inserted { errors.append(error) }
+  }
+
+  func fail(_ object: RenderedObject, _ message: ByteString) {
+    let source = object.source(of: .start, read: documents)
+    fail(source.file, at: source.position, message)
+  }
+
+  func skip(_ path: String, _ omission: Omission) {
+    let subject = revealed(omission.subject)
+    var notice = ManifestError(
+      file: name(of: path), position: nil, message: "skipped: \(omission.cause.title): \(subject)")
+    notice.omission = Omission(omission.cause, subject)
+    if reported.insert(notice).inserted { skipped.append(notice) }
+  }
+
+  private func documents(in path: String) -> [SourceNode] {
+    let documents = parsed[path] ?? PathFile(path: path).objects
+    parsed[path] = documents
+    return documents
+  }
+
+  // MARK: Results
+
+  package var hasUnknownValues: Bool { !markers.isEmpty }
+
+  /// Returns the files of a cluster that are part of the input.
+  package func input(of cluster: ClusterManifests) -> [any ManifestFile] {
+    cluster.files.filter { !contextFiles.contains($0.name) }
+  }
+
+  /// Returns a text with the names of unknown variables in place of their markers.
+  package func revealed(_ text: ByteString) -> ByteString { markers.revealed(in: text) }
+
+  /// Points a message about a file in `clusters` to its source.
+  package func traced(_ message: ManifestError) -> ManifestError {
+    guard let object = rendered[message.file] else { return message }
+    let source = object.source(of: message.position ?? .start, read: documents)
+    var message = message
+    message.file = name(of: source.file)
+    message.position = source.position
+    message.message = revealed(message.message)
+    if let renderer = object.renderer { message.message += " (rendered by \(name(of: renderer)))" }
+    return message
+  }
+
+  /// Adds what was skipped or could not be rendered, and points messages to the source files.
+  package func complete(_ findings: inout ManifestValidation.Findings) {
+    findings.errors = findings.errors.map(traced) + errors
+    findings.warnings = findings.warnings.map(traced)
+    findings.skipped = findings.skipped.map(traced) + skipped
+    for (index, valid) in findings.valid.enumerated() {
+      guard let object = rendered[valid.file] else { continue }
+      findings.valid[index].file = name(of: object.origin)
+      findings.valid[index].title = revealed(valid.title)
+    }
+    findings.summary.skipped += skipped.count
+    findings.summary.failed += errors.count
+    findings.renderFailures = errors.count
+    findings.unknownVariables = unknownVariables.sorted()
+  }
+
+  /// Calls `body` for each object of the input, with the files that hold it and render it.
+  /// - Returns: the errors of the files that cannot be parsed.
+  package func forEachObject(
+    in cluster: ClusterManifests,
+    _ body: (Value, _ source: ByteString, _ renderer: ByteString?) -> Void
+  ) -> [ManifestError] {
+    input(of: cluster).compactMap { file in
+      let object = rendered[file.name]
+      let source = object.map { name(of: $0.origin) } ?? file.name
+      return file.forEachObject { body($0.value, source, object?.renderer.map(name)) }
+        .map { ManifestError(file: source, position: $0.position, message: $0.message) }
+    }
+  }
+}

@@ -1,0 +1,118 @@
+internal import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonPrimitives
+
+extension RepositoryReader {
+  struct Item {
+    var object: RenderedObject
+    /// Whether a file of the input has a part in it.
+    var isSelected: Bool
+  }
+
+  /// Returns the objects of a file as they are written.
+  func objects(in path: String, isSelected: Bool = false) -> [Item] {
+    let isSelected = isSelected || selected.contains(path)
+    var items: [Item] = []
+    consumed.insert(path)
+    if path.hasSuffix(".jsonnet") {
+      if isSelected { result.skip(path, Omission(.generator, result.name(of: path))) }
+      return []
+    }
+    let error = PathFile(path: path).forEachObject {
+      items.append(Item(object: RenderedObject($0.value, from: path), isSelected: isSelected))
+    }
+    if let error, isSelected { result.fail(path, at: error.position, error.message) }
+    return items
+  }
+
+  /// Returns the objects of a kustomization, and reports what keeps it from being rendered.
+  /// - Parameter isSelected: whether all its objects are part of the input.
+  func render(_ root: Kustomization, isSelected: Bool = false) throws(Failure) -> [Item] {
+    let parts = index.parts(of: root)
+    consumed.formUnion(parts.all)
+    let touched = isSelected ? Set(parts.all + [root.path]) : affectedFiles(of: root, parts)
+    let affected = touched.filter { !isExcluded($0) }
+    func unrendered() -> [Item] {
+      parts.resources.flatMap { objects(in: $0, isSelected: affected.contains($0)) }
+    }
+
+    // A mere list of files needs no kustomize.
+    let isList = parts.settings.isEmpty && root.content.object?.count == 1
+    if isList, parts.resources.count == root.content.list("resources").count { return unrendered() }
+    if root.isComponent {
+      result.skip(root.path, Omission(.unusedComponent, result.name(of: root.folder)))
+      return unrendered()
+    }
+
+    var build = try KustomizeBuild(in: checkout, fetchesRemotes: result.options.fetchesRemoteBases)
+    var outcome = Result { () throws(KustomizeBuild.Problem) in try build.objects(of: root) }
+    if case .failure(let problem) = outcome,
+      build.remotes.contains(where: { problem.message.contains($0) })
+    {
+      build = try KustomizeBuild(in: checkout, fetchesRemotes: false)
+      outcome = Result { () throws(KustomizeBuild.Problem) in try build.objects(of: root) }
+    }
+    for (file, omission) in build.omissions where affected.contains(file) {
+      result.skip(file, omission)
+    }
+
+    switch outcome {
+    case .success(let objects):
+      return objects.map { object in
+        var object = object
+        object.renderer = root.path
+        object.patches = parts.settings
+        return Item(object: object, isSelected: affected.contains(object.origin))
+      }
+    case .failure(let problem) where problem.isFromKustomize && !build.omissions.isEmpty:
+      // A patch fails without the object that was left out.
+      return unrendered()
+    case .failure(let problem):
+      if !affected.isEmpty {
+        result.fail(problem.file, at: problem.position, ByteString(problem.message))
+      }
+      return []
+    }
+  }
+
+  /// Returns the files whose objects are part of the input, or are changed by a part of it.
+  private func affectedFiles(of root: Kustomization, _ parts: FileIndex.Parts) -> Set<String> {
+    var affected = Set(parts.all.filter(selected.contains))
+    if affected.isEmpty || affected.count == parts.all.count { return affected }
+    for source in [root] + parts.settings.compactMap(index.kustomization(at:)) {
+      let settings = index.references(of: source).filter { $0.role != .resource }.flatMap {
+        index.kustomization(in: $0.path).map { index.parts(of: $0).all } ?? [$0.path]
+      }
+      if (settings + [source.path]).contains(where: selected.contains) {
+        affected.formUnion(index.parts(of: source).all)
+      }
+    }
+    return affected
+  }
+
+  func isExcluded(_ path: String) -> Bool {
+    let search = result.options.search
+    if search.excluded.isEmpty || selected.contains(path) { return false }
+    return Paths.ancestry(of: path, upTo: checkout.root).dropLast().contains {
+      search.excludes(Paths.relative($0, to: checkout.root))
+    }
+  }
+
+  /// Returns nil after an error.
+  func substituted(_ item: Item, _ variables: Variables) -> Item? {
+    var item = item
+    do {
+      item.object.value = try variables.substituted(in: item.object.value, result.markers)
+      return item
+    } catch {
+      if item.isSelected {
+        result.fail(item.object, "its variables cannot be substituted: \(error.message)")
+      }
+      return nil
+    }
+  }
+
+  func file(for item: Item, _ variables: Variables) -> (any ManifestFile)? {
+    substituted(item, variables).map { result.file(for: $0.object, isSelected: $0.isSelected) }
+  }
+}

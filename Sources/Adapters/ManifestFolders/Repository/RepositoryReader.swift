@@ -1,0 +1,154 @@
+internal import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonPrimitives
+
+/// Finds the clusters of one checkout, and then reads what none of them applies.
+final class RepositoryReader {
+  typealias Failure = ManifestSearch.Failure
+
+  let result: Repository
+  let index: FileIndex
+  let selection: Selection
+  let selected: Set<String>
+  /// The files that have been rendered.
+  var consumed: Set<String> = []
+  /// For a folder, the first Flux Kustomization that has applied a file below it.
+  var appliers: [String: Sync] = [:]
+  var followedCount = 0
+
+  var checkout: Checkout { selection.checkout }
+
+  init(_ selection: Selection, into result: Repository) {
+    self.result = result
+    self.selection = selection
+    selected = Set(selection.files)
+    let others = selection.surroundings(excluding: result.options.search.excluded)
+    index = FileIndex(others + selection.files, in: selection.checkout)
+  }
+
+  func read() throws(Failure) {
+    try readClusters()
+    let unused = index.tops.compactMap(index.kustomization(at:))
+    for root in unused where !consumed.contains(root.path) {
+      guard index.parts(of: root).all.contains(where: selected.contains) else { continue }
+      let files = try render(root).compactMap { file(for: $0, looseVariables) }
+      result.add(ClusterManifests(files, name: result.name(of: root.path)))
+    }
+    readLooseFiles()
+  }
+
+  // MARK: Clusters
+
+  private func syncs(in top: String) -> [Sync] {
+    index.parts(of: top).resources.flatMap { index.syncs[$0] ?? [] }
+  }
+
+  private func readClusters() throws(Failure) {
+    // The files that are applied from elsewhere, and the orders that apply their own file.
+    var covered: Set<String> = []
+    var bootstraps: [(sync: Sync, folder: String)] = []
+    for sync in index.syncs.sorted(by: { $0.key < $1.key }).flatMap(\.value) {
+      guard !sync.path.isEmpty || sync.hasBootstrapSource,
+        let folder = folder(at: sync.path, for: sync), checkout.contains(folder)
+      else { continue }
+      let files = index.parts(of: index.kustomization(for: sync, in: folder)).all
+      covered.formUnion(files)
+      if files.contains(sync.object.origin) { bootstraps.append((sync, folder)) }
+    }
+
+    let holders = index.tops.filter {
+      !syncs(in: $0).isEmpty && index.kustomization(at: $0)?.isComponent != true
+    }.sorted { Paths.ancestry(of: $0).count < Paths.ancestry(of: $1).count }
+    if holders.isEmpty { return }
+    bootstraps.sort { Paths.ancestry(of: $0.folder).count < Paths.ancestry(of: $1.folder).count }
+
+    for (sync, folder) in bootstraps where sync.isFlux && !consumed.contains(sync.object.origin) {
+      try ClusterReader(self, at: folder).read(startingWith: sync)
+    }
+    // Other clusters begin in a folder that is applied by hand, or by an operator.
+    let free = index.tops.filter { !covered.contains($0) }
+    for holder in holders where !covered.contains(holder) && !consumed.contains(holder) {
+      try readCluster(around: holder, among: free)
+    }
+    // What is left applies itself, or is part of a cycle.
+    for holder in holders where !consumed.contains(holder) {
+      try readCluster(around: holder, among: [holder])
+    }
+  }
+
+  private func readCluster(around holder: String, among tops: [String]) throws(Failure) {
+    let folder = Paths.parent(of: holder)
+    let neighbour = Paths.ancestry(of: folder, upTo: checkout.root).compactMap { appliers[$0] }
+      .first
+    if neighbour != nil || index.kustomization(at: holder) != nil {
+      return try ClusterReader(self, at: folder).read([holder], asPartOf: neighbour)
+    }
+
+    // Flux applies subfolders too. At the root, these are the rest of the repository.
+    let isRoot = folder == checkout.root || selection.folders.contains(folder) && !checkout.isGit
+    let isRecursive = !isRoot && syncs(in: holder).contains(where: \.isFlux)
+    var titles = Set(syncs(in: holder).map(\.title))
+    var members = [holder]
+    for top in tops where Paths.isWithin(top, folder) && top != holder && !consumed.contains(top) {
+      let kustomization = index.kustomization(at: top)
+      guard isRecursive || Paths.parent(of: top) == folder,
+        kustomization.map({ !$0.isComponent }) ?? (index.omission(of: top) == nil)
+      else { continue }
+      // Two orders of one name are meant for two clusters.
+      let own = syncs(in: top).map(\.title)
+      guard titles.isDisjoint(with: own) else { continue }
+      titles.formUnion(own)
+      members.append(top)
+    }
+    try ClusterReader(self, at: folder).read(members, asPartOf: nil)
+  }
+
+  /// Returns the canonical folder at a path in the source of an order, if the checkout has it.
+  func folder(at path: [Substring], for sync: Sync) -> String? {
+    let above = Paths.ancestry(of: Paths.parent(of: sync.object.origin), upTo: checkout.root)
+      .reversed()
+    let named = above.filter(selection.folders.contains)
+    var roots = checkout.isGit ? [checkout.root] + named : named
+    if sync.hasPackedSource || !checkout.isGit { roots += above }
+    let suffix = "/" + path.joined(separator: "/")
+    return roots.compactMap { Paths.canonical($0 + suffix) }.first(where: Paths.isFolder)
+  }
+
+  // MARK: Other files
+
+  /// The variables of objects whose Flux Kustomization is not known.
+  var looseVariables: Variables {
+    var variables = Variables(others: index.usesPostBuild ? .uncertain : .literal)
+    variables.supply(result.options.variables)
+    return variables
+  }
+
+  private func readLooseFiles() {
+    let loose = index.tops.filter { !consumed.contains($0) && index.kustomization(at: $0) == nil }
+    let hasVariables = index.usesPostBuild || !result.options.variables.isEmpty
+    let hasSurroundings = selection.hasSurroundings
+    // The other files count only for named ones. Any of them may be the parameter of a policy.
+    let needsAll =
+      loose.contains(where: selection.namedFiles.contains)
+      && loose.contains(where: index.policyFiles.contains)
+
+    for path in loose where selected.contains(path) || needsAll {
+      let isSelected = selected.contains(path)
+      // A file that is named outside any repository is meant to be a manifest.
+      let mayBeOther = hasSurroundings || !selection.namedFiles.contains(path)
+      if mayBeOther, let omission = index.omission(of: path) {
+        if isSelected { result.skip(path, omission) }
+      } else if hasVariables, index.templates.contains(path) {
+        result.looseFiles += objects(in: path).compactMap { file(for: $0, looseVariables) }
+      } else {
+        result.looseFiles.append(result.file(at: path, isSelected: isSelected))
+      }
+      consumed.insert(path)
+    }
+
+    let crds = index.crdFiles.subtracting(consumed).subtracting(selected).sorted()
+    if !selection.namedFiles.isEmpty, !crds.isEmpty {
+      result.add(ClusterManifests(crds.map { result.file(at: $0, isSelected: false) }))
+    }
+  }
+}

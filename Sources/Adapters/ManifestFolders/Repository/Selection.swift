@@ -1,0 +1,33 @@
+internal import KeelsonPrimitives
+
+/// The part of the input that lies in one checkout. All paths are canonical.
+struct Selection {
+  let checkout: Checkout
+  /// The files that were named, or found in `folders`.
+  var files: [String] = []
+  var namedFiles: Set<String> = []
+  var folders: [String] = []
+
+  /// Whether the rest of the checkout is read too. Without Git it might be a home directory, so
+  /// a named file must then lie below a kustomization or a chart.
+  var hasSurroundings: Bool {
+    if checkout.isGit { return true }
+    let above = Set(namedFiles.flatMap { Paths.ancestry(of: $0, upTo: checkout.root).dropFirst() })
+    let signs = ManifestSearch.kustomizations + ["Chart.yaml"]
+    return above.contains { folder in signs.contains { Paths.isFile("\(folder)/\($0)") } }
+  }
+
+  /// Returns the other files of the checkout.
+  func surroundings(excluding patterns: [String]) -> [String] {
+    guard hasSurroundings else { return [] }
+    var search = ManifestSearch()
+    search.isRecursive = true
+    search.takesKustomizations = true
+    search.skipsUnreadable = true
+    search.excluded = patterns + ["node_modules"]
+    var seen = Set(files)
+    let found = (try? search.files(in: checkout.root)) ?? []
+    return found.compactMap { Paths.canonical(String($0.name)) }
+      .filter { checkout.contains($0) && seen.insert($0).inserted }
+  }
+}

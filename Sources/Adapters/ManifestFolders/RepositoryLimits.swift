@@ -1,0 +1,14 @@
+package enum RepositoryLimits {
+  /// The size of kustomize's output, and of a file that it reads.
+  static let renderedBytes = 1 << 30
+  /// How deep kustomizations, Flux Kustomizations, Applications or variables may be nested.
+  static let repositoryDepth = 32
+  /// The number of Flux Kustomizations and Applications that one run follows.
+  static let followedSources = 20_000
+  /// How much the substitution of variables may add to one object.
+  static let substitutedBytes = 4 << 20
+  package static let schemaBytes = 16 << 20
+  package static let schemaSeconds = 30
+  /// The number of schemas that one run downloads.
+  package static let schemaDownloads = 2_000
+}

@@ -1,0 +1,83 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+
+/// Why validation has not checked an object or a file.
+package struct Omission: Hashable, Sendable {
+  /// The raw values are part of the JSON output.
+  package enum Cause: ByteString, CaseIterable, Sendable {
+    case missingSchema = "missing-schema"
+    case unknownValue = "unknown-value"
+    case encrypted
+    case requested
+    case remoteBase = "remote-base"
+    case generator
+    case otherSource = "other-source"
+    case unusedComponent = "unused-component"
+    case chart
+    case otherTool = "other-tool"
+
+    /// Whether it is about one object, as opposed to a file with any number of them.
+    var isAboutObject: Bool {
+      [.missingSchema, .unknownValue, .encrypted, .requested].contains(self)
+    }
+
+    /// Whether the repository has unchecked objects because of it, and the user did not ask for that.
+    package var leavesGap: Bool {
+      [.missingSchema, .unknownValue, .encrypted, .remoteBase, .generator].contains(self)
+    }
+
+    package var title: ByteString {
+      switch self {
+      case .missingSchema: "Objects without a schema"
+      case .unknownValue: "Objects whose result depends on an unknown variable"
+      case .encrypted: "Objects in which SOPS has encrypted more than the values of a Secret"
+      case .requested: "Objects that --skip names"
+      case .remoteBase: "Remote bases"
+      case .generator: "Parts that need Helm, Jsonnet or a plugin"
+      case .otherSource: "Sources that were not followed"
+      case .unusedComponent: "Changes of components that nothing includes"
+      case .chart: "Files of Helm charts"
+      case .otherTool: "Files of other tools"
+      }
+    }
+
+    var remedy: ByteString {
+      switch self {
+      case .missingSchema: "give --schema-location, --with or --with-cluster"
+      case .unknownValue: "give --var NAME=VALUE"
+      case .encrypted: "pipe the output of sops decrypt into validate -f -"
+      case .requested: "leave out that flag"
+      case .remoteBase: "give --fetch-remote-bases, with access to them"
+      case .generator: "render them, and pipe the output into validate -f -"
+      case .otherSource: "validate them where they are"
+      case .unusedComponent: "include or remove them"
+      case .chart: "pipe the output of helm template into validate -f -"
+      case .otherTool: "--exclude hides them"
+      }
+    }
+  }
+
+  package var cause: Cause
+  /// What the summary groups by: the kind of an object, or a path.
+  package var subject: ByteString
+
+  package init(_ cause: Cause, _ subject: ByteString) {
+    self.cause = cause
+    self.subject = subject
+  }
+
+  init(_ cause: Cause, kindOf object: SourceNode) {
+    let kind = "\(object["apiVersion"]?.string ?? "")/\(object["kind"]?.string ?? "")"
+    self.init(cause, kind.contains("ENC[") ? "of an encrypted kind" : kind)
+  }
+}
+
+extension ResourceTable {
+  /// Whether a kind is unknown in all versions, and could be a custom one.
+  func lacksCRD(for kind: GroupVersionKind) -> Bool {
+    let group = Self.groupAndVersion(kind.apiVersion).group
+    return group.contains(".")
+      && types(inGroup: group).allSatisfy { $0.isCustom && $0.kind != kind.kind }
+  }
+}

@@ -1,0 +1,30 @@
+package import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonPrimitives
+
+/// The manifests that go to one cluster.
+package struct ClusterManifests: Sendable {
+  package var name: ByteString
+  package var files: [any ManifestFile]
+  /// Whether Flux or Argo CD defines the cluster. Otherwise the files may belong to any cluster.
+  package var isDeclared: Bool
+
+  package init(_ files: [any ManifestFile], name: ByteString = "", isDeclared: Bool = false) {
+    self.name = name
+    self.files = files
+    self.isDeclared = isDeclared
+  }
+
+  /// Reads all files, and returns the kinds of their objects that are not built in.
+  package func customKinds() -> Set<GroupVersionKind> {
+    var kinds: Set<GroupVersionKind> = []
+    for file in files {
+      file.forEachObject { object in
+        guard let apiVersion = object["apiVersion"]?.string, let kind = object["kind"]?.string
+        else { return }
+        kinds.insert(GroupVersionKind(apiVersion: apiVersion, kind: kind))
+      }
+    }
+    return kinds.filter { ResourceTable.kubernetes.lacksCRD(for: $0) }
+  }
+}

@@ -1,0 +1,90 @@
+internal import KeelsonDocuments
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+
+/// How much of its input a validation has checked.
+package struct Coverage {
+  private struct Group {
+    var omission: Omission
+    var notices: [ManifestError]
+  }
+
+  /// The number of paths that the text lists for one cause. Kinds are always listed.
+  private static let pathsMax = 5
+
+  private var groups: [Group] = []
+  private let variables: [ByteString]
+  let checked: Int
+  let unchecked: Int
+
+  package init(_ findings: ManifestValidation.Findings) {
+    let notices = Dictionary(grouping: findings.skipped + findings.errors, by: \.omission)
+    for case (let omission?, let notices) in notices {
+      groups.append(Group(omission: omission, notices: notices))
+    }
+    groups.sort { $0.omission.subject < $1.omission.subject }
+    variables = findings.unknownVariables
+    unchecked = groups.filter(\.omission.cause.isAboutObject).reduce(0) { $0 + $1.notices.count }
+    // An object that lacks its schema may count as invalid, but nothing in it was checked.
+    let unjudged = findings.errors.count { $0.omission != nil } + findings.renderFailures
+    checked = findings.summary.applied + findings.summary.failed - unjudged
+  }
+
+  package var hasGaps: Bool { groups.contains(where: \.omission.cause.leavesGap) }
+
+  private var byCause: [(cause: Omission.Cause, groups: [Group])] {
+    Omission.Cause.allCases.map { cause in (cause, groups.filter { $0.omission.cause == cause }) }
+      .filter { !$0.groups.isEmpty }
+  }
+
+  /// Nil if everything was checked, which the totals then say.
+  var headline: ByteString? {
+    if groups.isEmpty, variables.isEmpty { return nil }
+    return "Checked \(checked) of \(checked + unchecked) objects."
+  }
+
+  var lines: [ByteString] {
+    guard let headline else { return [] }
+    var lines = ["\(headline) Not checked:"]
+    for (cause, groups) in byCause {
+      lines.append("  \(cause.title) (\(cause.remedy)):")
+      if cause.isAboutObject {
+        lines += groups.map { "    \($0.notices.count) \($0.omission.subject)" }
+        continue
+      }
+      lines += groups.prefix(Self.pathsMax).map { "    - \($0.omission.subject)" }
+      if groups.count > Self.pathsMax {
+        lines.append("    and \(groups.count - Self.pathsMax) more, which -o json lists")
+      }
+    }
+    if !variables.isEmpty {
+      lines.append("  Fields with unknown variables (\(Omission.Cause.unknownValue.remedy)):")
+      lines.append("    " + variables.joined(separator: ", "))
+    }
+    return lines.map { TerminalText.printable($0) }
+  }
+
+  /// One warning for each gap, at its first place.
+  var warnings: [ManifestError] {
+    byCause.filter(\.cause.leavesGap).flatMap(\.groups).map { group in
+      let cause = group.omission.cause
+      var warning = group.notices[0]
+      warning.message =
+        "\(cause.title) were skipped (\(cause.remedy)): "
+        + "\(group.notices.count) \(group.omission.subject)"
+      return warning
+    }
+  }
+
+  var value: Value {
+    .array(
+      byCause.flatMap(\.groups).map { group in
+        .object([
+          "cause": .string(group.omission.cause.rawValue),
+          "count": .integer(Int64(group.notices.count)),
+          "remedy": .string(group.omission.cause.remedy),
+          "subject": .string(group.omission.subject),
+        ])
+      })
+  }
+}

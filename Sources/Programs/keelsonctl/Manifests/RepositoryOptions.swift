@@ -1,0 +1,52 @@
+internal import ArgumentParser
+internal import Glibc
+internal import KeelsonManifestFolders
+internal import KeelsonManifests
+internal import KeelsonPrimitives
+
+/// The flags with which `validate` and `check-access` read a repository.
+struct RepositoryOptions: ParsableArguments {
+  @Option(
+    name: .customLong("var"), valueName: "name=value",
+    help: "The value of a Flux variable that the repository lacks; may be repeated.")
+  var variables: [String] = []
+
+  @Flag(help: "Let kustomize fetch the URLs that kustomizations name.")
+  var fetchRemoteBases = false
+
+  /// - Parameter names: the values of `-f`.
+  /// - Parameter kustomizations: the values of `-k`.
+  func read(
+    _ names: [String], kustomizations: [String] = [], isRecursive: Bool,
+    excluding patterns: [String]
+  ) throws(Failure) -> Repository {
+    var options = Repository.Options()
+    options.search.isRecursive = isRecursive
+    options.search.excluded = patterns
+    options.fetchesRemoteBases = fetchRemoteBases
+    for entry in variables {
+      let name = entry.prefix { $0 != "=" }
+      guard !name.isEmpty, name != entry else { throw .badArguments("--var must be NAME=VALUE") }
+      options.variables[ByteString(name)] = ByteString(entry.dropFirst(name.count + 1))
+    }
+
+    var paths: [String] = []
+    var streams: [String] = []
+    for name in names {
+      var status = stat()
+      let isStream = name == "-" || name == "/dev/stdin" || name.hasPrefix("/dev/fd/")
+      let exists = unsafe !isStream && stat(name, &status) == 0
+      switch exists ? status.st_mode & S_IFMT : 0 {
+      case S_IFREG where options.search.excludes(name): continue
+      case S_IFREG, S_IFDIR: paths.append(name)
+      default: streams.append(name)
+      }
+    }
+    let others =
+      try ManifestFiles.find(streams, isRecursive: false)
+      + kustomizations.map(ManifestFiles.rendered)
+    do { return try Repository(paths, and: others, options) } catch {
+      throw Failure(searching: error)
+    }
+  }
+}
