@@ -6,7 +6,7 @@ import Testing
 @Suite("the guides", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct TutorialTests {
   /// A block after "`NAME`:" is a file, an `sh` block keeps running in another terminal, and a `console` block is a session.
-  @Test("work as they are written", arguments: [("tutorial", 2), ("import", 1)])
+  @Test("work as they are written", arguments: [("tutorial", 2), ("import", 1), ("validate", 0)])
   func steps(of guide: String, servers: Int) async throws {
     let folder = try TemporaryDirectory()
     let python = URL(filePath: try Programs.peer("python/bin/python3")).deletingLastPathComponent()
