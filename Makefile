@@ -35,7 +35,7 @@ SYSCONFDIR ?= $(or $(sysconfdir),$(if $(filter /usr /usr/local,$(PREFIX)),/etc,$
 INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' scripts/install-programs
 
 .PHONY: help run quick-headers quick-build build install uninstall package check test test-release test-long test-build release-test-build lint \
-  fuzz bench bench-quick bench-build check-instructions differential simulate torture clean
+  library-docs fuzz bench bench-quick bench-build check-instructions differential simulate torture clean
 # Each step uses all processors, and several install packages.
 .NOTPARALLEL:
 
@@ -51,6 +51,7 @@ help:
 	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some"
 	@echo "make differential     compare CASES ($(CASES)) generated objects with a kube-apiserver, with a fresh seed or SEED"
 	@echo "make lint             check the formatting of Swift, and lint and type check Python"
+	@echo "make library-docs     build the DocC archives of the Swift libraries, in $(QUICK)/documentation"
 	@echo "make fuzz             run the parsers under libFuzzer, FUZZ_SECONDS each (60)"
 	@echo "make bench            measure Keelson against etcd in one run, and write docs/benchmarks.md (up to an hour)"
 	@echo "                      BENCH='--etcd PATH' compares with another etcd"
@@ -131,6 +132,11 @@ release-test-build: test-build $(if $(RELEASE_IS_CURRENT),,build)
 lint:
 	swift format lint --strict --parallel --configuration .swift-format --recursive Package.swift Sources Tests Fuzzing examples --ignore-unparsable-files
 	@scripts/lint-python
+
+library-docs: quick-headers
+	@$(QUICK_BUILD) --target KeelsonClient
+	@$(QUICK_BUILD) --target KeelsonKubernetes
+	@scripts/build-library-docs $(QUICK)/release $(QUICK)/documentation
 
 fuzz:
 	@scripts/fuzz $${FUZZ_SECONDS:-60}

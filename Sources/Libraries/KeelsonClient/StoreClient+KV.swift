@@ -94,7 +94,10 @@ extension StoreClient {
   }
 
   /// Compacts the history before `revision`, which can then no longer be read or watched.
-  /// - Parameter waitsUntilDone: whether to wait until the history is also removed from the storage engine.
+  /// - Parameters:
+  ///   - revision: the oldest revision that stays readable.
+  ///   - waitsUntilDone: whether to wait until the history is also removed from the storage engine.
+  ///   - timeout: how long the call may take.
   /// - Throws: `compacted` if the revision is already compacted, or `futureRevision`.
   @discardableResult
   public func compact(

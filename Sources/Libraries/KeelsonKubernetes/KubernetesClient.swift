@@ -50,7 +50,9 @@ public struct KubernetesClient: Sendable {
 
   /// Creates or updates all objects in one transaction, or none of them. Only Keelson can: a
   /// kube-apiserver responds with 404.
-  /// - Parameter applySet: the name of a set that the objects replace. Its other members are deleted.
+  /// - Parameters:
+  ///   - objects: the objects, which can be of different kinds.
+  ///   - applySet: the name of a set that the objects replace. Its other members are deleted.
   public func applyAtomically(_ objects: [any KubernetesObject], replacing applySet: String? = nil)
     async throws(KubernetesError)
   {

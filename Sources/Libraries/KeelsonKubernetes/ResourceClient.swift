@@ -125,7 +125,11 @@ public struct ResourceClient<Object: KubernetesObject>: Sendable {
   }
 
   /// Creates or updates an object by server-side apply. `manager` then owns the fields that it has.
-  /// - Parameter force: whether to take fields over from other managers, instead of failing with 409.
+  /// - Parameters:
+  ///   - object: the fields to set.
+  ///   - manager: the name of the field manager.
+  ///   - force: whether to take fields over from other managers, instead of failing with 409.
+  ///   - subresource: the subresource to write, such as `status`.
   @discardableResult
   public func apply(
     _ object: Object, as manager: String, force: Bool = false, subresource: ByteString? = nil

@@ -9,7 +9,7 @@ public protocol ClientObserver: Sendable {
   /// Streams (watches, renewals, snapshots) are not calls in this sense.
   /// - Parameters:
   ///   - method: the path of the gRPC method, such as `/etcdserverpb.KV/Put`.
-  ///  - perform: executes the call with additional gRPC metadata, such as a trace ID.
+  ///   - perform: executes the call with additional gRPC metadata, such as a trace ID.
   func observe<Value: Sendable>(
     _ method: String,
     _ perform: ([(name: String, value: String)]) async throws(KeelsonError) -> Value

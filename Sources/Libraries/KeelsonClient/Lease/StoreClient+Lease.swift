@@ -4,7 +4,10 @@ public import KeelsonPrimitives
 
 extension StoreClient {
   /// Grants a lease.
-  /// - Parameter lease: the ID to use; `.none` lets the server choose.
+  /// - Parameters:
+  ///   - seconds: the TTL.
+  ///   - lease: the ID to use; `.none` lets the server choose.
+  ///   - timeout: how long the call may take.
   /// - Throws: `leaseExists`, or `invalidArgument` if the TTL is too large.
   public func grantLease(
     seconds: Int64, lease: LeaseID = .none, timeout: Timeout = .standard

@@ -5,7 +5,9 @@ public import KeelsonPrimitives
 /// client with only its endpoint.
 extension StoreClient {
   /// Lists the members of the cluster.
-  /// - Parameter isSerializable: whether the member may respond from its local state, which can be stale.
+  /// - Parameters:
+  ///   - isSerializable: whether the member may respond from its local state, which can be stale.
+  ///   - timeout: how long the call may take.
   public func members(
     isSerializable: Bool = false, timeout: Timeout = .standard
   ) async throws(KeelsonError) -> MembersResponse {
@@ -17,9 +19,12 @@ extension StoreClient {
 
   /// Adds a member, which must then be started. Returns the new member and the full membership.
   ///
-  /// - Parameter isLearner: whether it joins as a non-voting learner.
-  /// - Parameter promotesWhenReady: whether the learner is promoted as soon as it has caught up. Only Keelson supports
-  ///   this; other servers need `promoteMember`.
+  /// - Parameters:
+  ///   - peerURLs: where the other members reach the new one.
+  ///   - isLearner: whether it joins as a non-voting learner.
+  ///   - promotesWhenReady: whether the learner is promoted as soon as it has caught up. Only Keelson supports
+  ///     this; other servers need `promoteMember`.
+  ///   - timeout: how long the call may take.
   public func addMember(
     peerURLs: [String], isLearner: Bool = false, promotesWhenReady: Bool = false,
     timeout: Timeout = .standard
@@ -88,7 +93,10 @@ extension StoreClient {
   }
 
   /// Validates, starts or cancels a downgrade of the cluster.
-  /// - Parameter version: the target version, such as `3.6`; unused for `cancel`.
+  /// - Parameters:
+  ///   - step: which of the three to do.
+  ///   - version: the target version, such as `3.6`; unused for `cancel`.
+  ///   - timeout: how long the call may take.
   public func downgrade(
     _ step: DowngradeStep, to version: String = "", timeout: Timeout = .standard
   ) async throws(KeelsonError) -> DowngradeResponse {

@@ -42,7 +42,10 @@ extension StoreClient {
   /// Saves a snapshot to a file. It is written to a temporary `.part` file next to `path`, and renamed when it is
   /// complete and durable. Only the owner can read it, because it contains password hashes.
   ///
-  /// - Parameter progress: called after each chunk.
+  /// - Parameters:
+  ///   - path: the file to write.
+  ///   - timeout: how long the call may take.
+  ///   - progress: called after each chunk.
   /// - Returns: the version of the storage format; empty from old servers.
   /// - Throws: `file` if it cannot be written, `dataLoss` if the stream ended without the checksum.
   @discardableResult

@@ -17,7 +17,10 @@ extension StoreClient {
   /// let hold = try await client.holdBarrier("/barriers/migration")
   /// try await client.releaseBarrier(hold)
   /// ```
-  /// - Parameter value: the value of the barrier's key, such as a reason.
+  /// - Parameters:
+  ///   - name: the barrier's key.
+  ///   - value: the value of the barrier's key, such as a reason.
+  ///   - lease: a lease whose end releases the barrier.
   /// - Throws: `failedPrecondition` if it is held already.
   public func holdBarrier(
     _ name: some BytesConvertible, value: Bytes = [], lease: LeaseID = .none

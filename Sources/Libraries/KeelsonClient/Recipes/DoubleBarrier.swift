@@ -20,7 +20,10 @@ extension StoreClient {
   /// lease alive meanwhile. If an earlier round is in progress, waits for it to finish first.
   ///
   /// Cancelling the task removes the participant.
-  /// - Parameter participants: the number of participants; the same for all of them, and at least 1.
+  /// - Parameters:
+  ///   - name: the prefix of the barrier's keys.
+  ///   - participants: the number of participants; the same for all of them, and at least 1.
+  ///   - lease: the lease whose end removes this participant.
   /// - Throws: `failedPrecondition` if the barrier is already full; `leaseNotFound` if the lease expired meanwhile.
   public func enterBarrier(
     _ name: some BytesConvertible, participants: Int, lease: LeaseID

@@ -38,7 +38,9 @@ extension StoreClient {
   ///   try await work()
   /// }
   /// ```
-  /// - Parameter seconds: the TTL, which is how long the lease's keys outlive a crashed process.
+  /// - Parameters:
+  ///   - seconds: the TTL, which is how long the lease's keys outlive a crashed process.
+  ///   - body: the work to do while the lease is renewed.
   /// - Throws: `leaseNotFound` if the lease was lost, or the body's error.
   public func withLease<Value: Sendable>(
     seconds: Int64 = 10, _ body: @escaping @Sendable (HeldLease) async throws -> Value
@@ -64,8 +66,11 @@ extension StoreClient {
   /// }
   /// ```
   /// The lock is compatible with `keelsonctl lock`, `etcdctl lock` and the Lock service.
-  /// - Parameter seconds: the TTL, which is how long the lock outlives a crashed process.
-  /// - Parameter waitingAtMost: the timeout for acquiring the lock; nil waits indefinitely.
+  /// - Parameters:
+  ///   - name: the prefix of the lock's keys.
+  ///   - seconds: the TTL, which is how long the lock outlives a crashed process.
+  ///   - limit: the timeout for acquiring the lock; nil waits indefinitely.
+  ///   - body: the work to do while the lock is held.
   /// - Throws: `deadlineExceeded` on timeout; `leaseNotFound` if the lock or the queue entry was lost; or the body's
   ///   error.
   public func withLock<Value: Sendable>(

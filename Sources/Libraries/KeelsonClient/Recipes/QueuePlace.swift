@@ -35,7 +35,10 @@ extension StoreClient {
   ///   try await client.giveUp(place)
   /// }
   /// ```
-  /// - Parameter value: the value of the entry's key, such as a leader's address.
+  /// - Parameters:
+  ///   - name: the prefix of the queue's keys.
+  ///   - value: the value of the entry's key, such as a leader's address.
+  ///   - lease: the lease whose end removes the entry.
   /// - Throws: `leaseNotFound` as soon as the lease has expired.
   public func waitForTurn(
     _ name: some BytesConvertible, value: Bytes = [], lease: LeaseID

@@ -22,10 +22,13 @@ extension StoreClient {
   ///   try await server.run()
   /// }
   /// ```
-  /// - Parameter instance: the instance's name, unique within the service.
-  /// - Parameter value: the value to publish, such as an address.
-  /// - Parameter replacing: whether to overwrite an existing instance, such as that of an earlier process whose lease
-  ///   has not expired yet.
+  /// - Parameters:
+  ///   - service: the prefix of the service's keys.
+  ///   - instance: the instance's name, unique within the service.
+  ///   - value: the value to publish, such as an address.
+  ///   - replacing: whether to overwrite an existing instance, such as that of an earlier process whose lease
+  ///     has not expired yet.
+  ///   - lease: the lease whose end removes the instance.
   /// - Throws: `failedPrecondition` if the instance is already registered.
   public func register(
     _ service: some BytesConvertible, instance: some BytesConvertible,

@@ -119,7 +119,9 @@ extension StoreClient {
   /// }
   /// ```
   /// The body runs once per attempt, so its other side effects must be safe to repeat.
-  /// - Parameter attempts: the maximum number of attempts.
+  /// - Parameters:
+  ///   - attempts: the maximum number of attempts.
+  ///   - body: reads and writes keys through the transaction.
   /// - Throws: the body's error, or `failedPrecondition` after too many attempts. After `unavailable` or
   ///   `deadlineExceeded`, the transaction may have been committed.
   public func atomically<Result>(
