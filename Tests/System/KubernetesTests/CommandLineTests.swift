@@ -10,6 +10,9 @@ struct CommandLineTests {
   @Test("each reading command prints the same from each source", .release)
   func sources() async throws { try await runPythonTests("commands/sources") }
 
+  @Test("the make targets and scripts of the manual start")
+  func entryPoints() async throws { try await runPythonTests("commands/entry_points") }
+
   @Test("every command of the plugin needs only a kubeconfig and RBAC")
   func plugin() async throws {
     try await runPythonTests(
