@@ -33,7 +33,8 @@ struct KubernetesStructureTests {
   /// `ResourceType` against constants such as `.pods`. All others must use `ResourceStrategy`.
   private static let resourceSpecificModules =
     kindModules + [
-      "Admission", "Audit", "Authentication", "Authorization", "Controllers", "Manifests", "AccessReview", "ObjectClient",
+      "Admission", "Audit", "Authentication", "Authorization", "Controllers", "Manifests",
+      "AccessReview", "ObjectClient",
       "ObjectPrinting", "ObjectRecovery", "TakeoverPreflight",
     ]
 
@@ -116,6 +117,15 @@ struct KubernetesStructureTests {
     #expect(try Self.cycles(in: files) == ["A uses B", "B uses C", "C uses A"])
   }
 
+  @Test("handlers use only the part of the context that they are given")
+  func handlerContexts() throws {
+    let handlers = try Self.sources().filter {
+      $0.folder == "Handlers" && $0.name.contains("Handler")
+    }
+    #expect(handlers.count >= 4)
+    #expect(handlers.filter { $0.code.contains("call.context") }.map(\.name) == [])
+  }
+
   // MARK: Fields
 
   /// Files of the typed modules that read documents without a view, by the kind of document.
@@ -150,7 +160,10 @@ struct KubernetesStructureTests {
     let fields = Set(
       try Self.captures(#"^\S+\t(\S+)"#, in: String(contentsOf: table, encoding: .utf8)))
     let files = try Self.sources().filter {
-      try (Self.kindModules + ["Admission", "Audit", "Authentication", "Authorization", "Controllers"]).contains($0.module)
+      try
+        (Self.kindModules + [
+          "Admission", "Audit", "Authentication", "Authorization", "Controllers",
+        ]).contains($0.module)
         && !fields.isDisjoint(with: Self.fieldStrings(in: $0.code))
     }
     let allowed = Self.untypedDocuments.values.flatMap { $0.split(separator: " ") }.map(String.init)
