@@ -3,8 +3,6 @@ public import KeelsonPrimitives
 /// Computes line-based diffs in the unified format.
 public enum LineDiff {
   private static let contextLines = 3
-  /// The maximum number of edits to search for. Beyond it, the differing block is replaced as a whole.
-  private static let editsMax = 500
 
   private enum Edit: Equatable {
     case keep, remove, insert
@@ -12,7 +10,7 @@ public enum LineDiff {
 
   /// Returns the diff with its `---` and `+++` header, or an empty string if the inputs are equal.
   ///
-  /// Cost: O(lines × edits), with at most `editsMax` edits.
+  /// The diff is minimal unless both inputs differ over more than about 46,000 lines.
   public static func unified(
     _ old: ByteString, _ new: ByteString, oldName: ByteString, newName: ByteString
   ) -> ByteString {
@@ -76,69 +74,19 @@ public enum LineDiff {
   private static func edits(_ left: [ByteSubstring], _ right: [ByteSubstring]) -> [Edit] {
     let head = zip(left, right).prefix(while: ==).count
     let tail = zip(left[head...].reversed(), right[head...].reversed()).prefix(while: ==).count
-    let middle = shortest(
-      left[head..<left.count - tail], right[head..<right.count - tail])
-    return Array(repeating: .keep, count: head) + middle + Array(repeating: .keep, count: tail)
-  }
+    let old = Array(left[head..<left.count - tail])
+    let new = Array(right[head..<right.count - tail])
 
-  /// Returns the shortest edit script (Myers, "An O(ND) difference algorithm", 1986).
-  private static func shortest(
-    _ left: ArraySlice<ByteSubstring>, _ right: ArraySlice<ByteSubstring>
-  )
-    -> [Edit]
-  {
-    let blocks =
-      Array(repeating: Edit.remove, count: left.count)
-      + Array(repeating: Edit.insert, count: right.count)
-    if left.isEmpty || right.isEmpty { return blocks }
-    // The furthest column reached on each diagonal. `history` keeps a copy for each edit count.
-    var furthest = [1: 0]
-    var history: [[Int: Int]] = []
-    for edits in 0...min(left.count + right.count, editsMax) {
-      history.append(furthest)
-      for diagonal in stride(from: -edits, through: edits, by: 2) {
-        let isDown = isInsertion(diagonal, after: edits, furthest)
-        var column =
-          isDown ? furthest[diagonal + 1, default: 0] : furthest[diagonal - 1, default: 0] + 1
-        var row = column - diagonal
-        while column < left.count, row < right.count,
-          left[left.startIndex + column].utf8.elementsEqual(right[right.startIndex + row].utf8)
-        {
-          column += 1
-          row += 1
-        }
-        furthest[diagonal] = column
-        if column >= left.count, row >= right.count {
-          return trace(history, left.count, right.count)
-        }
-      }
+    var edits = Array(repeating: Edit.keep, count: head)
+    var next = (left: 0, right: 0)
+    for match in CommonSubsequence.matches(old, new) {
+      edits += repeatElement(.remove, count: match.left - next.left)
+      edits += repeatElement(.insert, count: match.right - next.right)
+      edits.append(.keep)
+      next = (match.left + 1, match.right + 1)
     }
-    return blocks
-  }
-
-  /// Whether the best path reaches a diagonal by an insertion, and not by a removal.
-  private static func isInsertion(_ diagonal: Int, after edits: Int, _ ends: [Int: Int]) -> Bool {
-    abs(diagonal) == edits ? diagonal <= 0 : ends[diagonal - 1] ?? 0 < ends[diagonal + 1] ?? 0
-  }
-
-  /// Backtracks through the search history to recover the edits.
-  private static func trace(_ history: [[Int: Int]], _ columns: Int, _ rows: Int) -> [Edit] {
-    var reversed: [Edit] = []
-    var (column, row) = (columns, rows)
-    for (edits, furthest) in history.enumerated().reversed() {
-      let diagonal = column - row
-      let isDown = isInsertion(diagonal, after: edits, furthest)
-      let before = isDown ? diagonal + 1 : diagonal - 1
-      let beforeColumn = furthest[before, default: 0]
-      let beforeRow = beforeColumn - before
-      while column > beforeColumn, row > beforeRow {
-        reversed.append(.keep)
-        column -= 1
-        row -= 1
-      }
-      if edits > 0 { reversed.append(isDown ? .insert : .remove) }
-      (column, row) = (beforeColumn, beforeRow)
-    }
-    return reversed.reversed()
+    edits += repeatElement(.remove, count: old.count - next.left)
+    edits += repeatElement(.insert, count: new.count - next.right)
+    return edits + repeatElement(.keep, count: tail)
   }
 }

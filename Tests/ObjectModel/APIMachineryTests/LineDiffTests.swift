@@ -78,6 +78,43 @@ struct LineDiffTests {
     }
   }
 
+  @Test("the common lines are as many as the textbook table finds")
+  func minimal() {
+    var random = SplitMix64(seed: 4)
+    func lines(below limit: Int) -> [Int] {
+      (0..<Int.random(in: 0..<200, using: &random)).map { _ in
+        Int.random(in: 0..<limit, using: &random)
+      }
+    }
+    for limit in 1...30 {
+      let left = lines(below: limit)
+      let right = lines(below: limit + 1)
+      var row = [Int](repeating: 0, count: right.count + 1)
+      for line in left {
+        let above = row
+        for column in right.indices {
+          row[column + 1] =
+            line == right[column] ? above[column] + 1 : max(row[column], above[column + 1])
+        }
+      }
+
+      let matches = CommonSubsequence.matches(left, right)
+      #expect(matches.count == row.last)
+      #expect(matches.allSatisfy { left[$0.left] == right[$0.right] })
+      #expect(
+        zip(matches, matches.dropFirst()).allSatisfy { $0.left < $1.left && $0.right < $1.right })
+    }
+  }
+
+  @Test("a block that moves over very many lines leaves them unchanged")
+  func large() {
+    let kept = Array(0..<50_000)
+    let first = Array(-1_200 ..< -600)
+    let second = Array(-600..<0)
+    let matches = CommonSubsequence.matches(first + kept + second, second + kept + first)
+    #expect(matches.count == kept.count)
+  }
+
   @Test("texts with no common line are replaced as a whole, quickly")
   func nothingInCommon() {
     let old = (0..<5000).map { "a\($0)\n" }.joined()
