@@ -425,9 +425,9 @@ let package = Package(
       "Adapters/SourceClients",
       [
         "APIMachinery", "Access", "Authentication", "Authorization", "Documents", "Encryption",
-        "KeelsonClient", "KubernetesConnection", "Manifests", "ObjectClient", "ObjectPrinting",
-        "ObjectSources", "Primitives", "Recovery", "Registry", "ReplicaCore", "Serialization",
-        "SnapshotFile", "URLs",
+        "HTTPTransport", "KeelsonClient", "KubernetesConnection", "Manifests", "ObjectClient",
+        "ObjectPrinting", "ObjectSources", "Primitives", "Recovery", "Registry", "ReplicaCore",
+        "Serialization", "SnapshotFile", "URLs",
       ], settings: unoptimized),
 
     // Servers: the APIs that a member serves.

@@ -1,6 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
-internal import KeelsonDocuments
+package import KeelsonDocuments
 internal import KeelsonKubernetesConnection
 package import KeelsonManifests
 internal import KeelsonObjectClient
@@ -19,12 +19,12 @@ extension APISource {
       throw SourceFailure(
         "a member plans only against its current state: give --snapshot or --target")
     }
-    let body = query["rollbackTo"] == nil ? AtomicRequest.body(of: try LoadedFile.all(files)) : []
+    let body = files.isEmpty ? [] : AtomicRequest.body(of: try LoadedFile.all(files))
     return ApplyResult(try await sendApply("POST", query, body))
   }
 
-  package func applySetVersions(_ query: Query) async throws -> [ApplySetHistory.Version] {
-    try await sendApply("GET", query, []).list("versions").map { .init($0) }
+  package func applySets(_ query: Query) async throws -> Value {
+    try await sendApply("GET", query, [])
   }
 
   /// Has a member plan a recovery and, unless it is a dry run, execute it.
@@ -35,7 +35,7 @@ extension APISource {
 
   private func sendApply(_ method: String, _ query: Query, _ body: Bytes) async throws -> Value {
     var query = query
-    query["defaultNamespace"] = client.namespace
+    query["defaultNamespace"] = query["defaultNamespace"] ?? client.namespace
     return try await send(
       method, AtomicRequest.path, query, type: String(AtomicRequest.filesType), body: body)
   }

@@ -37,11 +37,29 @@ package protocol ObjectSource: AnyObject {
     _ files: [any ManifestFile], _ query: Query, concurrency: Int, report: (ImportEvent) -> Void
   ) async throws -> ApplyResult
 
-  /// Returns the versions of an apply set, oldest first.
-  func applySetVersions(_ query: Query) async throws -> [ApplySetHistory.Version]
+  /// Returns a response of `ApplySetReport`.
+  func applySets(_ query: Query) async throws -> Value
+
+  /// Returns an object's newest state, and those that it has had since a revision.
+  func states(of object: ObjectReference, since revision: Revision?) async throws -> ObjectStates
 
   /// Returns the users and roles of the etcd API.
   func etcdAccess() async throws -> AccessState
+}
+
+package struct ObjectStates {
+  /// The states that have led to `current`, oldest first. Nil stands for a deletion.
+  package var earlier: [Value?] = []
+  package var current: StoredObject?
+  /// The revision at which `current` was read, if it is known.
+  package var revision: Revision?
+  /// Why states may be missing from `earlier`.
+  package var gap: ByteString?
+
+  package init(current: StoredObject?, at revision: Revision?) {
+    self.current = current
+    self.revision = revision
+  }
 }
 
 package struct SourceTraits: Sendable {

@@ -6,24 +6,42 @@ package import KeelsonPrimitives
 internal import KeelsonSerialization
 
 /// Follows applied objects until all are ready, or one has failed.
+///
+/// Each poll replays what has happened to an object since the last one. So the wait sees every state
+/// after the commit, without holding a watch open for each kind and namespace.
 package struct ReadinessWait {
   package struct Pending {
     package var object: ObjectReference
     /// Why it is not ready.
     package var reason: ByteString = ""
-    /// Whether it may have gone for good, as a finished Job with a TTL does.
+    /// Whether it may have gone before the apply, as a finished Job with a TTL does.
     fileprivate var mayBeAbsent: Bool
+    /// The revision up to which its states have been judged.
+    fileprivate var revision: Revision?
+    fileprivate var uid: Value?
+    /// Whether its last state before any deletion was ready.
+    fileprivate var wasReady = false
+    fileprivate var isGone = false
     fileprivate var hasStatus = false
+    /// Whether it is a Job, a Pod or a hook, which may go once it has done its work.
+    fileprivate var isTemporary = false
+
+    fileprivate var hasFinished: Bool { wasReady && isTemporary }
   }
 
   private let source: any ObjectSource
   package private(set) var pending: [Pending] = []
-  /// The objects that no longer exist, so that their outcome is unknown.
+  /// The objects that were ready at an earlier poll.
+  private var settled: [Pending] = []
+  /// The objects that had gone before the apply, so that their outcome is unknown.
   package private(set) var absent: [ObjectReference] = []
+  /// Why the wait may have missed a state.
+  package private(set) var gap: ByteString?
 
   /// - Parameter source: it must not have listed anything, because it would keep that revision.
   package init(
-    for objects: [ApplyResult.Object], kinds: ResourceTable, in source: any ObjectSource
+    for objects: [ApplyResult.Object], since revision: Revision?, kinds: ResourceTable,
+    in source: any ObjectSource
   ) throws(APIError) {
     self.source = source
     for object in objects where object.action != .pruned {
@@ -34,7 +52,7 @@ package struct ReadinessWait {
       pending.append(
         Pending(
           object: ObjectReference(type, namespace: object.namespace, name: parts[1]),
-          mayBeAbsent: object.action == .unchanged || type.qualifiedName == "jobs.batch"))
+          mayBeAbsent: object.action == .unchanged, revision: revision))
     }
   }
 
@@ -53,10 +71,25 @@ package struct ReadinessWait {
 
   /// Reads the pending objects once, and returns those that have failed.
   package mutating func poll() async -> [Pending] {
+    let earlier = exchange(&settled, with: [])
+    let failed = await check(exchange(&pending, with: []))
+    guard pending.isEmpty else {
+      settled += earlier
+      return failed
+    }
+    // An object may have failed while the wait was for others.
+    return await check(earlier)
+  }
+
+  private mutating func check(_ entries: [Pending]) async -> [Pending] {
     var failed: [Pending] = []
-    for var entry in exchange(&pending, with: []) {
+    for var entry in entries {
       switch await readiness(of: &entry) {
-      case .ready: continue
+      case .ready:
+        if !entry.isGone {
+          settled.append(entry)
+        }
+        continue
       case .inProgress(let reason): entry.reason = reason
       case .failed(let reason):
         entry.reason = reason
@@ -68,22 +101,47 @@ package struct ReadinessWait {
   }
 
   private mutating func readiness(of entry: inout Pending) async -> Readiness {
-    let object = entry.object
-    let found: StoredObject?
+    let states: ObjectStates
     // A member that restarts must not end the wait.
     do {
-      found = try await source.object(object.type, namespace: object.namespace, name: object.name)
+      states = try await source.states(of: entry.object, since: entry.revision)
     } catch { return .inProgress("it cannot be read: \(error)") }
-
-    guard let found else {
-      guard entry.mayBeAbsent else { return .failed("it has been deleted") }
-      absent.append(object)
-      return .ready
+    if let stored = states.current?.stored, stored.object == nil {
+      return .failed("it is \(stored.problem)")
     }
-    guard let value = found.stored.object else { return .failed("it is \(found.stored.problem)") }
-    entry.hasStatus =
-      value[path: "status", "observedGeneration"] != nil
-      || value[path: "status", "startTime"] != nil
-    return Readiness(of: value, object.type)
+    entry.revision = states.revision
+    gap = gap ?? states.gap
+
+    var readiness = Readiness.ready
+    for state in states.earlier + [states.current?.stored.object] {
+      let uid = state?[path: "metadata", "uid"]
+      guard let state, entry.uid == nil || entry.uid == uid else {
+        return disappearance(of: &entry)
+      }
+      entry.uid = uid
+      entry.isTemporary = Readiness.isTemporary(state, entry.object.type)
+      entry.hasStatus =
+        state[path: "status", "observedGeneration"] != nil
+        || state[path: "status", "startTime"] != nil
+      // A finished Job may first be seen when its deletion has started.
+      let own = Readiness(
+        of: state.with(path: ["metadata", "deletionTimestamp"], nil), entry.object.type)
+      if case .failed = own { return own }
+      let isTerminating = state[path: "metadata", "deletionTimestamp"] != nil
+      entry.wasReady = own == .ready || isTerminating && entry.wasReady
+      readiness = isTerminating && !entry.hasFinished ? .inProgress("being deleted") : own
+    }
+    return readiness
+  }
+
+  private mutating func disappearance(of entry: inout Pending) -> Readiness {
+    entry.isGone = true
+    if entry.hasFinished { return .ready }
+    guard entry.mayBeAbsent, entry.uid == nil else {
+      return .failed(
+        entry.wasReady ? "it has been deleted" : "it was deleted before it was seen to be ready")
+    }
+    absent.append(entry.object)
+    return .ready
   }
 }

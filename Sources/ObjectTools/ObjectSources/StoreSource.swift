@@ -1,6 +1,6 @@
 internal import KeelsonAPIMachinery
 package import KeelsonAccess
-internal import KeelsonDocuments
+package import KeelsonDocuments
 package import KeelsonManifests
 package import KeelsonObjectClient
 internal import KeelsonObjectPrinting
@@ -151,6 +151,7 @@ package final class StoreSource: ObjectSource {
       random: planning.random)
     var result = ApplyResult(.emptyObject)
     result.summary = try await planner.run(files) { report($0) }
+    result.revision = planner.revision
     guard result.summary.objects > 0 else { throw SourceFailure("the files hold no objects") }
     if let preview { try await checkBudgets(of: preview, report) }
     return result
@@ -176,9 +177,37 @@ package final class StoreSource: ObjectSource {
     return StagedStore(holding: records)
   }
 
-  package func applySetVersions(_ query: Query) async throws -> [ApplySetHistory.Version] {
-    guard let set = try request(query).applySet else { return [] }
-    return try await ApplySetHistory(of: set, in: store, for: DirectAdmission()).versions
+  package func applySets(_ query: Query) async throws -> Value {
+    var report = ApplySetReport(in: store, for: DirectAdmission())
+    report.root = traits.root
+    return try await report.response(to: request(query))
+  }
+
+  package func states(of object: ObjectReference, since seen: Revision?) async throws
+    -> ObjectStates
+  {
+    let key = object.key
+    func decoded(_ record: StoredRecord?) -> StoredObject? {
+      record.flatMap { $0.value.isEmpty ? nil : StoredObject($0, type: object.type) }
+    }
+    // Only a range tells the store's revision.
+    let page = try await store.records(prefix: key, from: key, limit: 1, revision: .zero)
+    let record = page.records.first { $0.key == key }
+    var states = ObjectStates(current: decoded(record), at: page.revision)
+    let last = record?.modRevision ?? page.revision
+    guard let seen, seen < last else { return states }
+    guard let history, try await history.revision(at: .revision(seen)) != nil else {
+      states.gap = "the history is compacted"
+      return states
+    }
+
+    if let first = decoded(try await store.record(key, revision: seen))?.stored.object {
+      states.earlier = [first]
+    }
+    try await history.forEachChange(below: key, in: seen.next...last) {
+      states.earlier.append(decoded($0)?.stored.object)
+    }
+    return states
   }
 
   private func request(_ query: Query) throws -> AtomicRequest {

@@ -19,7 +19,8 @@ struct Keelsonctl: AsyncParsableCommand {
       CommandGroup(
         name: "Kubernetes object",
         subcommands: [
-          Validate.self, Diff.self, Apply.self, Rollback.self, Export.self, Kube.self, UI.self,
+          Validate.self, Diff.self, Apply.self, Rollback.self, ApplySetCommand.self, Export.self,
+          Kube.self, UI.self,
           Envtest.self,
         ]),
       CommandGroup(

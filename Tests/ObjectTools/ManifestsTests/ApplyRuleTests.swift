@@ -61,11 +61,11 @@ struct ApplyRuleTests {
     let lines = try await target.lines(job("2", "annotations: {\(annotation)}"), set)
     #expect((try target.uid("jobs/default/migrate") != first) == isReplaced)
     guard isReplaced else {
-      #expect(lines.map { $0.hasSuffix("keelson.dev/replace: \"true\"") } == [true])
+      #expect(lines.first?.hasSuffix("keelson.dev/replace: \"true\"") == true)
       return
     }
-    #expect(lines == ["job.batch/migrate replaced"])
-    #expect(try await target.rollBack(to: 1) == lines)
+    #expect(lines.first == "job.batch/migrate replaced")
+    #expect(try await target.rollBack(to: 1) == ["job.batch/migrate replaced"])
   }
 
   @Test(
@@ -120,13 +120,12 @@ struct ApplyRuleTests {
       ("helm.sh/hook: test-success", true), ("argocd.argoproj.io/hook: PreDelete", true),
       ("argocd.argoproj.io/hook: 'SyncFail,PostDelete'", true),
       ("helm.sh/hook: pre-delete, argocd.argoproj.io/hook: Sync", true),
-      ("helm.sh/hook: 'pre-upgrade,pre-rollback'", false), ("helm.sh/hook: post-install", false),
+      ("helm.sh/hook: 'pre-install,pre-rollback'", false), ("helm.sh/hook: post-install", false),
       ("argocd.argoproj.io/hook: PreSync", false), ("argocd.argoproj.io/hook: Skip", true),
     ] as [(ByteString, Bool)], [set, "atomic=false"] as [ByteString])
   func hooks(hook: (annotation: ByteString, isSkipped: Bool), query: ByteString) async throws {
     let lines = try await target.lines(map + job("1", "annotations: {\(hook.annotation)}"), query)
-    #expect(lines.count == 2)
-    #expect(lines.last?.hasPrefix("job.batch/migrate: skipped") == hook.isSkipped)
+    #expect(lines.contains { $0.hasPrefix("job.batch/migrate: skipped") } == hook.isSkipped)
     #expect((try target.uid("jobs/default/migrate") == nil) == hook.isSkipped)
   }
 
@@ -256,6 +255,28 @@ struct RollbackTests {
     #expect(try await target.rollBack(to: 1).contains("secret/data pruned") == adopted.isEmpty)
   }
 
+  @Test("reads recorded hooks and outcomes, and the hooks of versions without such a record")
+  func hookFixture() async throws {
+    let hook = manifest("Secret", "h, annotations: {helm.sh/hook: 'pre-install,pre-upgrade'}")
+    try await target.apply(map + hook, set)
+    let key: ByteString = #""/registry/secrets/default/h""#
+    let hooks: ByteString =
+      #"{"digests":{\#(key):"yBL5D168XfhCfZchbbktwwyqn9ZeVY-5hjGm10dCwWw"},"ran":[\#(key)]}"#
+    for field: ByteString in [#","hooks":\#(hooks)"#, ""] {
+      try await rewrite(lastLine: #"{"adopted":[],"format":2\#(field)}"#, user: "ann")
+      let result = try await target.apply(map + hook, set)
+      #expect(result.version == 1)
+      #expect(result.earlierHooks.isEmpty == field.isEmpty)
+    }
+
+    let entries: ByteString =
+      #"[{"outcome":"ready"},{"outcome":"failed"},{"outcome":"unknown"},{}]"#
+    let versions = try Value(json: Bytes(entries.utf8)).elements?.map {
+      ApplySetHistory.Version($0)
+    }
+    #expect(versions?.map(\.outcome) == [.ready, .failed, .unknown, .unknown])
+  }
+
   /// Replaces the last line of version 1, and the user of all versions.
   private func rewrite(lastLine: ByteString, user: ByteString) async throws {
     let prefix: ByteString = "/keelson/kubernetes/applysets/registry/secrets/default/shop/"
@@ -358,6 +379,17 @@ struct ReadinessTests {
       ("pods", "{containerStatuses: [{state: {waiting: {reason: CrashLoopBackOff}}}]}", "failed"),
       ("persistentvolumeclaims", "{phase: Pending}", "inProgress"),
       ("ingresses", "{conditions: [{type: Ready, status: Unknown}]}", "inProgress"),
+      (
+        "ingresses", "{conditions: [{type: Ready, status: 'True', observedGeneration: 1}]}",
+        "inProgress"
+      ),
+      (
+        "ingresses", "{conditions: [{type: Ready, status: 'True', observedGeneration: 2}]}", "ready"
+      ),
+      (
+        "ingresses", "{conditions: [{type: Stalled, status: 'True', observedGeneration: 1}]}",
+        "inProgress"
+      ),
       ("ingresses", "{conditions: [{type: Stalled, status: 'True'}]}", "failed"),
     ] as [(ByteString, ByteString, ByteString)])
   func states(resource: ByteString, status: ByteString, expected: ByteString) throws {

@@ -96,7 +96,7 @@ struct HarmlessImportTests {
     try await target.apply(map + crd("Order") + manifest("Namespace", "team"))
     try await target.apply(manifest("Order", "one, namespace: team", in: "example.test/v1"))
     let kept =
-      "not pruned, because it holds other orders.example.test; --prune-contents deletes them too"
+      "not pruned, because it holds other orders.example.test"
     #expect(try await target.lines(map, prune) == ["configmap/a unchanged", kept, kept])
     #expect(try await target.apply(map, prune + "&pruneContents=true").summary.pruned == 2)
   }

@@ -23,6 +23,14 @@ struct ManifestWorkflowTests {
   @Test("an apply is planned for its result, and waits for it")
   func results() async throws { try await runPythonTests("manifests/results") }
 
+  @Test("a set goes through installation, upgrade, failure and deletion")
+  func releases() async throws { try await runPythonTests("manifests/releases") }
+
+  @Test("hooks, outcomes and CRDs follow a model", arguments: TestSettings.seeds(1, long: 3))
+  func releasesModel(seed: UInt64) async throws {
+    try await runSeeded("releases_model", seed: seed)
+  }
+
   @Test("the author of a version gains no right from a rollback")
   func versions() async throws { try await runPythonTests("manifests/versions") }
 

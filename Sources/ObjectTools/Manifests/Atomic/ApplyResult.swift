@@ -30,18 +30,19 @@ package struct ApplyResult: Sendable {
   package var summary = ImportSummary()
   /// The version of the apply set afterwards.
   package var version: Int64?
+  /// The revision of the last write; nil if there was none.
+  package var revision: Revision?
+  /// If the version is not new, the hooks in the input that have run with it.
+  package var earlierHooks: [Object] = []
   /// The members that were not pruned because of `AtomicRequest.prunable`. No response has them.
   package var postponed: [ObjectReference] = []
 
   init() {}
 
   package init(_ response: Value) {
-    objects = response.list("objects").map {
-      Object(
-        title: $0.string("name"), namespace: $0["namespace"]?.string,
-        action: ImportAction(rawValue: $0.string("action")) ?? .configured,
-        difference: $0.string("diff"))
-    }
+    objects = response.list("objects").map(Object.init)
+    earlierHooks = response.list("earlierHooks").map(Object.init)
+    revision = response["revision"]?.integerValue.map { Revision($0) }
     errors = response.list("errors").map(ManifestError.init)
     warnings = response.list("warnings").map(ManifestError.init)
     accessChanges = response.list("accessChanges")
@@ -77,12 +78,9 @@ package struct ApplyResult: Sendable {
     for (name, count) in Self.counts {
       totals = totals.with(name, .integer(Int64(summary[keyPath: count])))
     }
-    let entries = objects.map { object in
-      Value.object(["action": .string(object.action.rawValue), "name": .string(object.title)])
-        .with("namespace", object.namespace.map(Value.string))
-        .with("diff", object.difference.isEmpty ? nil : .string(object.difference))
-    }
-    return (failure?.status ?? Self.success).with("objects", .array(entries))
+    return (failure?.status ?? Self.success).with("objects", .array(objects.map(\.value)))
+      .with("earlierHooks", earlierHooks.isEmpty ? nil : .array(earlierHooks.map(\.value)))
+      .with("revision", revision.map { .integer($0.rawValue) })
       .with("errors", .array(errors.map(\.value))).with("warnings", .array(warnings.map(\.value)))
       .with("summary", totals).with("version", version.map(Value.integer))
       .with("accessChanges", accessChanges.isEmpty ? nil : .array(accessChanges))
@@ -92,4 +90,19 @@ package struct ApplyResult: Sendable {
     "apiVersion": "v1", "code": 200, "kind": "Status", "metadata": .emptyObject,
     "status": "Success",
   ])
+}
+
+extension ApplyResult.Object {
+  fileprivate init(_ value: Value) {
+    self.init(
+      title: value.string("name"), namespace: value["namespace"]?.string,
+      action: ImportAction(rawValue: value.string("action")) ?? .configured,
+      difference: value.string("diff"))
+  }
+
+  fileprivate var value: Value {
+    Value.object(["action": .string(action.rawValue), "name": .string(title)])
+      .with("namespace", namespace.map(Value.string))
+      .with("diff", difference.isEmpty ? nil : .string(difference))
+  }
 }

@@ -35,6 +35,9 @@ package struct ApplySet: Sendable {
     parent = ObjectReference(type, namespace: namespace, name: name)
   }
 
+  /// The shortest form of the name that users give.
+  package var name: ByteString { parent.type.isA(.secrets) ? parent.name : parent.title }
+
   var id: ByteString {
     let identity = [parent.name, parent.namespace ?? "", parent.type.kind, parent.type.group]
     let digest = Base64.urlEncoded(sha256(Bytes(identity.joined(separator: ".").utf8)))
@@ -85,6 +88,11 @@ package struct ApplySet: Sendable {
 }
 
 extension ObjectReference {
+  /// The name for messages, such as `deployment.apps/web in shop`.
+  package var place: ByteString { title + (namespace.map { " in \($0)" } ?? "") }
+
+  var collection: ObjectReference { ObjectReference(type, namespace: namespace, name: "") }
+
   /// Identifies a member by its recorded manifest.
   init(member manifest: Value, at key: Bytes) {
     let (apiVersion, kind) = (manifest.string("apiVersion"), manifest.string("kind"))

@@ -10,6 +10,14 @@ internal import KeelsonSerialization
 /// They are no objects, because a set may hold Secrets of any namespace. Their keys are reserved for
 /// etcd's root user, and encrypted like Secrets.
 package struct ApplySetHistory: Sendable {
+  /// How the wait for a version has ended.
+  package enum Outcome: ByteString, Sendable {
+    /// No wait has ended. This is the longest value, so recording another needs no space.
+    case unknown
+    case ready
+    case failed
+  }
+
   package struct Version: Hashable, Sendable {
     package var number: Int64
     package var time: ByteString
@@ -19,6 +27,7 @@ package struct ApplySetHistory: Sendable {
     package var restores: Int64?
     /// Whether members were pruned after it, when there was no space for a further version.
     package var isPruned = false
+    package var outcome = Outcome.unknown
     fileprivate var chunks: Int64 = 0
   }
 
@@ -30,6 +39,7 @@ package struct ApplySetHistory: Sendable {
     var adopted: Set<Bytes>?
     /// See `Membership.restricted`; nil if the release that wrote the version did not check.
     var restricted: [Bytes: ByteString]?
+    var hooks = HookRecord()
   }
 
   /// The format of the index.
@@ -77,6 +87,18 @@ package struct ApplySetHistory: Sendable {
 
   var nextNumber: Int64 { (versions.last?.number ?? 0) + 1 }
 
+  func version(_ number: Int64) throws(APIError) -> Version {
+    guard let version = versions.first(where: { $0.number == number }) else {
+      throw .badRequest("the apply set has no version \(number)")
+    }
+    return version
+  }
+
+  func requireParent() throws(APIError) {
+    if hasParent { return }
+    throw APIError(404, "NotFound", "there is no apply set \(set.parent.place)")
+  }
+
   func contents(of version: Version) async throws(APIError) -> Contents {
     var text = Bytes()
     for key in keys(of: version) { text += try await read(key) ?? [] }
@@ -88,13 +110,15 @@ package struct ApplySetHistory: Sendable {
       manifests[Bytes(key.utf8)] = manifest
     }
     guard Int64(manifests.count) == version.objects else { throw unreadable(text) }
-    guard let last else { return Contents(manifests: manifests) }
+    let hooks = HookRecord(last?["hooks"], manifests: manifests)
+    guard let last else { return Contents(manifests: manifests, hooks: hooks) }
     guard last["format"] == Self.textFormat else { throw unreadable(text) }
     let adopted = last.list("adopted").compactMap { $0.string.map { Bytes($0.utf8) } }
     let restricted = last["restricted"]?.object.map { authors in
       Dictionary(authors.members.map { (Bytes($0.name.utf8), $0.value.string ?? "") }) { $1 }
     }
-    return Contents(manifests: manifests, adopted: Set(adopted), restricted: restricted)
+    return Contents(
+      manifests: manifests, adopted: Set(adopted), restricted: restricted, hooks: hooks)
   }
 
   /// Returns `Membership.earliestCreations` for the members that have joined since a version, up
@@ -127,7 +151,7 @@ package struct ApplySetHistory: Sendable {
       .sorted { isOrdered($0.key, before: $1.key) }
     let names = members.prefix(Self.namedMembersMax)
       .map { ObjectReference(member: $0.value, at: $0.key) }.filter(isVisible)
-      .map { $0.title + ($0.namespace.map { " in \($0)" } ?? "") }
+      .map(\.place)
     let rest = members.count > names.count ? ["\(members.count - names.count) not shown"] : []
     return "the apply set \(set.parent.name) loses its versions, and releases its members, which "
       + "stay: " + (names + rest).joined(separator: ", ")
@@ -151,7 +175,7 @@ package struct ApplySetHistory: Sendable {
       "adopted": .array(adopted.map(Value.string)), "format": Self.textFormat,
       "restricted": .object(restricted),
     ]
-    text += Value.object(last).json + [Self.newline]
+    text += Value.object(last).with("hooks", contents.hooks.value).json + [Self.newline]
 
     let chunks = stride(from: 0, to: text.count, by: Self.chunkBytes).map {
       Bytes(text[$0...].prefix(Self.chunkBytes))
@@ -196,6 +220,25 @@ package struct ApplySetHistory: Sendable {
     let marked = listed.dropLast() + listed.suffix(1).map { $0.with("pruned", true) }
     var transaction = RecordTransaction()
     transaction.writes = [(key("index"), index.with("versions", .array(Array(marked))).json)]
+    _ = try await store.commit(transaction)
+  }
+
+  /// Sets the outcome of a version.
+  func record(_ outcome: Outcome, of version: Version) async throws {
+    let index = try Value(json: await read(key("index")) ?? [])
+    let listed = index.list("versions").map {
+      Version($0).number == version.number ? $0.with("outcome", .string(outcome.rawValue)) : $0
+    }
+    // This write ends no batch, so the timeline must not take it for an apply.
+    let changed = index.with("versions", .array(listed)).with("writes", nil)
+    var transaction = RecordTransaction()
+    transaction.writes = [(key("index"), changed.json)]
+    _ = try await store.commit(transaction)
+  }
+
+  func removeAll() async throws(StoreFailure) {
+    var transaction = RecordTransaction()
+    transaction.writes = ((orphaned + versions).flatMap(keys) + [key("index")]).map { ($0, nil) }
     _ = try await store.commit(transaction)
   }
 
@@ -249,12 +292,14 @@ extension ApplySetHistory.Version {
     self.init(
       number: value.number("version"), time: value.string("time"), user: value.string("user"),
       objects: value.number("objects"), restores: value["restores"]?.integerValue,
-      isPruned: value["pruned"] == true, chunks: value.number("chunks"))
+      isPruned: value["pruned"] == true,
+      outcome: .init(rawValue: value.string("outcome")) ?? .unknown, chunks: value.number("chunks"))
   }
 
   package var value: Value {
     Value.object([
-      "objects": .integer(objects), "time": .string(time), "user": .string(user),
+      "objects": .integer(objects), "outcome": .string(outcome.rawValue), "time": .string(time),
+      "user": .string(user),
       "version": .integer(number),
     ]).with("restores", restores.map(Value.integer)).with("pruned", isPruned ? .bool(true) : nil)
   }

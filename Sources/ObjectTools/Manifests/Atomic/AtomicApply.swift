@@ -2,17 +2,16 @@ package import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
 package import KeelsonObjectClient
-internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
 
 /// Plans a whole input in a `StagedStore`, and commits the plan as one transaction.
 package struct AtomicApply {
-  private let request: AtomicRequest
-  private let store: any WritableObjectStore
-  private let author: ByteString
-  private let now: @Sendable () -> Int64
+  let request: AtomicRequest
+  let store: any WritableObjectStore
+  let author: ByteString
+  let now: @Sendable () -> Int64
   private let random: @Sendable () -> UInt64
   /// Returns the admission for one plan.
   package var admission: (StagedStore) throws(APIError) -> any WriteAdmission = { _ in
@@ -37,6 +36,7 @@ package struct AtomicApply {
 
   /// Returns the errors of objects in the result, and throws those of the whole request.
   package func run(_ files: [any ManifestFile]) async throws(APIError) -> ApplyResult {
+    guard request.view == .versions else { throw .badRequest("view needs GET") }
     var lacksSpace = false
     for _ in 0..<Self.attemptsMax {
       do {
@@ -58,6 +58,7 @@ package struct AtomicApply {
   private func attempt(_ files: [any ManifestFile], lacksSpace: Bool) async throws -> ApplyResult? {
     let staged = StagedStore(over: store, bytesMax: 4 * BatchLimits.bytesMax)
     let admission = try admission(staged)
+    if let outcome = request.outcome { return try await record(outcome, staged, admission) }
     var (options, files) = (request.options, files)
     options.objectsMax = ApplyLimits.appliedObjects
     options.parsingStepsMax = ApplyLimits.applyParsingSteps
@@ -77,14 +78,33 @@ package struct AtomicApply {
     var plan = Plan()
     var planner = ManifestImport(
       into: staged, options: options, admission: admission, now: now, random: random)
-    let summary = try await planner.run(files) { plan.add($0) }
+    _ = try await planner.run(files) { plan.add($0) }
+    if let history, let membership = options.membership, planner.summary.failed == 0 {
+      if membership.isRemoval {
+        try await planner.removeParent(membership.parent) { plan.add($0) }
+        try await history.removeAll()
+      } else if !planner.hooks.postponed.isEmpty {
+        try await planner.finishHooks(isUpgrade: isUpgrade(plan, after: membership)) {
+          plan.add($0)
+        }
+      }
+      if history.hasParent, history.versions.isEmpty {
+        let text = "its versions are missing, so objects that were applied earlier are not pruned"
+        plan.add(.warned(ManifestError(membership.parent, text)))
+      }
+    }
+
+    let summary = planner.summary
     // Some prunes precede the input, and must not be all that is written.
-    guard summary.applied + summary.failed > 0 || summary.skipped > 0 && plan.pruned.isEmpty else {
+    guard planner.hasInput || summary.failed > 0 || summary.skipped > 0 && plan.pruned.isEmpty
+    else {
       throw APIError.badRequest("the files hold no objects")
     }
     (plan.result.summary, plan.result.postponed) = (summary, planner.postponed)
     plan.noteWhetherDeletion(after: options.membership?.previous)
-    if let history, let membership = options.membership, summary.failed == 0, summary.applied > 0 {
+    if let history, let membership = options.membership, summary.failed == 0, planner.hasInput,
+      !membership.isRemoval
+    {
       plan.recordsVersion = !(lacksSpace && plan.isDeletion)
       if plan.recordsVersion {
         try await addVersion(to: history, after: membership, &plan, &planner, staged)
@@ -154,8 +174,10 @@ package struct AtomicApply {
       // webhook calls, might never win. Plan only the changed objects again.
       guard let changed = try await staged.refresh(except: SharedRecords.holds) else { return nil }
       let manifests = changed.compactMap { plan.repeatable($0) }
+      let skipped = planner.summary.skipped
       guard manifests.count == changed.count,
-        try await planner.apply(manifests, report: { plan.replace($0) }) == 0
+        try await planner.apply(manifests, report: { plan.replace($0) }) == 0,
+        planner.summary.skipped == skipped
       else { return nil }
     }
     return nil
@@ -197,124 +219,9 @@ package struct AtomicApply {
     let outcome =
       try await canOmitVersion ? store.commit(ifSpace: transaction) : store.commit(transaction)
     guard let outcome else { throw NoSpaceForVersion() }
-    guard case .written = outcome else { return .conflict }
-    return .done(plan.result)
-  }
-
-  // MARK: Apply sets
-
-  private func membership(
-    in set: ApplySet, _ history: ApplySetHistory
-  ) async throws(APIError) -> Membership {
-    let current = history.nextNumber - 1
-    if let expected = request.expectedVersion, expected != current {
-      throw APIError(
-        409, "Conflict",
-        "nothing was written, because the apply set is at version \(current), not \(expected)")
-    }
-    var membership = Membership(id: set.id, parent: set.parent, author: author)
-    if let last = history.versions.last {
-      let contents = try await history.contents(of: last)
-      (membership.previous, membership.adopted) = (contents.manifests, contents.adopted ?? [])
-      membership.restricted = await history.restrictions(in: contents)
-    }
-    if let prunable = request.prunable { membership.postpones = { !prunable.contains($0) } }
-    return membership
-  }
-
-  /// Returns the input of a rollback, and adds to `membership` what the rollback must spare.
-  private func files(
-    ofVersion number: Int64, _ history: ApplySetHistory, _ membership: inout Membership,
-    _ admission: any WriteAdmission
-  ) async throws(APIError) -> [LoadedFile] {
-    guard let version = history.versions.first(where: { $0.number == number }) else {
-      throw .badRequest("the apply set has no version \(number)")
-    }
-    let contents = try await history.contents(of: version)
-    var manifests = contents.manifests
-    try Self.checkReading(manifests, admission)
-    membership.isRollback = true
-    membership.restrictedInput = await history.restrictions(in: contents)
-    membership.isInputUnchecked = contents.restricted == nil
-    if request.prunesSet {
-      membership.earliestCreations = try await history.earliestCreations(since: number)
-    }
-
-    var skipped: Set<Bytes> = []
-    for title in request.skipped {
-      let matches = manifests.merging(membership.previous) { $1 }.filter { key, manifest in
-        ObjectReference(member: manifest, at: key).isNamed(title)
-      }
-      if matches.isEmpty { throw .badRequest("skip: neither version has the object \(title)") }
-      skipped.formUnion(matches.keys)
-    }
-    for key in skipped { manifests[key] = nil }
-    membership.postpones = { [skipped] in skipped.contains($0) }
-
-    return manifests.sorted { isOrdered($0.key, before: $1.key) }.map { _, manifest in
-      let title = manifest.string("kind") + " " + manifest.string("metadata", "name")
-      return LoadedFile(
-        name: "version \(number), \(TerminalText.printable(title))", bytes: manifest.json)
-    }
-  }
-
-  /// Throws unless the user may read all members of a version, whose errors would quote them.
-  private static func checkReading(
-    _ manifests: [Bytes: Value], _ admission: any WriteAdmission
-  ) throws(APIError) {
-    for (key, manifest) in manifests {
-      let member = ObjectReference(member: manifest, at: key)
-      do throws(APIError) { try admission.authorize("get", member) } catch {
-        guard error.code == 403 else { throw error }
-        throw APIError(403, "Forbidden", "the apply set has objects that this user cannot get")
-      }
-    }
-  }
-
-  /// Stages the set's parent, and a new version unless the manifests equal the last ones.
-  private func addVersion(
-    to history: ApplySetHistory, after last: Membership, _ plan: inout Plan,
-    _ planner: inout ManifestImport, _ staged: StagedStore
-  ) async throws {
-    guard let set = request.applySet, let selector = set.selector else { return }
-    if history.hasParent, history.versions.isEmpty {
-      let text = "its versions are missing, so objects that were applied earlier are not pruned"
-      plan.add(.warned(ManifestError(set.parent, text)))
-    }
-    // Members that were not pruned are part of the new version, so that a rollback keeps them.
-    let previous = last.previous
-    var members = plan.members
-    let absent = previous.keys.filter { members[$0] == nil && !plan.pruned.contains($0) }
-    for record in try await store.records(at: absent) {
-      // The plan may have removed the set's label from an object that is kept.
-      let live = StoredValue((staged.knownRecord(record.key) ?? record).value).object
-      if live.map({ selector.matches($0) && !$0.isTerminating }) ?? true {
-        members[record.key] = previous[record.key]
-      }
-    }
-
-    // A file that is still being written must not make the set forget what it has created once.
-    for key in absent where members[key] == nil {
-      guard let manifest = previous[key], ApplyRule.createOnce.mark(on: manifest) != nil,
-        !request.prunesSet || last.postpones(key)
-      else { continue }
-      members[key] = manifest
-      if request.prunesSet { plan.result.postponed.append(.init(member: manifest, at: key)) }
-    }
-
-    let adopted = planner.adopted.intersection(members.keys)
-    let restricted = planner.restricted.filter { members[$0.key] != nil }
-    let isNew =
-      members != previous || adopted != last.adopted || restricted.keys != last.restricted.keys
-      || history.versions.last?.isPruned == true
-    let number = history.nextNumber - (isNew ? 0 : 1)
-    let parent = set.parentManifest(for: members.values, version: number)
-    let failed = try await planner.apply([parent]) { plan.add($0) }
-    (plan.result.summary.failed, plan.result.version) = (failed, number)
-    if isNew, failed == 0 {
-      try await history.append(
-        .init(manifests: members, adopted: adopted, restricted: restricted), by: author, at: now(),
-        restoring: request.rollbackTo)
-    }
+    guard case .written(let revision) = outcome else { return .conflict }
+    var result = plan.result
+    result.revision = revision
+    return .done(result)
   }
 }

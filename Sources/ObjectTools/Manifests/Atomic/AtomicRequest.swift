@@ -26,11 +26,21 @@ package struct AtomicRequest: Sendable {
   private(set) var skipped: [ByteString] = []
   /// The version that the set must have.
   package var expectedVersion: Int64?
+  /// Whether all members are pruned, and the set is deleted.
+  package private(set) var deletesSet = false
+  /// An outcome to record for `version`, in place of an apply.
+  package private(set) var outcome: ApplySetHistory.Outcome?
+  private(set) var version: Int64?
+  /// What a GET returns.
+  private(set) var view = ApplySetReport.View.versions
+
+  /// Whether the request has manifests.
+  package var hasBody: Bool { rollbackTo == nil && !deletesSet && outcome == nil }
 
   private static let parameters = [
-    "applySet", "atomic", "defaultNamespace", "diff", "dryRun", "expectedVersion",
-    "fieldValidation", "labelSelector", "namespace", "pretty", "prune", "pruneContents",
-    "rollbackTo", "skip", "timeout",
+    "applySet", "atomic", "defaultNamespace", "delete", "diff", "dryRun", "expectedVersion",
+    "fieldValidation", "labelSelector", "namespace", "outcome", "pretty", "prune", "pruneContents",
+    "rollbackTo", "skip", "timeout", "version", "view",
   ]
 
   package init() {}
@@ -75,9 +85,26 @@ package struct AtomicRequest: Sendable {
     skipped = values["skip"]?.split(separator: ",").map { ByteString($0) } ?? []
     if rollbackTo == nil, !skipped.isEmpty { throw .badRequest("skip needs rollbackTo") }
 
-    let prunes = try flag("prune") ?? (rollbackTo != nil)
+    deletesSet = try flag("delete") ?? false
+    version = try value("version", "a number") { Int64($0) }
+    outcome = try value("outcome", "ready or failed") {
+      $0 == "unknown" ? nil : ApplySetHistory.Outcome(rawValue: $0)
+    }
+    view =
+      try value("view", "versions, sets, status or changes", ApplySetReport.View.init) ?? .versions
+    guard
+      [rollbackTo != nil, deletesSet, outcome != nil, view != .versions].count(where: \.self) <= 1
+    else {
+      throw .badRequest("rollbackTo, delete, outcome and view exclude each other")
+    }
+    guard (version != nil) == (outcome != nil || view == .changes) else {
+      throw .badRequest("outcome and view=changes need version, and nothing else takes it")
+    }
+
+    let prunes = try flag("prune") ?? (rollbackTo != nil || deletesSet)
+    if deletesSet, !prunes { throw .badRequest("delete always prunes") }
     guard let name = values["applySet"] else {
-      if rollbackTo != nil || expectedVersion != nil { throw .badRequest("versions need applySet") }
+      if !hasBody || expectedVersion != nil { throw .badRequest("versions need applySet") }
       if prunes == (options.prune != nil) { return }
       throw .badRequest("prune needs applySet or labelSelector, and labelSelector needs prune")
     }
@@ -104,6 +131,7 @@ package struct AtomicRequest: Sendable {
   package static func files(in body: Bytes, contentType: ByteString) throws(APIError)
     -> [LoadedFile]
   {
+    if body.isEmpty, contentType == filesType { return [] }
     guard contentType == filesType else { return [LoadedFile(name: "-", bytes: body)] }
     let malformed = APIError.badRequest("the body needs files, each with a name and Base64 data")
     guard let entries = (try? Value(json: body))?["files"]?.elements else { throw malformed }

@@ -36,6 +36,12 @@ package enum Readiness: Hashable, Sendable {
     workloads[type.qualifiedName] != nil
   }
 
+  /// Whether an object may be deleted once it is ready, without that being a failure.
+  package static func isTemporary(_ object: Value, _ type: ResourceType) -> Bool {
+    type.qualifiedName == "jobs.batch" || object.string("status", "phase") == "Succeeded"
+      || ReleaseHook(object) != nil
+  }
+
   package init(of object: Value, _ type: ResourceType) {
     let observed = object[path: "status", "observedGeneration"]?.integerValue
     if object.isTerminating {
@@ -50,14 +56,33 @@ package enum Readiness: Hashable, Sendable {
       self = rule(object)
     } else {
       let unready = ["False", "Unknown"].compactMap { Self.condition("Ready", $0, in: object) }
-      self = unready.first.map(Readiness.inProgress) ?? .ready
+      let conditions = object.list("status", "conditions")
+      let decisive =
+        conditions.first { $0["type"] == "Ready" }
+        ?? conditions.first {
+          ($0["type"] == "Stalled" || $0["type"] == "Reconciling") && $0["status"] == "True"
+        }
+      if let decisive, Self.isStale(decisive, in: object) {
+        self = .inProgress("its controller has not seen the change")
+      } else {
+        self = unready.first.map(Readiness.inProgress) ?? .ready
+      }
     }
+  }
+
+  /// Whether a condition describes an earlier spec.
+  private static func isStale(_ condition: Value, in object: Value) -> Bool {
+    // A CRD stays established through all changes.
+    guard let observed = condition["observedGeneration"]?.integerValue,
+      condition["type"] != "Established"
+    else { return false }
+    return observed < object.number("metadata", "generation")
   }
 
   /// Returns the reason and message of a condition, if it has this status.
   private static func condition(_ type: Value, _ status: Value, in object: Value) -> ByteString? {
     let found = object.list("status", "conditions").first {
-      $0["type"] == type && $0["status"] == status
+      $0["type"] == type && $0["status"] == status && !isStale($0, in: object)
     }
     return found.map { condition in
       let parts = [condition.string("reason", or: type.string ?? ""), condition.string("message")]

@@ -134,7 +134,8 @@ struct ObjectChecker {
         report(
           node.position,
           "the object belongs to the namespace \"\(text)\", not to "
-            + "\"\(rules.defaultNamespace)\", which was requested")
+            + "\"\(rules.defaultNamespace)\", which was requested; --allow-other-namespaces allows that"
+        )
         return nil
       }
       written = text

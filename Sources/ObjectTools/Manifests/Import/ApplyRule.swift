@@ -15,8 +15,10 @@ enum ApplyRule {
   case neverUpdate
   /// The annotation lists fields that belong to another writer. See `IgnoredFields`.
   case ignoreFields
+  /// The object is neither updated nor pruned, whether it has the mark or its manifest does.
+  case suspend
 
-  private static let flux = "kustomize.toolkit.fluxcd.io/"
+  static let flux = "kustomize.toolkit.fluxcd.io/"
   private static let argo = "argocd.argoproj.io/sync-options"
   private static let kapp = "kapp.k14s.io/"
 
@@ -26,6 +28,8 @@ enum ApplyRule {
     (.keep, "keelson.dev/keep", nil),
     (.keep, "helm.sh/resource-policy", ["keep"]),
     (.keep, flux + "prune", ["disabled"]),
+    (.keep, flux + "reconcile", ["disabled"]),
+    (.keep, flux + "ssa", ["ignore"]),
     // A prune has no step at which a user could confirm the deletion of one object.
     (.keep, argo, ["prune=false", "prune=confirm", "delete=false", "delete=confirm"]),
     (.keep, kapp + "delete-strategy", ["orphan"]),
@@ -38,6 +42,8 @@ enum ApplyRule {
     (.neverUpdate, flux + "ssa", ["ifnotpresent"]),
     (.neverUpdate, kapp + "update-strategy", ["skip"]),
     (.ignoreFields, "keelson.dev/ignore-fields", nil),
+    (.suspend, flux + "reconcile", ["disabled"]),
+    (.suspend, flux + "ssa", ["ignore"]),
   ]
 
   /// The rule's first annotation, which is Keelson's own if it has one.
@@ -52,10 +58,14 @@ enum ApplyRule {
       let places = name.hasPrefix(Self.flux) ? ["annotations", "labels"] : ["annotations"]
       return places.compactMap { metadata[path: $0, name]?.string }.contains { text in
         guard let values else { return text != "false" }
-        let options = text.lowercased().split { $0 == "," || $0 == " " || $0 == "\n" }
-        return options.contains { values.contains(ByteString($0)) }
+        return text.lowercased().listedOptions.contains(where: values.contains)
       }
     }?.name
+  }
+
+  /// Whether a lowercase value of another tool's annotation sets a rule.
+  static func isSet(by name: ByteString, _ value: ByteString) -> Bool {
+    table.contains { $0.name == name && $0.values?.contains(value) == true }
   }
 
   /// Whether a manifest has a rule under which an update writes only a part of it, or nothing.
@@ -64,7 +74,7 @@ enum ApplyRule {
   }
 
   static func preventsUpdates(of manifest: Value) -> Bool {
-    [createOnce, neverUpdate].contains { $0.mark(on: manifest) != nil }
+    [createOnce, neverUpdate, suspend].contains { $0.mark(on: manifest) != nil }
   }
 
   /// Returns a warning for each annotation or label that resembles one of Keelson's rules, but sets none.

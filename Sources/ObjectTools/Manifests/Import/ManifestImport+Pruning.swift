@@ -71,6 +71,21 @@ extension ManifestImport {
     for object in found.objects { try await prune(object, report) }
   }
 
+  /// Deletes the parent of the apply set.
+  mutating func removeParent(_ parent: ObjectReference, _ report: Report) async throws(StoreFailure)
+  {
+    do throws(WriteFailure) {
+      let record = try await objects.writer.record(parent.key)
+      let write = try objects.deletion(of: parent, table, recordCache.policies)
+      if let mark = record.flatMap({ StoredValue($0.value).object }).flatMap(ApplyRule.keep.mark) {
+        throw .rejected(APIError(409, "Conflict", "\(mark) keeps it"))
+      }
+      _ = try await objects.writer.execute(write, replacing: .found(record))
+    } catch {
+      try fail(parent, "the apply set cannot be deleted", error, report)
+    }
+  }
+
   private mutating func pruning(besides input: AppliedSet) async throws(StoreFailure)
     -> ObjectPruning
   {

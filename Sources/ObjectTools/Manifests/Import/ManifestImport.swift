@@ -3,7 +3,7 @@ internal import KeelsonAdmission
 internal import KeelsonDocuments
 package import KeelsonObjectClient
 internal import KeelsonObjectPrinting
-internal import KeelsonPrimitives
+package import KeelsonPrimitives
 internal import KeelsonRegistry
 package import KeelsonSerialization
 
@@ -25,7 +25,11 @@ package struct ManifestImport {
   var recordCache: ImportRecordCache
   private var pass = ImportPass.remaining
   private var queue: ImportQueue
-  private var applied = AppliedSet()
+  private(set) var applied = AppliedSet()
+  private(set) var hooks = HookSchedule()
+  private var unsupported = UnsupportedAnnotations()
+  /// The revision of the last write, unless the store is staged.
+  package private(set) var revision: Revision?
   /// The members of the apply set that existed before they joined it.
   private(set) var adopted: Set<Bytes>
   /// `Membership.restricted` after the import.
@@ -46,6 +50,11 @@ package struct ManifestImport {
   var store: any WritableObjectStore { objects.store }
   var options: ImportOptions { objects.options }
   var table: ResourceTable { checker.table }
+
+  /// Whether the input says what the store should hold. A failed renderer leaves an empty one.
+  var hasInput: Bool {
+    summary.applied > 0 || !hooks.postponed.isEmpty || options.membership?.needsNoInput == true
+  }
 
   /// Creates an import. `now` returns seconds since 1970, and `random` supplies the bits of UIDs.
   package init(
@@ -83,9 +92,12 @@ package struct ManifestImport {
     while let pass = passes.popFirst() ?? (owners.beginRound() ? .dependents : nil) {
       try await run(pass, over: files, report)
     }
-    // Failed input may contain objects that must be kept, and empty input is what a failed
-    // renderer leaves in a pipe.
-    if options.prune != nil, summary.failed == 0, summary.applied > 0 {
+    // These join only now, because a hook for another event may share its name with an object.
+    for hook in hooks.skipped {
+      applied.insert(hook)
+    }
+    // Failed input may contain objects that must be kept.
+    if options.prune != nil, summary.failed == 0, hasInput {
       try await prune(besides: applied, report)
     }
     return summary
@@ -223,7 +235,7 @@ package struct ManifestImport {
     switch outcome {
     case .manifest(let manifest, _) where pass == .survey:
       applied.insert(manifest)
-      if manifest.owners.isEmpty,
+      if manifest.owners.isEmpty, options.membership == nil || ReleaseHook(manifest.object) == nil,
         recordCache.policies?.hasWebhooks(at: manifest.key, missingFrom: manifest.object) == true
       {
         withdrawals[manifest.key] = manifest
@@ -240,6 +252,13 @@ package struct ManifestImport {
     case .manifest(var manifest, let warnings):
       guard ImportPass(of: manifest) == pass else { return }
       queue.add(warnings: warnings + ApplyRule.mistakes(in: manifest.object).map(manifest.warning))
+      let decision = hooks.decide(manifest, in: options.membership)
+      if case .skip(let reason) = decision {
+        return queue.add(.skipped(manifest.errorMessage("skipped, because \(reason)")))
+      }
+      if !options.isOffline {
+        queue.add(warnings: unsupported.warnings(for: manifest, isInSet: options.membership != nil))
+      }
       if options.isOffline || options.membership != nil, applied.contains(manifest.key) {
         let notice = [manifest.errorMessage("it occurs more than once in the input")]
         guard options.isOffline else { return queue.add(.rejected(notice)) }
@@ -251,6 +270,7 @@ package struct ManifestImport {
         return reject(manifest.errorsIfNew)
       }
       if let notice = await objects.noticeIfForeign(manifest) { return queue.add(.skipped(notice)) }
+      if case .postpone = decision { return }
       if !manifest.owners.isEmpty {
         owners.postpone(manifest)
         if pass == .remaining { return }
@@ -367,7 +387,7 @@ package struct ManifestImport {
       case .rejected(let errors): fail(errors, report)
       }
     }
-    if summary.objects > options.objectsMax { failure = .tooLarge }
+    if max(summary.objects, hooks.postponed.count) > options.objectsMax { failure = .tooLarge }
   }
 
   mutating func fail(_ errors: [ManifestError], _ report: Report) {
@@ -388,6 +408,17 @@ package struct ManifestImport {
     }
     if pass == .dependents, owners.createdEarly.remove(manifest.key) != nil {
       (result.action, result.before) = (.created, nil)
+    }
+
+    if let reason = result.reasonToSkip {
+      summary.skipped += 1
+      return report(.skipped(manifest.errorMessage("left as it is, because \(reason)")))
+    }
+    if let written = result.revision, !objects.isStaged {
+      revision = max(revision ?? .zero, written)
+    }
+    if options.membership != nil, ReleaseHook(manifest.object) != nil {
+      hooks.record.ran.insert(manifest.key)
     }
 
     if result.isTerminating {

@@ -24,8 +24,27 @@ struct Membership: Sendable {
   /// created them. Only a rollback needs it.
   var earliestCreations: [Bytes: Int64] = [:]
   var isRollback = false
+  /// The members whose fields a rollback sets to those of an earlier manifest.
+  var restored: Set<Bytes> = []
+  /// Whether the set does not exist yet.
+  var isInstallation = false
+  /// Whether the set is being deleted.
+  var isRemoval = false
+  /// The hooks of the last version.
+  var hooks = HookRecord()
+  /// `HookRecord.digests` of the version that a rollback returns to.
+  var restoredHooks: [Bytes: ByteString] = [:]
   /// Whether a member that has left the input stays in the set for now.
   var postpones: @Sendable (Bytes) -> Bool = { _ in false }
+
+  /// Whether the input may be empty. Otherwise that is what a failed renderer leaves in a pipe.
+  var needsNoInput: Bool { isRollback || isRemoval }
+
+  /// Whether a member is a hook that stays in the set although the input lacks it.
+  func retainsHook(at key: Bytes) -> Bool {
+    guard !isRemoval, let hook = previous[key].flatMap(ReleaseHook.init) else { return false }
+    return isRollback || hook.outlivesInput
+  }
 
   /// Whether an object names its creator, by whose rights a controller then approves it. Its
   /// manifest is always restricted.
@@ -49,6 +68,7 @@ struct Membership: Sendable {
 
   /// Returns why a member is not the set's to delete, if it is not.
   func reasonToKeep(_ object: Value, at key: Bytes) -> ByteString? {
+    if let mark = previous[key].flatMap(ApplyRule.suspend.mark) { return "\(mark) keeps it" }
     if adopted.contains(key) {
       let isGivenUp = object[path: "metadata", "annotations", ApplyRule.keep.annotation] == "false"
       // A user who could only patch the object must not have another user's apply delete it.

@@ -12,19 +12,99 @@ extension ObjectImport {
     _ write: ObjectWrite, replacing current: WriteMachine.CurrentRecord,
     among others: [Bytes: StoredRecord]
   ) async throws(WriteFailure) -> ImportResult {
+    var record: StoredRecord?
+    if case .found(let found) = current {
+      record = found
+    }
+    if let result = resultIfSuspended(record) { return result }
     if let result = try await resultWithoutWrite(write) { return result }
+
+    if write.object.type.isA(.customResourceDefinitions), !options.isOffline {
+      if let reason = try await reasonNotToRollBack(crd: record, write) {
+        return ImportResult(action: .unchanged, former: record, reasonToSkip: reason)
+      }
+      var result = try await update(write, replacing: current, among: others)
+      if result.action == .configured {
+        result.warnings += try await warnings(aboutChangeOf: result.former, write)
+      }
+      return result
+    }
+
+    guard options.membership != nil, let record, let hook = write.body.flatMap(ReleaseHook.init)
+    else { return try await update(write, replacing: current, among: others) }
+    guard let reason = try reasonNotToReplace(hook, record, write) else {
+      return try await replace(record, by: write, among: others)
+    }
+    var result = try await update(write, replacing: current, among: others)
+    if result.action != .replaced {
+      result.warnings.append(
+        "\(write.object.title): the hook is not created anew, because \(reason)")
+    }
+    return result
+  }
+
+  /// Returns nil unless the stored object has a mark that forbids all changes.
+  private func resultIfSuspended(_ record: StoredRecord?) -> ImportResult? {
+    // The search spares most objects a further decoding.
+    guard let record, !options.isOffline, record.key != options.membership?.parent.key,
+      ByteString(decoding: record.value).contains(ApplyRule.flux),
+      let mark = StoredValue(record.value).object.flatMap(ApplyRule.suspend.mark)
+    else { return nil }
+    return ImportResult(action: .unchanged, former: record, reasonToSkip: "\(mark) protects it")
+  }
+
+  /// Returns why a hook is merged into its stored object, if it is.
+  private func reasonNotToReplace(
+    _ hook: ReleaseHook, _ record: StoredRecord, _ write: ObjectWrite
+  ) throws(WriteFailure) -> ByteString? {
+    guard let live = StoredValue(record.value).object else { throw .unreadable(record) }
+    if let keep = [live, write.body ?? .emptyObject].lazy.compactMap(ApplyRule.keep.mark).first {
+      return "\(keep) keeps it"
+    }
+    let holdsData = ["namespaces", "persistentvolumeclaims", "persistentvolumes"]
+      .contains(write.object.type.qualifiedName)
+    if holdsData { return "it holds data" }
+    if !hook.isTask {
+      if ReleaseHook(live) == nil { return "the stored object is no hook" }
+      if !live.list("metadata", "finalizers").isEmpty { return "it has finalizers" }
+    }
+    do throws(APIError) {
+      return try admission.allows("delete", write.object) ? nil : "you may not delete it"
+    } catch { throw .rejected(error) }
+  }
+
+  /// Creates or updates an object, and replaces it if that is needed and allowed.
+  private func update(
+    _ write: ObjectWrite, replacing current: WriteMachine.CurrentRecord,
+    among others: [Bytes: StoredRecord]
+  ) async throws(WriteFailure) -> ImportResult {
+    // Without a stage, the object may be read only after a conflict.
+    var guarded = write
+    if !isStaged {
+      guarded.confirm = { [confirm = write.confirm] plan, record throws(APIError) in
+        if self.resultIfSuspended(record) != nil { return false }
+        return try confirm?(plan, record) ?? true
+      }
+    }
+
     do throws(WriteFailure) {
-      return result(of: try await writer.execute(write, replacing: current, among: others), write)
+      let done = try await writer.execute(guarded, replacing: current, among: others)
+      return resultIfSuspended(isStaged ? nil : done.former) ?? result(of: done, write)
     } catch {
       guard case .rejected(let rejection) = error, rejection.isAboutFields,
         let record = try await writer.record(write.request.key),
         let live = StoredValue(record.value).object, Self.isValidAsNew(write, among: others)
       else { throw error }
+      if let result = resultIfSuspended(record) { return result }
 
       // A rollback may return to a version from before the annotation.
       let isRollback = options.membership?.isRollback == true
       let marked = [write.body ?? .emptyObject] + (isRollback ? [live] : [])
       let alternative = isRollback ? "; --skip \(write.object.title) leaves it as it is" : ""
+      if write.object.type.isA(.customResourceDefinitions) {
+        let reason = "an apply never replaces a CRD, because all its objects would be lost"
+        throw .rejected(rejection.advising(reason + alternative))
+      }
       if let keep = (marked + [live]).lazy.compactMap(ApplyRule.keep.mark).first {
         throw .rejected(
           rejection.advising("it cannot be replaced, because \(keep) keeps it" + alternative))
@@ -41,8 +121,8 @@ extension ObjectImport {
   private func resultWithoutWrite(_ write: ObjectWrite) async throws(WriteFailure) -> ImportResult?
   {
     let (manifest, key) = (write.body ?? .emptyObject, write.request.key)
+    guard ApplyRule.preventsUpdates(of: manifest) else { return nil }
     let once = ApplyRule.createOnce.mark(on: manifest)
-    guard once != nil || ApplyRule.neverUpdate.mark(on: manifest) != nil else { return nil }
     var result = ImportResult(action: .unchanged, former: try await writer.record(key))
     if result.former != nil { return result }
     guard let once, options.membership?.previous[key] != nil else { return nil }
@@ -88,13 +168,25 @@ extension ObjectImport {
     do throws(StoreFailure) { outcome = try await store.commit(both.transaction()) } catch {
       throw .store(error)
     }
-    guard case .written = outcome else {
+    guard case .written(let revision) = outcome else {
       throw .rejected(.conflict(type, name, "it has changed during its replacement; try again"))
     }
     done.former = record
     var result = result(of: done, write)
     result.action = .replaced
+    result.revision = revision
     return result
+  }
+}
+
+extension WriteAdmission {
+  /// Returns false for a denial, and throws if no decision could be made.
+  func allows(_ verb: ByteString, _ object: ObjectReference) throws(APIError) -> Bool {
+    do throws(APIError) { try authorize(verb, object) } catch {
+      guard error.code == 403 else { throw error }
+      return false
+    }
+    return true
   }
 }
 

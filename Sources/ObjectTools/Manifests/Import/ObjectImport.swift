@@ -33,6 +33,10 @@ struct ImportResult: Sendable {
   var warnings: [ByteString] = []
   /// In an apply set, why the user could not have created the object from its manifest.
   var creationDenial: APIError?
+  /// Why the manifest is neither applied, nor recorded in the apply set.
+  var reasonToSkip: ByteString?
+  /// The revision of the write, if there was one.
+  var revision: Revision?
 }
 
 /// Applies and prunes single objects, doing the work of both `kubectl apply` and the API server.
@@ -172,7 +176,7 @@ final class ObjectImport: Sendable {
           current = .found(try await writer.record(key))
         }
         var result = try await execute(item.write, replacing: current, among: item.others)
-        if !result.action.isCreation {
+        if !result.action.isCreation, result.reasonToSkip == nil {
           result.creationDenial = await creationDenial(of: item.write, among: item.others)
         }
         outcomes.append(.success(result))
@@ -188,6 +192,7 @@ final class ObjectImport: Sendable {
       action: done.former == nil ? .created : done.plan.change == .none ? .unchanged : .configured,
       former: done.former, isTracked: done.plan.annotations?[LastApplied.annotation] != nil,
       isTerminating: done.plan.isTerminating, warnings: done.plan.warnings)
+    result.revision = result.action == .unchanged ? nil : done.revision
     if options.showsDifferences, result.action != .unchanged {
       result.after = done.plan.response(at: done.revision)
       result.before = done.former.flatMap { Self.shown($0, write.request) }

@@ -45,7 +45,9 @@ struct ObjectPruning {
   {
     var found = Findings()
     if let membership = options.membership {
-      let keys = membership.previous.keys.filter { !applied.contains($0) }
+      let keys = membership.previous.keys.filter {
+        !applied.contains($0) && !membership.retainsHook(at: $0)
+      }
       for record in try await store.records(at: keys) { add(record, to: &found) }
     } else {
       try await scan(into: &found)
@@ -64,10 +66,14 @@ struct ObjectPruning {
     let (all, uids) = (candidates.map(\.object), Set(candidates.map(\.uid)))
     found.objects = all.filter { !holdsObjects($0) }
     for object in all.filter(holdsObjects) {
-      if let reason = try await reasonToKeep(object, pruning: uids) {
-        found.warnings.append(ManifestError(object, "not pruned, because \(reason)"))
-      } else {
+      guard let reason = try await reasonToKeep(object, pruning: uids) else {
         found.objects.append(object)
+        continue
+      }
+      if options.membership?.isRemoval == true {
+        found.kept.append((object, reason))
+      } else {
+        found.warnings.append(ManifestError(object, "not pruned, because \(reason)"))
       }
     }
     return found
@@ -191,7 +197,9 @@ struct ObjectPruning {
     guard !options.prunesContents,
       let other = others.first(where: { $0.owners.isEmpty || !contents.isSuperset(of: $0.owners) })
     else { return nil }
-    return "it holds other \(other.type.qualifiedName); --prune-contents deletes them too"
+    // The objects of a CRD may be those of any team, so no message suggests their deletion.
+    let advice: ByteString = namespace == nil ? "" : "; --prune-contents deletes them too"
+    return "it holds other \(other.type.qualifiedName)" + advice
   }
 }
 
@@ -202,7 +210,6 @@ extension Value {
 extension ManifestError {
   /// Creates a message about an object that is in no file.
   init(_ object: ObjectReference, _ message: ByteString) {
-    let place = object.title + (object.namespace.map { " in \($0)" } ?? "")
-    self.init(file: TerminalText.printable(place), position: nil, message: message)
+    self.init(file: TerminalText.printable(object.place), position: nil, message: message)
   }
 }

@@ -11,10 +11,12 @@ struct Apply: AsyncParsableCommand {
     abstract: "Applies Kubernetes manifests, all or nothing if you wish.",
     usage: "keelsonctl apply [options] -f <file|folder|->",
     discussion: """
-      With --kubeconfig, a member applies the objects as that user. Otherwise they are written \
-      through the etcd API, with the same defaults and validation. Their order in the files does \
-      not matter. If some have errors, the exit code is 1, and the others are written, unless \
-      --atomic is given.
+      The order of the objects in the files does not matter. If some have errors, the exit code is \
+      1, and the others are written, unless --atomic is given. A member checks each object against \
+      the rights of the kubeconfig's user, admission and quotas.
+
+      With the etcd API, which is used unless --kubeconfig is given, the objects are written \
+      directly, with the same defaults and validation.
 
       An object that already exists is merged as by kubectl. Fields in the manifest get its \
       values. Fields that were in the manifest last time, and are not in it now, are removed. All \
@@ -73,36 +75,38 @@ struct Apply: AsyncParsableCommand {
     let target = try await server.open(global.connection, for: dryRun ? nil : .unconfirmed)
     let report = ApplyReport(suffix: suffix, files: files)
     if duration != nil { report.applied = [] }
-    let before = waiting.rollbackOnFailure ? try await target.versions(query).last?.number : nil
-    let (summary, version) = try await target.apply(
-      files, query, concurrency: concurrency, report: report)
+    let hasOutcome = duration != nil && pruning.applyset != nil
+    let before = hasOutcome ? try await target.versions(query).last : nil
+    let result = try await target.apply(files, query, concurrency: concurrency, report: report)
+    let summary = result.summary
     if isAtomic { try summary.checkAtomic() }
-    Output.write("\(summary.text)\(version.map { "; version \($0)" } ?? "")\(suffix)\n")
+    Output.write("\(summary.text)\(result.version.map { "; version \($0)" } ?? "")\(suffix)\n")
     if summary.failed > 0 { throw Failure(.error, "") }
 
-    guard let duration, let objects = report.applied else { return }
+    guard let duration, let applied = report.applied else { return }
+    let objects = applied + result.earlierHooks
     // A source that has listed CRDs stays at that revision.
     let kinds = try await server.open(global.connection).kinds().table
-    var wait = try ReadinessWait(for: objects, kinds: kinds, in: target)
-    guard let failure = try await waiting.follow(&wait, for: duration) else { return }
-    guard waiting.rollbackOnFailure, let version else { throw Failure(.error, failure) }
-    let outcome = await rollBack(version, after: before, query, in: target)
-    throw Failure(.error, "\(failure); \(outcome)")
-  }
+    var wait = try ReadinessWait(for: objects, since: result.revision, kinds: kinds, in: target)
+    let repeated = before?.number == result.version ? before : nil
+    let failure = try await waiting.follow(
+      &wait, for: duration, hasFailedBefore: repeated?.outcome == .failed)
 
-  /// Undoes the version that this command has written, and returns what has happened.
-  private func rollBack(
-    _ version: Int64, after before: Int64?, _ query: ObjectSource.Query, in target: any ObjectSource
-  ) async -> String {
-    if version == before { return "not rolled back, because this apply wrote no new version" }
-    if version == 1 { return "not rolled back, because the apply set has no earlier version" }
-    var query = query.filter { ["applySet", "namespace", "pruneContents"].contains($0.key) }
-    (query["rollbackTo"], query["expectedVersion"]) = ("\(version - 1)", "\(version)")
-    do {
-      let (summary, _) = try await target.apply([], query, report: ApplyReport())
-      try summary.checkAtomic()
-      return "rolled back to version \(version - 1)"
-    } catch { return "not rolled back: \(Failure(error).message)" }
+    let version = result.version.map { AwaitedVersion($0, query, in: target) }
+    guard let failure else {
+      // A wait for a part of an earlier version says nothing about the rest.
+      let isWhole = pruning.prune || Int64(summary.objects) >= repeated?.objects ?? 0
+      if isWhole, repeated == nil || wait.absent.isEmpty {
+        await version?.record(.ready)
+      }
+      return
+    }
+    await version?.record(.failed)
+    guard waiting.rollbackOnFailure, let version else { throw Failure(.error, failure) }
+    guard repeated == nil else {
+      throw Failure(.error, "\(failure); not rolled back, because this apply wrote no new version")
+    }
+    throw Failure(.error, "\(failure); \(await version.rollBack())")
   }
 }
 

@@ -30,6 +30,9 @@ struct InputOptions: ParsableArguments {
       + " default).")
   var namespace: String?
 
+  @Flag(help: "Accept objects that name another namespace than --namespace, as some charts do.")
+  var allowOtherNamespaces = false
+
   @Option(
     name: .customLong("validate"), valueName: "mode",
     help: "What to do with unknown fields. strict: report an error. warn: leave them out with a"
@@ -44,7 +47,8 @@ struct InputOptions: ParsableArguments {
     guard ValidationMode(rawValue: ByteString(mode)) != nil else {
       throw .badArguments("--validate must be strict, warn or ignore")
     }
-    return ["namespace": namespace, "fieldValidation": mode].compactMapValues(\.self)
+    let parameter: String = allowOtherNamespaces ? "defaultNamespace" : "namespace"
+    return [parameter: namespace, "fieldValidation": mode].compactMapValues(\.self)
   }
 
   /// Returns the values of `-f`, followed by `paths`.

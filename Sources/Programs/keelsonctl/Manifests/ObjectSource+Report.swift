@@ -20,18 +20,23 @@ extension ObjectSource {
   /// Applies files, and passes each object and error to `report`.
   func apply(
     _ files: [any ManifestFile], _ query: Query, concurrency: Int = 16, report: ApplyReport
-  ) async throws -> (summary: ImportSummary, version: Int64?) {
+  ) async throws -> ApplyResult {
     defer { report.finish() }
     let result = try await reporting(query) {
       try await apply(files, query, concurrency: concurrency) { report.take($0) }
     }
     report.take(result)
-    return (result.summary, result.version)
+    return result
   }
 
   /// Returns the versions of an apply set, oldest first.
   func versions(_ query: Query) async throws -> [ApplySetHistory.Version] {
-    try await reporting(query) { try await applySetVersions(query) }
+    try await report(query).list("versions").map { .init($0) }
+  }
+
+  /// Returns a response of `ApplySetReport`.
+  func report(_ query: Query) async throws -> Value {
+    try await reporting(query) { try await applySets(query) }
   }
 
   private func reporting<Result>(_ query: Query, _ body: () async throws -> Result) async throws

@@ -77,16 +77,16 @@ struct Rollback: AsyncParsableCommand {
     if dryRun { return }
     if !yes { try Confirmation.ask("Return \(applyset) from version \(current) to \(number)?") }
 
-    let (summary, version) = try await target.apply([], query, report: ApplyReport())
-    try summary.checkAtomic()
-    Output.write("\(summary.text); version \(version ?? current)\n")
+    let result = try await target.apply([], query, report: ApplyReport())
+    try result.summary.checkAtomic()
+    Output.write("\(result.summary.text); version \(result.version ?? current)\n")
   }
 
   private static func table(_ versions: [ApplySetHistory.Version]) -> String {
-    var table = TableText(["VERSION", "TIME", "USER", "OBJECTS", "CHANGE"])
+    var table = TableText(["VERSION", "TIME", "USER", "OBJECTS", "OUTCOME", "CHANGE"])
     let rows = versions.map { version in
       [
-        "\(version.number)", version.time, version.user, "\(version.objects)",
+        "\(version.number)", version.time, version.user, "\(version.objects)", version.outcome.text,
         version.restores.map { "rollback to \($0)" } ?? "apply",
       ].map(TerminalText.printable)
     }

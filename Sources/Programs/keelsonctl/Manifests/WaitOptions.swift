@@ -15,7 +15,7 @@ struct WaitOptions: ParsableArguments {
   @Option(valueName: "duration", help: "How long to wait (default: 5m).")
   var timeout: String?
 
-  @Flag(help: "If the wait fails, return the --applyset to its previous version.")
+  @Flag(help: "If the wait fails, return the --applyset to its last version that did not fail.")
   var rollbackOnFailure = false
 
   private static let interval = Duration.milliseconds(500)
@@ -40,7 +40,9 @@ struct WaitOptions: ParsableArguments {
 
   /// Returns nil when all objects are ready. Otherwise it prints those that are not, and returns
   /// why the wait has ended.
-  func follow(_ wait: inout ReadinessWait, for duration: Duration) async throws -> String? {
+  func follow(_ wait: inout ReadinessWait, for duration: Duration, hasFailedBefore: Bool)
+    async throws -> String?
+  {
     let (start, total) = (ContinuousClock.now, wait.pending.count)
     var isUnmanaged = false
     if wait.needsControllerManager, await wait.lacksControllerManager() {
@@ -49,6 +51,12 @@ struct WaitOptions: ParsableArguments {
         "Warning: this store has no kube-controller-manager, so workloads will not become ready\n")
     }
 
+    defer {
+      if let gap = wait.gap {
+        Output.writeError(
+          "Warning: the wait may have missed states: \(TerminalText.printable(gap))\n")
+      }
+    }
     let clear = isatty(STDERR_FILENO) == 1 ? "\r\u{1b}[K" : ""
     while true {
       let failed = await wait.poll()
@@ -75,12 +83,14 @@ struct WaitOptions: ParsableArguments {
     for object in wait.absent {
       Output.writeError("Warning: \(Self.line(object, "it has gone, so its outcome is unknown"))\n")
     }
+    if hasFailedBefore, !wait.absent.isEmpty {
+      return "this version has failed before, and what has gone runs again only in a new version"
+    }
     Output.write("\(counted(total - wait.absent.count, "object")) ready\n")
     return nil
   }
 
   private static func line(_ object: ObjectReference, _ text: ByteString) -> String {
-    let place = object.title + (object.namespace.map { " in \($0)" } ?? "")
-    return String(TerminalText.printable("\(place): \(text)"))
+    String(TerminalText.printable("\(object.place): \(text)"))
   }
 }

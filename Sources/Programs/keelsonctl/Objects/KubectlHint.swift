@@ -33,7 +33,7 @@ enum KubectlHint {
 
   /// Returns what to do about an error of a command for objects, if its message does not say.
   static func advice(for message: String, of command: String) -> String? {
-    guard ["kube", "apply", "diff", "rollback", "export"].contains(command),
+    guard ["kube", "apply", "diff", "rollback", "applyset", "export"].contains(command),
       message.contains("etcdserver: user name is empty")
     else { return nil }
     return

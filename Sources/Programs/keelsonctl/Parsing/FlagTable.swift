@@ -18,7 +18,7 @@ enum FlagTable {
     "atomic", "prune-contents", "ignore-missing-schemas", "list", "wait", "rollback-on-failure",
     "help", "version", "prefix", "from-key", "range", "prev-kv", "ignore-value", "ignore-lease",
     "with-cluster", "fail-on-unchecked", "fetch-remote-bases", "render",
-    "ignore-pods", "resource-names", "indirect",
+    "allow-other-namespaces", "ignore-pods", "resource-names", "indirect",
     "keys-only", "count-only", "print-value-only", "stream", "interactive", "progress-notify",
     "physical", "once", "keys", "cluster", "recursive", "dry-run", "all-namespaces",
     "skip-hash-check", "drop-unknown", "no-password", "detail", "listen", "no-dest-prefix",

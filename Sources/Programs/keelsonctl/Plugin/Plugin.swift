@@ -19,7 +19,9 @@ struct Plugin: ParsableCommand {
     groupedSubcommands: [
       CommandGroup(
         name: "Manifest",
-        subcommands: [Validate.self, Diff.self, Apply.self, Rollback.self, Export.self]),
+        subcommands: [
+          Validate.self, Diff.self, Apply.self, Rollback.self, ApplySetCommand.self, Export.self,
+        ]),
       CommandGroup(
         name: "History", subcommands: [KubeGet.self, KubeHistory.self, KubeRecover.self]),
       CommandGroup(

@@ -50,8 +50,15 @@ struct PluginCompletion {
       return try KubeconfigFiles(selection.path).names(of: flag)
     }
     if flag == "namespace" { return await names(of: "namespaces") }
-    guard let command = positional.first.flatMap(Plugin.command) else {
+    guard var command = positional.first.flatMap(Plugin.command) else {
       return flag == nil ? Plugin.configuration.subcommands.map { $0._commandName } : nil
+    }
+
+    let subcommands = command.configuration.subcommands
+    if let named = subcommands.first(where: { $0._commandName == positional.dropFirst().first }) {
+      command = named
+    } else if !subcommands.isEmpty {
+      return subcommands.map { $0._commandName }
     }
 
     let arguments = try Value(json: Bytes(command._dumpHelp().utf8)).list("command", "arguments")

@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
+internal import KeelsonDocuments
 internal import KeelsonEnvironment
 internal import KeelsonKubernetesRuntime
 internal import KeelsonLinuxEnvironment
@@ -44,10 +45,16 @@ struct ServerApply: Sendable {
     }
   }
 
-  func versions(of set: ApplySet) async throws(APIError) -> [ApplySetHistory.Version] {
+  func report(_ request: AtomicRequest) async throws(APIError) -> Value {
     try await store.catchUp()
     let admission = try ServerAdmission(self, StagedStore(over: store))
-    defer { audit?.finishAtOnce() }
-    return try await ApplySetHistory(of: set, in: store, for: admission).versions
+    do throws(APIError) {
+      let response = try await ApplySetReport(in: store, for: admission).response(to: request)
+      await audit?.finish(failure: nil)
+      return response
+    } catch {
+      await audit?.finish(failure: nil)
+      throw store.failure ?? error
+    }
   }
 }

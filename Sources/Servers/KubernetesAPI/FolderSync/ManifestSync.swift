@@ -196,10 +196,8 @@ package struct ManifestSync: Sendable {
   private func repairDrift() async throws {
     var request = try Self.request()
     let store = MemberObjectStore(context, author: Self.author)
-    guard let set = request.applySet,
-      let last = try await ServerApply(store: store, user: Self.user, audit: nil).versions(of: set)
-        .last
-    else { return }
+    let report = try await ServerApply(store: store, user: Self.user, audit: nil).report(request)
+    guard let last = report.list("versions").last.map(ApplySetHistory.Version.init) else { return }
     // That version would bring back what was pruned.
     if last.isPruned { throw APIError.unavailable("the last prune had no space for its version") }
     (request.rollbackTo, request.expectedVersion) = (last.number, last.number)

@@ -10,7 +10,7 @@ internal import KeelsonRecovery
 internal import KeelsonRequests
 
 extension KubernetesCall {
-  /// Serves `AtomicRequest.path`. POST applies the body, and GET lists the versions of an apply set.
+  /// Serves `AtomicRequest.path`. POST applies the body, and GET describes apply sets.
   func serveApply() throws(APIError) {
     let check = try authorizeEachObject().check
     guard request.method == "POST" || request.method == "GET" else {
@@ -73,15 +73,15 @@ extension KubernetesCall {
 
   private func execute(_ parsed: AtomicRequest, _ apply: ServerApply) async throws(APIError) {
     if request.method == "GET" {
-      guard let set = parsed.applySet else { throw .badRequest("GET needs applySet") }
-      let versions = try await apply.versions(of: set).map(\.value)
-      return respond(200, ApplyResult.success.with("versions", .array(versions)).json)
+      return respond(200, try await apply.report(parsed).json)
     }
-    if parsed.rollbackTo != nil, !request.body.isEmpty {
-      throw .badRequest("a rollback has no body")
+    guard parsed.hasBody || request.body.isEmpty else {
+      throw .badRequest("a rollback has no body, and neither has a deletion or an outcome")
     }
-    let result = try await apply.run(
-      parsed, AtomicRequest.files(in: request.body, contentType: header("content-type")))
+    let files =
+      parsed.hasBody
+      ? try AtomicRequest.files(in: request.body, contentType: header("content-type")) : []
+    let result = try await apply.run(parsed, files)
     if let failure = result.failure { audit?.reject(failure) }
     respond(result.failure?.code ?? 200, result.response.json)
   }

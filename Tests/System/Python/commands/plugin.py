@@ -22,6 +22,8 @@ class Conventions(Commands):
             page = self.plugin(f"{name} --help").stdout
             self.assertIn(f"USAGE: kubectl keelson {name} ", page)
             self.assertNotRegex(page, "keelsonctl |--endpoints")
+        for name in "apply", "rollback", "applyset delete":
+            self.assertNotIn("etcd", self.plugin(f"{name} --help").stdout)
 
     def test_kubeconfigs(self):
         stores = {

@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 from harness import MAPS, Case, Member, until
-from support import APPLY, config_map, control, leader_of, start_members, text
+from support import APPLY, config_map, control, hook, leader_of, start_members, text
 
 
 def publish(folder, **files):
@@ -39,10 +39,12 @@ class Folder(Case):
         folder = self.folder / "manifests"
         member = Member(self, f"--manifests-dir={folder}", "--manifests-interval=1s").start()
         wait(lambda: problems(member) == ["manifests_not_applied"], "the missing folder to be reported")
-        publish(folder, a=[config_map("a", k="1")], b=[config_map("b", k="1")])
+        publish(folder, a=[config_map("a", k="1")], b=[config_map("b", k="1"), hook(config_map("once", k="1"), "pre-install,pre-upgrade")])
         wait(lambda: value(member, "b") and not problems(member), "the first version")
+        member.must("DELETE", f"{MAPS}/once")
         member.must("DELETE", f"{MAPS}/a")
         wait(lambda: value(member, "a"), "drift to be undone")
+        assert not value(member, "once")
 
         publish(folder, a=[config_map("a", k="2")])
         wait(lambda: value(member, "a") == "2", "the second version")

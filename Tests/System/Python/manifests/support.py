@@ -10,7 +10,7 @@ from harness import PROGRAMS, TIMEOUT_SECONDS, Member, start_cluster, until
 APPLY = "/apis/keelson.dev/v1/apply"
 RBAC_GROUP = "rbac.authorization.k8s.io"
 GROUPS = {
-    "Order": "example.test", "CustomResourceDefinition": "apiextensions.k8s.io",
+    "Job": "batch", "Order": "example.test", "CustomResourceDefinition": "apiextensions.k8s.io",
     "ValidatingWebhookConfiguration": "admissionregistration.k8s.io",
     **dict.fromkeys(["Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"], RBAC_GROUP)}
 
@@ -44,6 +44,23 @@ ORDERS = manifest("CustomResourceDefinition", "orders.example.test", spec={
     "group": "example.test", "scope": "Namespaced", "names": {"plural": "orders", "kind": "Order"},
     "versions": [{"name": "v1", "served": True, "storage": True,
                   "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}]})
+
+
+def orders_with(properties):
+    version = ORDERS["spec"]["versions"][0] | {"schema": {"openAPIV3Schema": {"type": "object", "properties": properties}}}
+    return ORDERS | {"spec": ORDERS["spec"] | {"versions": [version]}}
+
+
+def job(name, image):
+    return manifest("Job", name, spec={"template": {"spec": {"restartPolicy": "Never", "containers": [{"name": "c", "image": image}]}}})
+
+
+def annotated(item, annotations):
+    return item | {"metadata": item["metadata"] | {"annotations": annotations}}
+
+
+def hook(item, events):
+    return annotated(item, {"helm.sh/hook": events})
 
 
 def collection(kind, namespace=None):

@@ -70,8 +70,12 @@ class WayBack(Case):
 
     def apply(self, programs: Path, text: str) -> None:
         file = self.folder / "set.json"
-        file.write_text(json.dumps(manifest("ConfigMap", named("settings", data={"a": text}))))
-        must_run(programs / "keelsonctl", "apply", "-f", file, "--applyset=set", "--prune", "--kubeconfig", self.members[0].kubeconfig)
+        hook = {"metadata": {"name": "hook", "annotations": {"helm.sh/hook": "pre-upgrade"}}}
+        items = [manifest("ConfigMap", named("settings", data={"a": text})), manifest("ConfigMap", hook)]
+        file.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
+        # The wait records an outcome.
+        words = ["--applyset=set", "--prune", *(["--wait"] if programs == PROGRAMS else [])]
+        must_run(programs / "keelsonctl", "apply", "-f", file, *words, "--kubeconfig", self.members[0].kubeconfig)
 
     def roll_back(self, programs: Path, version: int, expected: str) -> None:
         words = ["rollback", "--applyset=set", f"--to={version}", "--yes"]

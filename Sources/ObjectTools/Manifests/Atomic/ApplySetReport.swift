@@ -1,0 +1,165 @@
+package import KeelsonAPIMachinery
+internal import KeelsonAdmission
+package import KeelsonDocuments
+package import KeelsonObjectClient
+internal import KeelsonObjectPrinting
+package import KeelsonPrimitives
+internal import KeelsonSerialization
+
+/// Describes apply sets in JSON, as far as a user may read them.
+package struct ApplySetReport {
+  enum View: ByteString {
+    case versions
+    /// The sets of the request's `namespace`, or of all namespaces.
+    case sets
+    /// The versions, and each member's readiness and drift.
+    case status
+    /// How the manifests of a version differ from those of the version before.
+    case changes
+  }
+
+  let store: any WritableObjectStore
+  let admission: any WriteAdmission
+  /// The key prefix of objects.
+  package var root = Bytes(ResourceType.root.utf8)
+
+  /// The resource on which users need the verb `read` to see past states.
+  private static let history = ResourceType(
+    virtual: "history", GroupVersionKind(apiVersion: AtomicRequest.apiVersion, kind: "History"),
+    isNamespaced: true)
+
+  package init(in store: any WritableObjectStore, for admission: any WriteAdmission) {
+    self.store = store
+    self.admission = admission
+  }
+
+  package func response(to request: AtomicRequest) async throws(APIError) -> Value {
+    do {
+      if request.view == .sets { return try await sets(in: request.options.namespace) }
+      guard let set = request.applySet else { throw APIError.badRequest("GET needs applySet") }
+      let history = try await ApplySetHistory(of: set, in: store, for: admission)
+      let response = ApplyResult.success.with("versions", .array(history.versions.map(\.value)))
+      if request.view == .versions { return response }
+
+      try history.requireParent()
+      if let number = request.version {
+        return response.with("changes", .array(try await changes(in: number, history)))
+      }
+      return response.with("set", Self.summary(of: set, history.versions.last))
+        .with("members", .array(try await members(of: set, history)))
+    } catch let failure as StoreFailure {
+      throw APIError(failure)
+    } catch { throw error as? APIError ?? .internalError("\(error)") }
+  }
+
+  private static func summary(of set: ApplySet, _ version: ApplySetHistory.Version?) -> Value {
+    (version?.value ?? .emptyObject)
+      .with("name", .string(set.name))
+      .with("namespace", set.parent.namespace.map(Value.string))
+  }
+
+  static func identity(of member: ObjectReference) -> Value {
+    Value.object([
+      "kind": .string(member.type.kind), "name": .string(member.name),
+      "resource": .string(member.type.qualifiedName), "title": .string(member.title),
+    ]).with("namespace", member.namespace.map(Value.string))
+  }
+
+  // MARK: Sets
+
+  private func sets(in namespace: ByteString?) async throws -> Value {
+    let parents = [ResourceType.secrets, .configMaps].map {
+      ObjectReference($0, namespace: namespace, name: "")
+    }
+    let denied = try parents.filter { try !admission.allows("list", $0) }
+    if denied == parents {
+      try admission.authorize("list", parents[0])
+    }
+
+    var items: [Value] = []
+    var omitted: [ByteString] = denied.map {
+      "the sets in \($0.type.plural), which you may not list"
+    }
+    for collection in parents where !denied.contains(collection) {
+      for set in try await sets(withParentsIn: collection) {
+        do throws(APIError) {
+          // The versions of a deleted parent remain for a while.
+          if let last = try await ApplySetHistory(of: set, in: store, for: admission).versions.last
+          {
+            items.append(Self.summary(of: set, last))
+          }
+        } catch {
+          if error.code == 503 { throw error }
+          omitted.append("\(set.parent.place) (\(error.message))")
+        }
+      }
+    }
+    return ApplyResult.success.with("items", .array(items))
+      .with("omitted", omitted.isEmpty ? nil : .string(omitted.joined(separator: ", and ")))
+  }
+
+  /// Reads one key of each set, and no object.
+  private func sets(withParentsIn collection: ObjectReference) async throws -> [ApplySet] {
+    let usualRoot = Bytes(ResourceType.root.utf8)
+    let path = collection.type.prefix(namespace: collection.namespace).dropFirst(usualRoot.count)
+    let prefix = ApplySetKeys.prefix(ofParent: root + path.dropLast())
+    var sets: [ApplySet] = []
+    var start = prefix
+    while let record = try await store.records(
+      prefix: prefix, from: start, limit: 1, revision: .zero
+    ).records.first {
+      let parent = ApplySetKeys.parent(of: record.key)
+      start = record.key + [0]
+      guard
+        let identity = collection.type.identity(ofKey: usualRoot + parent.dropFirst(root.count)),
+        var set = ApplySet(
+          parent: collection.type, namespace: identity.namespace, name: identity.name)
+      else { continue }
+      guard sets.count < ApplyLimits.appliedObjects else {
+        throw APIError.badRequest("there are too many apply sets to list")
+      }
+      set.root = root
+      sets.append(set)
+      start = KeyRange.prefix(ApplySetKeys.prefix(ofParent: parent)).end
+    }
+    return sets
+  }
+
+  // MARK: Changes
+
+  private func changes(in number: Int64, _ history: ApplySetHistory) async throws -> [Value] {
+    let new = try await history.contents(of: history.version(number)).manifests
+    var old: [Bytes: Value] = [:]
+    if number > 1 {
+      guard let before = try? history.version(number - 1) else {
+        throw APIError(
+          410, "Gone", "the apply set no longer has version \(number - 1) to compare with")
+      }
+      old = try await history.contents(of: before).manifests
+    }
+    let changed = old.merging(new) { $1 }.filter { old[$0.key] != new[$0.key] }
+    try AtomicApply.checkReading(changed, admission)
+
+    return try changed.sorted { isOrdered($0.key, before: $1.key) }.map { key, manifest in
+      let member = ObjectReference(member: manifest, at: key)
+      try admission.authorize(
+        "read", ObjectReference(Self.history, namespace: member.namespace, name: ""))
+      let states = [old[key], new[key]].map {
+        member.type.isA(.secrets) ? $0.map(Self.withMergedData) : $0
+      }
+      let change = ObjectChange(member.type, from: states[0], to: states[1])
+      let action: Value = old[key] == nil ? "added" : new[key] == nil ? "removed" : "modified"
+      return Self.identity(of: member).with("action", action).with("diff", .string(change.diff))
+        .with("yaml", .string(change.yaml))
+    }
+  }
+
+  /// Moves `stringData` to `data`, whose masks show which values have changed.
+  private static func withMergedData(_ secret: Value) -> Value {
+    var data = secret["data"]?.object ?? Value.Object()
+    for member in secret["stringData"]?.object?.members ?? [] {
+      data[member.name] = member.value
+    }
+    return secret.with("data", .object(data))
+  }
+}

@@ -1,0 +1,63 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+
+/// What a new state of a CRD does to the objects that were stored under the old one.
+struct CRDChange {
+  private let old: ResourceType
+  let new: ResourceType
+
+  /// Returns nil if one of the states defines no kind.
+  init?(from live: Value, to manifest: Value) {
+    func type(_ crd: Value) -> ResourceType? {
+      var table = ResourceTable.kubernetes
+      return table.define(crd)
+    }
+    // Other writers often set the conversion webhook, and its CA.
+    let conversion = manifest[path: "spec", "conversion"] ?? live[path: "spec", "conversion"]
+    guard let old = type(live),
+      let new = type(manifest.with(path: ["spec", "conversion"], conversion))
+    else { return nil }
+    self.old = old
+    self.new = new
+  }
+
+  /// Returns the paths of the fields that an object keeps under the old state, but not the new one.
+  func lostFields(of object: Value) -> [ByteString] {
+    let visible = Self.pruned(object, by: old) { _ in }
+    var paths: [ByteString] = []
+    _ = Self.pruned(visible, by: new) { paths.append($0.text) }
+    return paths
+  }
+
+  /// Returns the first error that an object has only under the new state.
+  func newError(in object: Value) -> FieldError? {
+    let errors = Self.errors(in: object, new)
+    if errors.isEmpty { return nil }
+    let known = Set(Self.errors(in: object, old))
+    return errors.first { !known.contains($0) }
+  }
+
+  /// Prunes as a read and the next write would. What a conversion webhook keeps is unknown.
+  private static func pruned(_ object: Value, by type: ResourceType, lost: (FieldPath) -> Void)
+    -> Value
+  {
+    let versions =
+      [object.string("apiVersion")] + (type.conversion == nil ? [type.storageVersion] : [])
+    var object = object
+    for version in versions {
+      object = type.schemas[version]?.structural?.pruned(object, unknown: lost) ?? object
+    }
+    return object
+  }
+
+  private static func errors(in object: Value, _ type: ResourceType) -> [FieldError] {
+    var read = type.normalized(stored: object)
+    if type.conversion == nil {
+      read = type.normalized(stored: type.relabeled(read, as: type.storageVersion))
+    }
+    guard let schema = type.schemas[read.string("apiVersion")] else { return [] }
+    return CustomObjectRules.errors(in: read, replacing: nil, type, schema)
+  }
+}

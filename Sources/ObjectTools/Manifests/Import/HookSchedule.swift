@@ -1,0 +1,39 @@
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+
+/// Decides which of the input's hooks belong to the next version of an apply set.
+struct HookSchedule {
+  enum Decision {
+    case apply
+    /// It runs after the rest of the input, if the version turns out to change something.
+    case postpone
+    case skip(reason: ByteString)
+  }
+
+  var record = HookRecord()
+  /// Whether an upgrade hook differs from that in the last version's input.
+  private(set) var hasChanged = false
+  private(set) var postponed: [Manifest] = []
+  private(set) var skipped: [Manifest] = []
+
+  mutating func decide(_ manifest: Manifest, in membership: Membership?) -> Decision {
+    guard let membership, let hook = ReleaseHook(manifest.object) else { return .apply }
+    let key = manifest.key
+    if hook.runsAtUpgrade {
+      record.digests[key] = HookRecord.digest(manifest.object)
+    }
+    guard membership.isInstallation ? hook.runsAtInstallation : hook.runsAtUpgrade else {
+      skipped.append(manifest)
+      let event: ByteString = membership.isInstallation ? "upgrades" : "the set's first version"
+      return .skip(reason: "it is a hook for \(event)")
+    }
+    if membership.isInstallation { return .apply }
+
+    let isChanged = record.digests[key] != membership.hooks.digests[key]
+    hasChanged = hasChanged || isChanged
+    // Other objects may need a new Namespace, CRD or account.
+    if isChanged, ImportPass(of: manifest) != .remaining { return .apply }
+    postponed.append(manifest)
+    return .postpone
+  }
+}

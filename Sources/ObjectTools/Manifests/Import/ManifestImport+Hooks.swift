@@ -1,0 +1,44 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+
+extension ManifestImport {
+  /// Plans the upgrade hooks, once it is known whether the rest of the input changes the set.
+  mutating func finishHooks(isUpgrade: Bool, _ report: Report) async throws(StoreFailure) {
+    guard isUpgrade || hooks.hasChanged else { return reportIdleHooks(report) }
+    for pass in ImportPass.initial {
+      var manifests: [Manifest] = []
+      for var manifest in hooks.postponed where ImportPass(of: manifest) == pass {
+        do throws(WriteFailure) {
+          if !manifest.owners.isEmpty {
+            for warning in try await OwnerLinks.link(&manifest, to: applied, table, objects) {
+              report(.warned(warning))
+            }
+          }
+          manifests.append(manifest)
+        } catch {
+          fail(manifest.errorMessages(about: error), report)
+        }
+      }
+      if !manifests.isEmpty {
+        _ = try await apply(manifests, report: report)
+      }
+    }
+  }
+
+  private mutating func reportIdleHooks(_ report: Report) {
+    for manifest in hooks.postponed {
+      // That a hook is idle tells what its last manifest holds.
+      do throws(APIError) { try objects.admission.authorize("get", manifest.reference) } catch {
+        fail(manifest.errorMessages(about: .rejected(error)), report)
+        continue
+      }
+      summary.skipped += 1
+      report(
+        .skipped(
+          manifest.errorMessage("skipped, because it is a hook, and the input has not changed")))
+    }
+  }
+}

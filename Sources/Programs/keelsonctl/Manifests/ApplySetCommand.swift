@@ -1,0 +1,198 @@
+internal import ArgumentParser
+internal import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
+internal import KeelsonPrimitives
+
+struct ApplySetCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "applyset",
+    abstract: "Lists, inspects and deletes apply sets.",
+    examples: ["keelsonctl applyset list -A", "keelsonctl applyset status shop"],
+    subcommands: [ApplySetList.self, ApplySetStatus.self, ApplySetDelete.self])
+}
+
+/// The flags that the `applyset` commands share.
+struct ApplySetOptions: ParsableArguments {
+  @Option(name: [.customShort("n"), .long], valueName: "name", help: "The namespace of the set.")
+  var namespace: String?
+
+  @Flag(name: [.customShort("A"), .long], help: "Look in all namespaces.")
+  var allNamespaces = false
+
+  @Option(
+    name: [.customShort("o"), .long], valueName: "format", help: "json, instead of text.",
+    completion: .list(["json"]))
+  var output: String?
+
+  @OptionGroup var server: ServerOptions
+
+  func open(_ global: GlobalOptions, for change: Change? = nil) async throws -> any ObjectSource {
+    if let output, output != "json" {
+      throw Failure(.badFeature, "unsupported output format \"\(output)\": there is only json")
+    }
+    return try await server.open(global.connection, for: change)
+  }
+
+  func sets(in source: any ObjectSource) async throws -> [Value] {
+    var query: ObjectSource.Query = ["view": "sets"]
+    query["namespace"] = allNamespaces ? nil : namespace ?? source.traits.namespace
+    let report = try await source.report(query)
+    if let omitted = report["omitted"]?.string {
+      Completeness.partial(lacking: omitted).warn(about: "apply sets")
+    }
+    return report.list("items")
+  }
+
+  /// Returns the parameters that select a set. With `-A`, only one namespace may have that name.
+  func query(for name: String, in source: any ObjectSource) async throws -> ObjectSource.Query {
+    var query: ObjectSource.Query = ["applySet": name]
+    query["namespace"] = namespace
+    guard allNamespaces else { return query }
+
+    let wanted = try AtomicRequest(flags: query).applySet?.name
+    let matches = try await sets(in: source).filter { $0.string("name") == wanted }
+    guard matches.count == 1 else {
+      let advice: String = matches.isEmpty ? "" : "; select one with -n"
+      throw Failure(.error, "\(matches.count) namespaces have an apply set \"\(name)\"\(advice)")
+    }
+    query["namespace"] = String(matches[0].string("namespace"))
+    return query
+  }
+
+  static func print(json: Value) { Output.write(json.indentedJSON + [UInt8(ascii: "\n")]) }
+
+  static func print(sets: [Value]) {
+    var table = TableText(["NAMESPACE", "NAME", "VERSION", "OUTCOME", "OBJECTS", "TIME", "USER"])
+    let rows = sets.map { set -> [ByteString] in
+      let version = ApplySetHistory.Version(set)
+      return [
+        set.string("namespace"), set.string("name"), "\(version.number)", version.outcome.text,
+        "\(version.objects)", version.time, version.user,
+      ]
+    }
+    Output.write(table.lines(rows.map { $0.map(TerminalText.printable) }, withTitles: true))
+  }
+}
+
+struct ApplySetList: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "list",
+    abstract: "Lists apply sets, with their last versions.",
+    usage: "keelsonctl applyset list [options]",
+    examples: ["keelsonctl applyset list -A"])
+
+  @OptionGroup var options: ApplySetOptions
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    let sets = try await options.sets(in: options.open(global))
+    if options.output != nil {
+      return ApplySetOptions.print(json: .object(["items": .array(sets)]))
+    }
+    if sets.isEmpty { return Output.writeError("No apply sets found\n") }
+    ApplySetOptions.print(sets: sets)
+  }
+}
+
+struct ApplySetStatus: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "status",
+    abstract: "Shows a set's version, and each member's readiness and drift.",
+    usage: "keelsonctl applyset status [options] <name>",
+    examples: ["keelsonctl applyset status shop -o json"])
+
+  @Argument(help: .hidden)
+  var words: [String] = []
+
+  @OptionGroup var options: ApplySetOptions
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    try words.require(count: 1, or: "applyset status command needs the name of one set")
+    let source = try await options.open(global)
+    var query = try await options.query(for: words[0], in: source)
+    query["view"] = "status"
+    let report = try await source.report(query)
+    let set = report["set"] ?? .emptyObject
+    if options.output != nil {
+      return ApplySetOptions.print(
+        json: set.with("members", report["members"]).with("versions", report["versions"]))
+    }
+
+    ApplySetOptions.print(sets: [set])
+    var table = TableText(["NAMESPACE", "MEMBER", "DRIFT", "READINESS"])
+    let rows = report.list("members").map { member -> [ByteString] in
+      let readiness = [member["readiness"], member["reason"]].compactMap { $0?.string }
+      let suffix: ByteString = member["hook"] == nil ? "" : " (hook)"
+      return [
+        member.string("namespace", or: "-"), member.string("title") + suffix,
+        member.string("drift"),
+        readiness.joined(separator: ": "),
+      ]
+    }
+    Output.write("\n")
+    Output.write(table.lines(rows.map { $0.map(TerminalText.printable) }, withTitles: true))
+  }
+}
+
+struct ApplySetDelete: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "delete",
+    abstract: "Prunes all members of a set and deletes it, all or nothing.",
+    usage: "keelsonctl applyset delete [options] <name>",
+    discussion: """
+      It shows what it would delete, and asks. What --prune would keep stays, and leaves the set. \
+      The set's versions are deleted too, so no rollback can undo this. No deletion hook runs.
+      """,
+    examples: ["keelsonctl applyset delete shop --dry-run"])
+
+  @Argument(help: .hidden)
+  var words: [String] = []
+
+  @Flag(help: "Only show what would be deleted.")
+  var dryRun = false
+
+  @Flag(name: [.customShort("y"), .long], help: "Do not ask.")
+  var yes = false
+
+  @Flag(help: "Also prune Namespaces and CRDs that hold other objects, with those objects.")
+  var pruneContents = false
+
+  @OptionGroup var options: ApplySetOptions
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    try words.require(count: 1, or: "applyset delete command needs the name of one set")
+    if options.output != nil, !yes, !dryRun {
+      throw Failure.badArguments("--output needs --yes or --dry-run")
+    }
+    let target = try await options.open(global, for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
+    var query = try await options.query(for: words[0], in: target)
+    // An apply while the user reads the preview must not be deleted unseen.
+    let current = try await target.versions(query).last?.number ?? 0
+    query["expectedVersion"] = "\(current)"
+    query["delete"] = "true"
+    query["pruneContents"] = "\(pruneContents)"
+
+    if dryRun || !yes {
+      try await delete(query.merging(["dryRun": "All"]) { $1 }, in: target, suffix: " (dry run)")
+      if dryRun { return }
+      let namespace = query["namespace"] ?? target.traits.namespace
+      try Confirmation.ask(
+        "Delete \(words[0]) in \(namespace), with these objects and all its versions?")
+    }
+    try await delete(query, in: target, suffix: "")
+  }
+
+  private func delete(_ query: ObjectSource.Query, in target: any ObjectSource, suffix: String)
+    async throws
+  {
+    let report = ApplyReport(suffix: suffix, listsObjects: options.output == nil)
+    let result = try await target.apply([], query, report: report)
+    try result.summary.checkAtomic()
+    if options.output != nil { return ApplySetOptions.print(json: result.response) }
+    Output.write("\(result.summary.pruned ?? 0) pruned; apply set \(words[0]) deleted\(suffix)\n")
+  }
+}

@@ -1,0 +1,249 @@
+"""The life of an apply set: hooks, outcomes, changing CRDs, status and deletion."""
+
+import json
+import os
+import signal
+import subprocess
+import unittest
+
+from harness import MAPS, PROGRAMS, TIMEOUT_SECONDS, Case, Member, until
+from support import (
+    APPLY,
+    annotated,
+    apply,
+    binding,
+    collection,
+    config_map,
+    control,
+    hook,
+    job,
+    manifest,
+    must_apply,
+    orders_with,
+    quota,
+    text,
+)
+
+JOBS = collection("Job", "default")
+ORDERS = collection("Order", "default")
+CRD = collection("CustomResourceDefinition") + "/orders.example.test"
+SET = "applySet=shop&prune=true"
+FLUX = "kustomize.toolkit.fluxcd.io/"
+
+
+def messages(response):
+    return "\n".join(entry["message"] for entry in response["errors"] + response["warnings"])
+
+
+def actions(response):
+    return {item["name"].split("/")[1]: item["action"] for item in response["objects"]}
+
+
+class Releases(Case):
+    def setUp(self):
+        super().setUp()
+        self.member = Member(self, "--unsafe-no-fsync").start()
+        self.api = f"--kubeconfig={self.member.kubeconfig}"
+        self.targets = [self.api, f"--endpoints={self.member.endpoint}"]
+
+    def apply(self, *objects, query=SET, user=None):
+        return must_apply(self.member, objects, query, user)
+
+    def roll_back(self, version, user=None):
+        return self.apply(query=f"{SET}&rollbackTo={version}", user=user)
+
+    def grant(self, user, verbs, resources, namespace="default"):
+        name = "-".join([user, *verbs.split(), *resources.split()])
+        role = manifest("ClusterRole", name, rules=[{"apiGroups": ["*"], "resources": resources.split(), "verbs": verbs.split()}])
+        bound = binding(name, namespace, name, user, "ClusterRole") | ({} if namespace else {"kind": "ClusterRoleBinding"})
+        self.apply(role, bound, query="")
+
+    def read(self, query, user):
+        return self.member.call("GET", f"{APPLY}?{query}", None, {"Impersonate-User": user})
+
+    def outcomes(self):
+        return [version["outcome"] for version in self.member.get(f"{APPLY}?applySet=shop")["versions"]]
+
+    def test_hooks(self):
+        def release(value, image):
+            return [config_map("settings", k=value), hook(job("migrate", "first"), "post-install"),
+                    hook(job("migrate", image), "pre-upgrade"), hook(manifest("Namespace", "data"), "pre-install,pre-upgrade"),
+                    annotated(job("sync", "i"), {"argocd.argoproj.io/hook": "PreSync", "argocd.argoproj.io/sync-wave": "1",
+                                                 "argocd.argoproj.io/hook-delete-policy": "HookSucceeded"})]
+
+        first = self.apply(*release("1", "a"), hook(config_map("password", k="first"), "pre-install"))
+        assert messages(first).count("no phases, weights or waves") == 1
+        assert "hook-delete-policy: HookSucceeded is not honored" in messages(first)
+        assert self.apply(*release("1", "a"), hook(config_map("password", k="random"), "pre-install"))["version"] == 1
+
+        replaced = {"migrate": "replaced", "sync": "replaced", "data": "unchanged"}
+        assert actions(self.apply(*release("1", "b"))) == replaced | {"settings": "unchanged"}
+        assert actions(self.apply(*release("2", "b"))) == replaced | {"settings": "configured"}
+        self.member.must("DELETE", f"{JOBS}/migrate?propagationPolicy=Background")
+        self.member.must("DELETE", f"{MAPS}/settings")
+        repair = self.apply(*release("2", "b"))
+        assert (actions(repair), repair["version"]) == ({"settings": "created"}, 3)
+        assert actions(self.roll_back(1)) == {"settings": "configured"}
+        assert self.member.get(f"{MAPS}/password")["data"] == {"k": "first"}
+
+        self.grant("ann", "get create patch", "configmaps secrets")
+        for value in "12":
+            response = self.apply(hook(config_map("own", k=value), "pre-install,pre-upgrade"), query="applySet=own", user="ann")
+        assert actions(response) == {"own": "configured"}
+        assert "you may not delete it" in messages(response)
+
+    def test_flux_marks_and_namespaces(self):
+        marks = {"a": {"annotations": {FLUX + "reconcile": "disabled"}}, "b": {"labels": {FLUX + "ssa": "Ignore"}}}
+        self.apply(*(config_map(name, k="1") for name in "abc"))
+        for name, metadata in marks.items():
+            self.member.must("PATCH", f"{MAPS}/{name}", {"metadata": metadata})
+        changed = [config_map(name, k="2") for name in "abc"]
+        assert actions(self.apply(*changed)) == {"c": "configured"}
+        assert control("apply", "-f", "-", self.targets[1], stdin=text(changed)).count("protects it") == 2
+        assert self.apply(changed[2])["summary"]["pruned"] == 0
+        assert [self.member.get(f"{MAPS}/{name}")["data"]["k"] for name in marks] == ["1", "1"]
+
+        chart = text([config_map("near", None), config_map("far", "kube-system")])
+        words = ["apply", "-f", "-", "-n", "kube-public", "--applyset=wide", "--wait", self.api]
+        assert "--allow-other-namespaces" in control(*words, stdin=chart, code=1)
+        control(*words, "--allow-other-namespaces", stdin=chart)
+        status = json.loads(control("applyset", "status", "wide", "-A", "-o", "json", self.api))
+        assert (status["namespace"], status["outcome"]) == ("kube-public", "ready")
+        assert [member["namespace"] for member in status["members"]] == ["kube-public", "kube-system"]
+
+    def wait_while_stopped(self, objects, target, act):
+        """Applies and waits. `act` runs while the command is stopped, so that no poll can see its steps."""
+        file = self.folder / "input.yaml"
+        file.write_text(text(objects))
+        words = [PROGRAMS / "keelsonctl", "apply", "-f", file, "--applyset=shop", "--prune", "--wait", "--command-timeout=60s", target]
+        with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as command:
+            try:
+                assert any("; version" in line for line in command.stdout)
+                os.kill(command.pid, signal.SIGSTOP)
+                act()
+                os.kill(command.pid, signal.SIGCONT)
+                return command.wait(TIMEOUT_SECONDS), command.stdout.read()
+            finally:
+                command.kill()
+
+    def test_a_wait_sees_every_state(self):
+        time = "2026-01-01T00:00:00Z"
+        endings = [
+            (["SuccessCriteriaMet", "Complete"], {"completionTime": time}, 0, "2 objects ready"),
+            ([], {}, 1, "deleted before it was seen to be ready"),
+            (["FailureTarget", "Failed"], {}, 1, "job.batch/migrate in default: Why")]
+        for target in self.targets:
+            for types, more, code, message in endings:
+                status = {"startTime": time, "conditions": [{"type": name, "status": "True", "reason": "Why"} for name in types], **more}
+
+                def finish(status=status):
+                    self.member.must("PATCH", f"{JOBS}/migrate/status", {"status": status})
+                    self.member.must("DELETE", f"{JOBS}/migrate?propagationPolicy=Background")
+
+                objects = [config_map("settings", k=message), hook(job("migrate", "i"), "post-install,post-upgrade")]
+                result = self.wait_while_stopped(objects, target, finish)
+                assert result[0] == code, result
+                assert message in result[1], result
+
+        # A pipeline that tries again must not take the absence of the failed Job for success.
+        words = ["apply", "-f", "-", "--applyset=shop", "--prune", "--wait", self.api]
+        assert "has failed before" in control(*words, stdin=text(objects), code=1)
+        assert self.outcomes() == ["ready", "failed", "failed"] * 2
+        output = control(*words, "--timeout=1ms", "--rollback-on-failure", stdin=text([job("never", "i")]), code=1)
+        assert "rolled back to version 4" in output
+
+    def test_rights_and_budgets(self):
+        for value in "first-value", "second-value":
+            self.apply(config_map("a", k="1"), manifest("Secret", "far", "kube-system", stringData={"k": value}))
+        outcome = "applySet=shop&version=2&outcome=failed"
+        assert self.read("view=sets&namespace=default", "ann")[0] == 403
+        self.grant("ann", "get list patch delete", "secrets")
+        assert self.read("view=sets", "ann")[0] == 403
+        assert "configmaps" in self.read("view=sets&namespace=default", "ann")[1]["omitted"]
+        for status, response in [
+            self.read("applySet=shop&view=status", "ann"), self.read("applySet=shop&view=changes&version=2", "ann"),
+            apply(self.member, [], outcome, "ann"), apply(self.member, [], "applySet=shop&delete=true", "ann"),
+        ]:
+            assert status == 403
+            assert "far" not in str(response)
+
+        self.grant("ann", "get", "secrets configmaps", None)
+        assert [member["drift"] for member in self.read("applySet=shop&view=status", "ann")[1]["members"]] == ["none", "none"]
+        assert apply(self.member, [], "applySet=shop&delete=true", "ann")[0] == 403
+        assert self.read("applySet=shop&view=changes&version=2", "ann")[0] == 403
+        self.grant("ann", "read", "history", None)
+        changes = self.read("applySet=shop&view=changes&version=2", "ann")[1]["changes"]
+        assert "+  k: '***" in changes[0]["diff"]
+        assert "-value" not in str(changes)
+
+        self.apply(quota(**{"keelson.dev/storage": "1"}), query="")
+        until(lambda: self.member.status(f"{MAPS}?dryRun=All", "POST", config_map("probe")) != 201, "the budget")
+        self.apply(query=outcome)
+        assert self.outcomes() == ["unknown", "failed"]
+        assert self.apply(query="applySet=shop&delete=true")["summary"]["pruned"] == 2
+
+    def test_crds(self):
+        narrow = orders_with({"size": {"type": "integer", "maximum": 5}})
+        wide = orders_with({"size": {"type": "integer"}, "note": {"type": "string"}})
+        self.apply(narrow, config_map("settings", k="1"), manifest("Order", "own", size=1))
+        self.apply(wide, config_map("settings", k="2"), manifest("Order", "own", size=1, note="n"))
+        assert actions(self.roll_back(1))["orders.example.test"] == "configured"
+        self.roll_back(2)
+        self.apply(manifest("Order", "large", size=9), manifest("Order", "hidden", "kube-system", note="n"), query="")
+
+        output = control("diff", "-f", "-", self.api, stdin=text([narrow]), code=1)
+        assert "order.example.test/hidden in kube-system loses note" in output
+        assert "order.example.test/large in default becomes invalid: size" in output
+        self.grant("ann", "get patch", "customresourcedefinitions", None)
+        self.grant("ann", "get list patch", "orders configmaps secrets")
+        output = messages(self.apply(narrow, query="dryRun=All", user="ann"))
+        assert "/large" in output
+        assert "hidden" not in output
+        assert "that you may not list" in output
+
+        response = self.roll_back(1, "ann")
+        assert actions(response) == {"settings": "configured", "own": "configured"}
+        assert "going back would drop stored fields" in messages(response)
+        assert "going back would drop note of order.example.test/hidden" in messages(self.roll_back(1))
+
+        old = wide["spec"]["versions"][0]
+        wide["spec"]["versions"] = [old | {"name": "v2"}]
+        for crd in wide, annotated(wide, {"keelson.dev/replace": "true"}), hook(wide, "pre-upgrade"):
+            output = messages(apply(self.member, [crd], SET)[1])
+            assert "storage migration" in output
+            self.assertNotRegex(output, "delete|keelson.dev/replace")
+        wide["spec"]["versions"].append(old | {"storage": False})
+        self.apply(wide, config_map("settings", k="3"))
+        assert "its stored version v2" in messages(self.roll_back(2))
+        assert self.member.get(f"{MAPS}/settings")["data"] == {"k": "2"}
+
+    def test_status_and_deletion(self):
+        self.apply(config_map("adopted"), query="")
+        self.apply(orders_with({}), hook(job("done", "i"), "post-install"), job("waiting", "i"),
+                   annotated(config_map("kept"), {"helm.sh/resource-policy": "keep"}),
+                   *(config_map(name, k="1") for name in ("adopted", "changed", "missing")))
+        self.apply(manifest("Order", "theirs"), query="applySet=configmap/shop-data")
+        self.member.must("PATCH", f"{MAPS}/changed", {"data": {"k": "2"}})
+        self.member.must("PATCH", f"{MAPS}/kept", {"data": {"of": "another writer"}})
+        for path in f"{MAPS}/missing", f"{JOBS}/done?propagationPolicy=Background":
+            self.member.must("DELETE", path)
+
+        for target in self.targets:
+            self.assertRegex(control("applyset", "list", "-A", target), r"default +shop +1 +not waited for +7 .*\n.*configmap/shop-data")
+            members = json.loads(control("applyset", "status", "shop", "-o", "json", target))["members"]
+            assert {member["name"]: member["drift"] for member in members if member["drift"] != "none"} == {
+                "changed": "changed", "missing": "missing", "done": "ignored"}
+            assert "configmap/changed pruned (dry run)" in control("applyset", "delete", "shop", target, stdin="n\n", code=1)
+        assert "waiting: not complete" in control("applyset", "status", "shop", self.api)
+
+        assert "2 pruned; apply set shop deleted\n" in control("applyset", "delete", "shop", self.api, stdin="y\n")
+        for path in f"{MAPS}/adopted", f"{MAPS}/kept", CRD:
+            assert not self.member.get(path)["metadata"].get("labels")
+        self.member.get(f"{ORDERS}/theirs")
+        assert "there is no apply set" in control("applyset", "delete", "shop", "--yes", self.api, code=1)
+        control("applyset", "delete", "configmap/shop-data", "--yes", self.targets[1])
+        assert control("get", "--prefix", "/keelson/kubernetes/applysets/", self.targets[1]) == ""
+
+
+if __name__ == "__main__":
+    unittest.main()
