@@ -15,12 +15,14 @@ export const HISTORY_HINT = "History needs the verb “read” on history.keelso
 export async function changesView(parameters) {
   const { items: kinds } = await get("search", { kinds: true });
   const { resource, user, all } = parameters;
-  const filter = { resource, user, all, namespace: namespaceOf(parameters, kinds) };
+  // A filter by kind or author asks for all of their changes.
+  const bookkeeping = all || resource || user ? "" : "false";
+  const filter = { resource, user, all, bookkeeping, namespace: namespaceOf(parameters, kinds) };
   const checkbox = element("input", { type: "checkbox", name: "all", value: "true", checked: Boolean(all) });
   return [
     element("h1", "Changes"),
     filters("changes", "Filter", namespaceField(parameters), kindField(kinds, resource),
-      field("Author", "user", parameters, "Anyone"), element("label.check", checkbox, "Leases, Events and status updates")),
+      field("Author", "user", parameters, "Anyone"), element("label.check", checkbox, "Leases, Events, status updates and bookkeeping")),
     deferred(() => timeline(filter), HISTORY_HINT),
   ];
 }
@@ -105,8 +107,9 @@ export function authorName({ user, impersonator, manager }) {
 function entry({ changes, count, applySet, tooLarge, ...stamp }) {
   if (count === 1 && !applySet) return change(changes[0], stamp);
   const size = tooLarge ? "too large to list" : `${count} ${count === 1 ? "object" : "objects"}`;
+  const restored = applySet?.restores ? ` (back to version ${applySet.restores})` : "";
   const title = applySet
-    ? [badge("applied"), element("span.title", element("span.muted", "Apply set "), applySet.name, element("span.muted", ` version ${applySet.version}${stamp.author ? "" : ` by ${applySet.user}`}, ${size}`))]
+    ? [badge(applySet.restores ? "rollback" : "applied"), element("span.title", element("span.muted", "Apply set "), applySet.name, element("span.muted", ` version ${applySet.version}${restored}${stamp.author ? "" : ` by ${applySet.user}`}, ${size}`))]
     : [badge("batch"), element("span.title", `One transaction, ${size}`)];
   return row(title, stamp, async () => [
     element("div.card", changes.map((each) => change(each, stamp))),

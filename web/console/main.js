@@ -7,9 +7,10 @@ import { deferred, state } from "./dom.js";
 import { healthView } from "./health.js";
 import { loadNamespaces } from "./namespaces.js";
 import { objectsView } from "./objects.js";
+import { setsView } from "./sets.js";
 import { storageView } from "./storage.js";
 
-const views = new Map(Object.entries({ changes: changesView, objects: objectsView, access: accessView, health: healthView, storage: storageView }));
+const views = new Map(Object.entries({ changes: changesView, objects: objectsView, access: accessView, health: healthView, storage: storageView, sets: setsView }));
 const main = document.querySelector("main");
 const tabs = [...document.querySelectorAll("nav a")];
 let session;
@@ -18,6 +19,7 @@ async function load(view, parameters, section) {
   if (!views.has(view)) return state("There is no such page");
   session ??= await get("session");
   document.getElementById("user").textContent = session.username;
+  document.getElementById("cluster").textContent = session.cluster;
   const own = await loadNamespaces();
   if (!session.hasStarted && ["", "#/changes"].includes(location.hash)) {
     history.replaceState(null, "", await home(session.namespace, own));

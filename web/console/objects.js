@@ -9,7 +9,7 @@ export async function objectsView(parameters) {
   const { items: kinds } = await get("search", { kinds: true });
   if (parameters.name) return objectPage(parameters, kinds);
   const { text, resource } = parameters;
-  const filter = { text, resource, namespace: namespaceOf(parameters, kinds) };
+  const filter = { text, resource, columns: Boolean(resource), namespace: namespaceOf(parameters, kinds) };
   return [
     element("h1", "Objects"),
     filters("objects", "Search", field("Name contains", "text", parameters),
@@ -21,12 +21,21 @@ export async function objectsView(parameters) {
 const objectTable = (objects) => table(["Name", "Kind", "Namespace"],
   objects.map((object) => [object.resource ? objectLink(object) : object.name, object.kind, object.namespace]));
 
+/** Shows objects of one kind with the columns of `kubectl get`. */
+function kindTable({ columns, items }) {
+  const isNamespaced = Boolean(items[0].namespace);
+  const others = [...columns.keys()].filter((index) => columns[index] !== "NAME");
+  const titles = others.map((index) => columns[index]);
+  return table(["NAME", ...(isNamespaced ? ["NAMESPACE"] : []), ...titles],
+    items.map((object) => [objectLink(object), ...(isNamespaced ? [object.namespace] : []), ...others.map((index) => object.cells?.[index])]));
+}
+
 async function search(filter, empty) {
   let page = await get("search", filter);
   while (!page.items.length && page.continue) page = await get("search", { ...filter, continue: page.continue });
   if (!page.searchedKinds) return omission(page) ?? state("Access denied", "You may not list any kind here. Choose a namespace in which you have rights.");
   return [
-    page.items.length ? objectTable(page.items) : empty,
+    page.items.length ? (page.columns ? kindTable(page) : objectTable(page.items)) : empty,
     page.continue
       ? more("Search further", () => search({ ...filter, continue: page.continue }, element("p.muted", "There are no more.")))
       : !page.omitted && page.deniedKinds && element("p.muted", `${page.deniedKinds} kinds were not searched, because you may not list them.`),

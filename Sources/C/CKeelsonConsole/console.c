@@ -40,6 +40,9 @@ static const uint8_t diff_js[] = {
 static const uint8_t namespaces_js[] = {
 #embed "../../../web/console/namespaces.js"
 };
+static const uint8_t sets_js[] = {
+#embed "../../../web/console/sets.js"
+};
 static const uint8_t storage_js[] = {
 #embed "../../../web/console/storage.js"
 };
@@ -61,6 +64,7 @@ static const struct {
     {"health.js", health_js, sizeof health_js},
     {"diff.js", diff_js, sizeof diff_js},
     {"namespaces.js", namespaces_js, sizeof namespaces_js},
+    {"sets.js", sets_js, sizeof sets_js},
     {"storage.js", storage_js, sizeof storage_js},
 };
 

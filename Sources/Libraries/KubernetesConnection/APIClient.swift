@@ -10,6 +10,7 @@ package actor APIClient {
 
   /// The server's host and port.
   package nonisolated var server: String { access.server.authority }
+  package nonisolated var clusterName: String { access.clusterName ?? server }
 
   private let access: KubernetesAccess
   private let timeoutSeconds: Double

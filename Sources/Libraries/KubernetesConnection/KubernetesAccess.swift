@@ -27,6 +27,8 @@ package struct KubernetesAccess: Sendable {
   var tokenFile: String?
   package var impersonation: Headers = []
   package var namespace: String?
+  /// The cluster's name in the kubeconfig.
+  package var clusterName: String?
 }
 
 extension KubernetesAccess {
@@ -95,6 +97,7 @@ extension KubernetesAccess {
 
     self.init(server: server)
     namespace = selection.namespace ?? context.setting("namespace")
+    clusterName = hasServer ? nil : selection.clusterName ?? context.setting("cluster")
     try read(cluster: cluster, in: file)
     let user = selection.user(try entry("user", selection.userName ?? context.setting("user")))
     try read(user: user, of: cluster, in: file)

@@ -3,6 +3,7 @@ internal import KeelsonAccessReview
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonKubernetesConnection
+internal import KeelsonManifests
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRequests
@@ -39,7 +40,8 @@ struct ConsoleAPI: Sendable {
     guard let user = review[path: "status", "userInfo"] else { return (status, review) }
     return (
       200,
-      user.with("extra", nil).with("namespace", client.namespace.map { .string(ByteString($0)) })
+      user.with("extra", nil).with("cluster", .string(ByteString(client.clusterName)))
+        .with("namespace", client.namespace.map { .string(ByteString($0)) })
     )
   }
 
@@ -62,6 +64,11 @@ struct ConsoleAPI: Sendable {
     case "/api/search": return try await forward(to: .search)
     case "/api/health": return try await forward(to: .health)
     case "/api/usage": return try await forward(to: .usage)
+    case "/api/sets":
+      let names: [String] = ["applySet", "namespace", "version", "view"]
+      return try await client.send(
+        "GET", String(AtomicRequest.path),
+        query: names.map { ($0, text($0)) }.filter { !$0.1.isEmpty })
     case "/api/object":
       return try await object(text("apiVersion"), text("plural"), namespace, text("name"))
     case "/api/findings": return (200, try await target.findings().report.value)

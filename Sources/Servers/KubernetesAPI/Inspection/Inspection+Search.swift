@@ -4,6 +4,7 @@ internal import KeelsonDocuments
 internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
+internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRequests
@@ -42,12 +43,16 @@ extension Inspection {
     var allowed: [ResourceType] = []
     for type in wanted where try mayRead(type, in: namespace) { allowed.append(type) }
     var (items, next) = ([Value](), Bytes?.none)
-    for type in allowed where next == nil { next = try scan(type, into: &items) }
+    let columns = (query.flag("columns") == true ? type : nil).map {
+      ObjectTable($0, style: TableStyle(now: RequestStamp.currentSeconds))
+    }
+    for type in allowed where next == nil { next = try scan(type, columns, into: &items) }
     return Value.object([
       "deniedKinds": .integer(Int64(wanted.count - allowed.count)), "items": .array(items),
       "searchedKinds": .integer(Int64(allowed.count)),
     ]).with("continue", next.map { .string(ByteString(Base64.encoded($0))) })
       .with("omitted", outageOmission)
+      .with("columns", columns.map { .array($0.titles.map(Value.string)) })
   }
 
   private static func kind(_ type: ResourceType) -> Value? {
@@ -59,8 +64,24 @@ extension Inspection {
     }
   }
 
+  /// Returns an object's row in `kubectl get`; nil if it cannot be read.
+  private func cells(at key: Bytes, _ type: ResourceType, _ columns: ObjectTable?) throws(APIError)
+    -> Value?
+  {
+    guard let columns, let record = try? context.store.readRecords(at: [key]).first else {
+      return nil
+    }
+    return try WorkBudget.run { () throws(APIError) in
+      StoredObject(record, type: type).map { object in
+        .array(columns.row(object).map { .string(FieldError.shortened($0.utf8)) })
+      }
+    }
+  }
+
   /// Returns the key at which to continue, if the response is full or the time is up.
-  private func scan(_ type: ResourceType, into items: inout [Value]) throws(APIError) -> Bytes? {
+  private func scan(_ type: ResourceType, _ columns: ObjectTable?, into items: inout [Value])
+    throws(APIError) -> Bytes?
+  {
     guard let keys = remainingKeys(of: type) else { return nil }
     let (text, owner) = (Bytes((query["text"] ?? "").utf8), query["owner"])
     var page = RangeOperation(keys)
@@ -76,7 +97,9 @@ extension Inspection {
             || ObjectMetadata(record.value)?.owners.contains(where: { $0.uid == owner }) == true
         else { continue }
         if items.count == KubernetesLimits.inspectionItems { return key }
-        items.append(Self.reference(type, identity))
+        items.append(
+          Self.reference(type, identity).with("cells", try cells(at: key, type, columns)))
+        if columns != nil, !hasTimeLeft { return key + [0] }
       }
       guard found.more, let last = found.records.last else { return nil }
       page.keys.key = last.key + [0]

@@ -117,6 +117,7 @@ extension Inspection {
   {
     let limit = isComplete ? KubernetesLimits.inspectedChanges : KubernetesLimits.inspectionItems
     let showsAll = query.flag("all") == true
+    let hidesBookkeeping = query.flag("bookkeeping") == false
     var (changes, count) = ([Value](), Int64(0))
     for event in events {
       let key = event.record.key
@@ -127,6 +128,8 @@ extension Inspection {
         namespace == nil || identity.namespace == namespace,
         try mayRead(type, in: identity.namespace)
       else { continue }
+
+      if hidesBookkeeping, Self.isBookkeeping(event, type, stamp) { continue }
 
       if changes.count < limit {
         // A change of status with an author is no routine one: it can be the approval of a
@@ -143,6 +146,18 @@ extension Inspection {
     guard count > 0 else { return nil }
     return stamp.with("changes", .array(changes)).with("count", .integer(count)).with(
       "applySet", try applied.flatMap(describe))
+  }
+
+  /// Whether the server has made a change for its own purposes. What its controllers delete is
+  /// the users' data, and so is what it applies from a folder.
+  private static func isBookkeeping(_ event: WatchEvent, _ type: ResourceType, _ stamp: Value)
+    -> Bool
+  {
+    if type.qualifiedName == "ipaddresses.networking.k8s.io" { return true }
+    let isBuiltIn =
+      stamp.string("author", "user").hasPrefix(ChangeAuthor(builtIn: "").user)
+      && stamp.string("author", "manager").isEmpty && stamp.string("author", "impersonator").isEmpty
+    return isBuiltIn && !event.record.isTombstone
   }
 
   private func action(_ event: WatchEvent, _ type: ResourceType) -> Value {

@@ -89,6 +89,36 @@ class Console(Case):
         self.page.run("for (const fold of document.querySelectorAll('button.fold')) fold.click()")
         self.page.wait_for("- services", "name: operator")
 
+    def apply_sets(self):
+        page, cluster = self.page, self.cluster
+        words = ["--applyset=billing", f"--kubeconfig={cluster.kubeconfig}"]
+        file = self.folder / "billing.yaml"
+        for rate in "seven", "nine":
+            items = [manifest("ConfigMap", named("taxes", data={"rate": rate})),
+                     manifest("Secret", named("bank", stringData={"password": VALUE + rate}))]
+            file.write_text("\n---\n".join(map(json.dumps, items)))
+            cluster.ctl("apply", "-f", file, "--wait", *words)
+        cluster.ctl("rollback", "--yes", *words)
+        cluster.must("PATCH", core("configmaps/taxes"), {"data": {"rate": "zero"}})
+
+        page.go("#/sets")
+        self.check("sets", "billing\tdefault\t3\tnot waited for", "shop\tdefault\t1")
+        self.assertEqual(page.run("return document.getElementById('cluster').textContent"), "keelson")
+        page.click("td a", "billing")
+        page.click("summary", "Version 2 ready")
+        page.click("details details summary", "taxes")
+        page.click("details details summary", "bank")
+        self.check("set", "back to version 1", "+  rate: nine", "+  password: '***", "taxes\tConfigMap\tdefault\tchanged\tready")
+
+        page.go("#/changes?namespace=default")
+        text = self.check("rollback", "billing version 3 (back to version 1)", "The history begins here")
+        self.assertEqual(text.count("Apply set billing"), 3)
+        self.assertNotIn("kube-root-ca.crt", text)
+        page.go("#/changes?namespace=default&all=true")
+        page.wait_for("kube-root-ca.crt")
+        page.go("#/objects?resource=deployments.apps")
+        self.check("columns", "READY\tUP-TO-DATE", "storefront\tshop\t0/2")
+
     def editor(self):
         """The kubeconfig names no namespace, and the user may not list any."""
         self.cluster.create(rbac("rolebindings", "shop"), binding("eve", "edit", "eve"))
@@ -160,7 +190,7 @@ class Console(Case):
             ("health", "Access denied"),
         ]:
             page.go(f"#/{route}")
-            self.assertNotRegex(page.wait_for(expected), "payments|Apply set|deployer|database", route)
+            self.assertNotRegex(page.wait_for(expected), "payments|Apply set |deployer|database", route)
 
         self.cluster.grant("ann", rule("list", "clusterroles clusterrolebindings", "rbac.authorization.k8s.io"))
         page.go("#/access/findings")
@@ -216,6 +246,7 @@ class Console(Case):
         self.page.go("#/storage?namespace=shop")
         self.assertNotIn("clusterroles", self.check("storage-namespace", "deployments\tshop", "secrets\tshop"))
         self.diff_context()
+        self.apply_sets()
         self.editor()
         self.restricted()
         self.assertEqual(self.page.errors(), [])
