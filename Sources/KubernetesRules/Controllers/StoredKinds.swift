@@ -61,9 +61,16 @@ struct StoredKinds: Sendable {
   }
 
   /// Returns a CRD's type with all of its versions, because objects can exist even if no version is served.
+  /// It has no schemas, because controllers change only the metadata of custom resources.
   static func type(of crd: Value) -> ResourceType? {
     var crd = CustomResourceDefinition(crd)
-    crd.spec.versions.updateEach { if case .object = $0.raw { $0.served = true } }
+    crd.spec.versions.updateEach { version in
+      guard case .object = version.raw else { return }
+      version.served = true
+      version[\.schema] = nil
+    }
+    // The stored form, v1beta1, has a schema that all versions share in this field.
+    crd[\.spec] = crd.spec.raw.with("validation", nil)
     return ResourceType(crd: crd.raw)
   }
 

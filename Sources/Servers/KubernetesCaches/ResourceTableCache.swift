@@ -128,11 +128,11 @@ package final class ResourceTableCache: Sendable {
       return nil
     }
     let group = key.dropFirst(Self.crdPrefix.count).drop { $0 != UInt8(ascii: ".") }.dropFirst()
-    return CrashGuard.schema.run(for: key) { Self.compile(record, replacing: old) }
+    return CrashGuard.schema.run(for: key) { compile(record, replacing: old) }
       ?? Entry(modRevision: record.revision.main, skippedGroup: ByteString(decoding: group))
   }
 
-  private static func compile(_ record: Record, replacing old: Entry?) -> Entry {
+  private func compile(_ record: Record, replacing old: Entry?) -> Entry {
     var entry = Entry(modRevision: record.revision.main)
     guard let crd = StoredCRDs.served(StoredValue(record.value), at: record.key) else {
       return entry
@@ -141,6 +141,15 @@ package final class ResourceTableCache: Sendable {
       old?.type?.specDigest == ResourceType.specDigest(of: crd)
       && old?.type?.isTerminating == (crd[path: "metadata", "deletionTimestamp"] != nil)
     entry.type = isSame ? old?.type : ResourceType(crd: crd)
+    if !isSame, let type = entry.type {
+      // A schema that crashes the compiler must do so here, under the crash guard. Only a small one
+      // may be compiled again by its first request, which can run on an event loop.
+      let isKept =
+        record.valueCount > SizeThreshold.deferredCRD || !store.raw.hasNoKeys(below: type.prefix())
+      for schema in type.schemas.values {
+        _ = isKept ? schema.type.contents : schema.compile()
+      }
+    }
     entry.rank = StoredCRDs.rank(of: crd)
     return entry
   }

@@ -6,6 +6,8 @@ package enum SizeThreshold {
   package static let inlineCopy = 98_304
   /// The maximum size of a write that is admitted on the event loop. A node's Lease is smaller, and a Pod is larger.
   package static let inlineWrite = 1_536
+  /// The maximum size of a CRD without objects whose schemas are compiled on first use.
+  package static let deferredCRD = 262_144
   /// The maximum number of objects of a list that is served on the event loop.
   package static let inlineListObjects = 128
   /// The response size from which gzip is used if the client accepts it, as in kube-apiserver.

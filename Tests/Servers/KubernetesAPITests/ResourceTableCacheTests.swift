@@ -26,7 +26,7 @@ struct ResourceTableCacheTests {
     func compiled() throws -> [SchemaFields?] {
       let table = try cache.refresh().table
       return ["safes", "vaults"].map {
-        table.type(group: "example.org", plural: $0)?.schemas["example.org/v1"]?.contents
+        table.type(group: "example.org", plural: $0)?.schemas["example.org/v1"]?.type.contents
       }
     }
     try await Safes.install(on: server)

@@ -23,11 +23,12 @@ struct PublishedSchema {
     "x-kubernetes-embedded-resource", "x-kubernetes-int-or-string", "x-kubernetes-list-map-keys",
     "x-kubernetes-list-type", "x-kubernetes-map-type", preserves, "x-kubernetes-validations",
   ]
+  private static let unsetValues: [Value] = [false, "", .array([]), .emptyObject]
   private static let integerOrString = Value.array([
     .object(["type": "integer"]), .object(["type": "string"]),
   ])
 
-  func resource(_ type: SchemaType?) -> Value.Object {
+  func resource(_ type: VersionSchema?) -> Value.Object {
     guard let type, let schema = type.openAPI, !(isV2 && type.keepsUnknownFields) else {
       return ["type": "object"]
     }
@@ -47,11 +48,13 @@ struct PublishedSchema {
   }
 
   private func node(_ original: Value) -> Value {
+    if original.object.map(Self.isPlainScalar) == true { return original }
     var schema = Value.Object()
     for member in original.object?.members ?? [] where Self.keywords.contains(member.name) {
       let isData = member.name == "default" || member.name == "additionalProperties"
-      let isUnset = [false, "", .array([]), .emptyObject].contains(member.value)
-      if isData || !isUnset { schema[member.name] = member.value }
+      if isData || !Self.unsetValues.contains(member.value) {
+        schema[member.name] = member.value
+      }
     }
     if isV2 { Self.restrictToV2(&schema) } else { Self.unfoldIntOrString(&schema) }
     if let properties = schema["properties"]?.object {
@@ -69,6 +72,16 @@ struct PublishedSchema {
         required + ["kind", "apiVersion"].filter { !required.contains($0) })
     }
     return .object(schema)
+  }
+
+  /// Whether a node is published as it is, as most are.
+  private static func isPlainScalar(_ schema: Value.Object) -> Bool {
+    !schema.isEmpty
+      && schema.members.allSatisfy { member in
+        guard let text = member.value.string, !text.isEmpty else { return false }
+        return member.name == "description" || member.name == "format"
+          || member.name == "type" && text != "array"
+      }
   }
 
   private static func restrictToV2(_ schema: inout Value.Object) {

@@ -25,7 +25,7 @@ public struct ResourceType: Hashable, Sendable {
     var customSubresources: [ByteString: [ByteString]] = [:]
     var customSelectors: [ByteString: [ByteString]] = [:]
     var conversion: ConversionWebhook?
-    var schemas: [ByteString: SchemaType] = [:]
+    var schemas: [ByteString: VersionSchema] = [:]
     var customScales: [ByteString: ScalePaths] = [:]
     var deprecations: [ByteString: ByteString] = [:]
     var specDigest: Bytes = []
@@ -105,7 +105,7 @@ public struct ResourceType: Hashable, Sendable {
   /// The CRD's conversion webhook; nil if all versions have the same fields.
   public var conversion: ConversionWebhook? { shared.contents.conversion }
   /// The schema of each `apiVersion` of a CRD, served or not, because objects may still be stored in any of them.
-  public var schemas: [ByteString: SchemaType] { shared.contents.schemas }
+  package var schemas: [ByteString: VersionSchema] { shared.contents.schemas }
   /// Identifies everything in the CRD that affects how objects are served; empty for built-in resources.
   public var specDigest: Bytes { shared.contents.specDigest }
 

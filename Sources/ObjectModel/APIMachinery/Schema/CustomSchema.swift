@@ -9,8 +9,8 @@ struct CustomSchema {
   /// The full name of the type that is being built.
   private let name: ByteString
 
-  /// Returns a type for each version of a CRD, served or not; empty if the CRD lacks a group or kind.
-  static func types(of crd: Value) -> [(GroupVersionKind, SchemaType)] {
+  /// Returns the schema of each version of a CRD, served or not; empty if the CRD lacks a group or kind.
+  static func types(of crd: Value) -> [(GroupVersionKind, VersionSchema)] {
     guard let spec = crd["spec"], let group = spec["group"]?.string,
       let kind = spec[path: "names", "kind"]?.string
     else { return [] }
@@ -24,20 +24,28 @@ struct CustomSchema {
     let keepsAll = spec["preserveUnknownFields"]?.boolValue == true
     return versions.map { version in
       let identity = GroupVersionKind(apiVersion: "\(group)/\(version.name)", kind: kind)
-      let maker = CustomSchema(name: "\(group).\(version.name).\(kind)")
-      let schema = version.schema ?? .emptyObject
       let own = spec["versions"]?.elements?.first { $0["name"]?.string == version.name }
-      let type = SchemaFields(
-        name: maker.name, fields: maker.fields(of: schema, isResource: true),
-        keepsUnknownFields: keepsUnknownFields(schema) || keepsAll || version.schema == nil,
-        kind: identity,
-        hasStatusSubresource: (own?["subresources"] ?? spec["subresources"])?["status"] != nil,
-        rules: version.schema.flatMap(CELValidator.init), openAPI: version.schema,
-        structural: keepsAll
-          ? StructuralSchema(schema, isResource: true, unknownFields: .preservedBelow)
-          : StructuralSchema(schema, isRoot: true))
-      return (identity, SchemaType(custom: type))
+      let definition = VersionSchema.Definition(
+        name: "\(group).\(version.name).\(kind)", kind: identity, json: version.schema?.json,
+        keepsUnknownFields: keepsAll || version.schema.map(keepsUnknownFields) ?? true,
+        prunesNothing: keepsAll,
+        hasStatusSubresource: (own?["subresources"] ?? spec["subresources"])?["status"] != nil)
+      return (identity, VersionSchema(definition))
     }
+  }
+
+  /// Builds the type of whole custom resources. `openAPI` is the definition's parsed schema.
+  static func compile(_ definition: VersionSchema.Definition, _ openAPI: Value?) -> SchemaFields {
+    let schema = openAPI ?? .emptyObject
+    return SchemaFields(
+      name: definition.name,
+      fields: CustomSchema(name: definition.name).fields(of: schema, isResource: true),
+      keepsUnknownFields: definition.keepsUnknownFields, kind: definition.kind,
+      hasStatusSubresource: definition.hasStatusSubresource,
+      rules: openAPI.flatMap(CELValidator.init), openAPI: openAPI,
+      structural: definition.prunesNothing
+        ? StructuralSchema(schema, isResource: true, unknownFields: .preservedBelow)
+        : StructuralSchema(schema, isRoot: true))
   }
 
   /// Returns the `additionalPrinterColumns` of a version; nil if it has none.

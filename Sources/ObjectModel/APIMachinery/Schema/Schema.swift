@@ -2,7 +2,7 @@ public import KeelsonPrimitives
 
 /// The schemas of all kinds: the built-in ones and those that CRDs add.
 public struct Schema: Equatable, Sendable {
-  private var custom: [GroupVersionKind: SchemaType] = [:]
+  private var custom: [GroupVersionKind: VersionSchema] = [:]
 
   public init() {}
 
@@ -17,7 +17,7 @@ public struct Schema: Equatable, Sendable {
   }
 
   public func type(_ kind: GroupVersionKind) -> SchemaType? {
-    custom[kind] ?? KubernetesSchema.shared.kinds[kind]
+    custom[kind]?.type ?? KubernetesSchema.shared.kinds[kind]
   }
 
   /// Returns a built-in type by its full name, such as `io.k8s.api.core.v1.PodSpec`.
@@ -31,9 +31,10 @@ public struct Schema: Equatable, Sendable {
   }
 
   /// Adds or replaces the schema of each version of a custom resource. Built-in kinds cannot be redefined.
-  mutating func define(_ versions: some Sequence<SchemaType>) {
+  mutating func define(_ versions: some Sequence<VersionSchema>) {
     for schema in versions {
-      if let kind = schema.kind, KubernetesSchema.shared.kinds[kind] == nil {
+      let kind = schema.definition.kind
+      if KubernetesSchema.shared.kinds[kind] == nil {
         custom[kind] = schema
       }
     }

@@ -79,6 +79,15 @@ package struct WorkBudget: Sendable {
     return budget.install(body)
   }
 
+  /// Runs work without a budget. It must be linear in the size of its input, and its result must
+  /// serve many requests, so that the first one does not fail where the next would succeed.
+  package static func exempting<Output>(_ body: () -> Output) -> Output {
+    let outer = unsafe current
+    defer { unsafe pthread_setspecific(key, outer) }
+    pthread_setspecific(key, nil)
+    return body()
+  }
+
   private mutating func install<Output, Failure>(_ body: () throws(Failure) -> Output)
     throws(Failure) -> Output
   {

@@ -57,7 +57,7 @@ struct CRDChange {
     if type.conversion == nil {
       read = type.normalized(stored: type.relabeled(read, as: type.storageVersion))
     }
-    guard let schema = type.schemas[read.string("apiVersion")] else { return [] }
+    guard let schema = type.schemas[read.string("apiVersion")]?.type else { return [] }
     return CustomObjectRules.errors(in: read, replacing: nil, type, schema)
   }
 }
