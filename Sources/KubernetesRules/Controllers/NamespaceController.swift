@@ -47,8 +47,9 @@ struct NamespaceController: ObjectController {
     }
     // A CRD that has not been observed yet could have objects in the namespace.
     guard barrier.admits(record, metadata, &pass) else { return }
+    let types = pass.storedKinds.types(including: view.resourcePrefixes(in: name))
     let isAtEnd = try removals[key, default: ContentDeleter()].advance(
-      pass.storedKinds.types.filter(\.isNamespaced), in: name, of: view, &pass)
+      types.filter(\.isNamespaced), in: name, of: view, &pass)
     guard isAtEnd, let removal = removals[key], removal.deletions == 0 else { return }
 
     var sweep: ExtensionSweep? = ExtensionSweep()

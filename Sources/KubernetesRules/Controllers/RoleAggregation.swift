@@ -16,8 +16,8 @@ struct RoleAggregation: ObjectController {
 
   /// The labels of ClusterRoles, by key.
   private var labels: [Bytes: Value] = [:]
-  /// The keys of the ClusterRoles that have an `aggregationRule`.
-  private var aggregated: Set<Bytes> = []
+  /// The selectors of the ClusterRoles that have an `aggregationRule`, by key.
+  private var aggregated: [Bytes: [Value]] = [:]
 
   func watches(_ type: ResourceType) -> Bool { type.storagePath == Self.type.storagePath }
 
@@ -26,13 +26,20 @@ struct RoleAggregation: ObjectController {
     let former = labels[object.key]
     labels[object.key] = role?.metadata[\.labels]
     if ClusterRole(role ?? .null)[\.aggregationRule] != nil {
-      aggregated.insert(object.key)
+      let selectors = ClusterRole(role ?? .null).aggregationRule?.clusterRoleSelectors ?? []
+      aggregated[object.key] = selectors.map(\.raw)
       queue.add(object.key)
     } else {
-      aggregated.remove(object.key)
+      aggregated[object.key] = nil
     }
-    if former == nil, labels[object.key] == nil { return }
-    for key in aggregated.sorted(by: { isOrdered($0, before: $1) }) { queue.add(key) }
+
+    let versions = [former, labels[object.key]].compactMap(\.self)
+    let affected = aggregated.filter { _, selectors in
+      selectors.contains { selector in versions.contains { ObjectRules.selects(selector, $0) } }
+    }
+    for key in affected.keys.sorted(by: { isOrdered($0, before: $1) }) {
+      queue.add(key)
+    }
   }
 
   mutating func reconcile(

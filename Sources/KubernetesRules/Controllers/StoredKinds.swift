@@ -32,6 +32,18 @@ struct StoredKinds: Sendable {
       + custom.values.sorted { isOrdered($0.prefix(), before: $1.prefix()) }
   }
 
+  /// Returns the built-in types, and the custom types with some key prefixes. If the prefixes are
+  /// nil, or one is not understood, it returns all types.
+  func types(including prefixes: [Bytes]?) -> [ResourceType] {
+    guard let prefixes else { return types }
+    var found = ResourceTable.kubernetes.types
+    for prefix in prefixes where ResourceTable.kubernetes.type(ofKey: prefix) == nil {
+      guard let type = custom[prefix[...]] else { return types }
+      found.append(type)
+    }
+    return found
+  }
+
   static func name(group: ByteString, kind: ByteString) -> Bytes { Bytes("\(group)/\(kind)".utf8) }
 
   static func name(of owner: ObjectMetadata.Owner) -> Bytes {

@@ -49,6 +49,18 @@ package struct MemberStoreView: StoreView {
     store.raw.usage[StorageGroup(namespace: Bytes(namespace.utf8))].bytes
   }
 
+  package func resourcePrefixes(in namespace: ByteString) -> [Bytes]? {
+    let usage = store.raw.usage
+    let name = Bytes(namespace.utf8)
+    // A full table counts further namespaces together, and it does not count invalid names.
+    let key = ResourceType.pods.key(namespace: namespace, name: "a")
+    guard usage.group(of: key).namespace == name else { return nil }
+
+    let prefixes = (usage.namespaces[name]?.parts ?? []).map(\.name)
+    if prefixes.contains(StorageGroup.objectRoot + StorageGroup.unlisted) { return nil }
+    return prefixes.filter { $0 != StorageGroup.applySets }
+  }
+
   private func readable(_ record: Record) -> StoredRecord {
     StoredRecord((try? store.decrypted(record)) ?? record)
   }

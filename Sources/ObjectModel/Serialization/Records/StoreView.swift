@@ -25,10 +25,16 @@ public protocol StoreView {
 
   /// Returns the stored size of a namespace's objects, or nil if the store does not count it.
   func storedBytes(in namespace: ByteString) -> Int64?
+
+  /// Returns the key prefixes of all resources that have objects in a namespace, in key order, or
+  /// nil if the store cannot tell.
+  func resourcePrefixes(in namespace: ByteString) -> [Bytes]?
 }
 
 extension StoreView {
   public func storedBytes(in namespace: ByteString) -> Int64? { nil }
+
+  public func resourcePrefixes(in namespace: ByteString) -> [Bytes]? { nil }
 
   public func count(below prefix: Bytes) throws(StoreFailure) -> Int {
     try lastChanges(below: prefix).count
