@@ -72,16 +72,20 @@ extension ServiceAllocator {
   /// - Returns: the Service's allocations, or nil if the plan changes no RangeAllocation.
   @discardableResult
   public mutating func reserve(_ plan: WritePlan) -> ServiceAllocations? {
+    guard let claims = expect(plan) else { return nil }
+    markAllocated(claims)
+    return claims
+  }
+
+  /// Like `reserve`, but the caller must mark the allocations before the next Service is planned.
+  package mutating func expect(_ plan: WritePlan) -> ServiceAllocations? {
     var takesSomething = false
     for record in plan.related where rangeKeys.contains(record.key) {
       guard let value = record.value else { continue }
       rangeStates[record.key] = .holding(value)
       takesSomething = true
     }
-    guard takesSomething else { return nil }
-    let claims = plan.claims
-    markAllocated(claims)
-    return claims
+    return takesSomething ? plan.claims : nil
   }
 
   /// Resets the preconditions to the current records. Returns false if they hold allocations that this allocator does

@@ -24,6 +24,23 @@ package final class ServiceIndex: Sendable {
     var lastNumber = 0
     /// The ClusterIPs and NodePorts that a Service has released, but that another Service may still hold.
     var released = ServiceAllocations()
+    /// The number of Services with each ClusterIP and NodePort. The etcd API can store duplicates.
+    var addressHolders: [ByteString: Int] = [:]
+    var portHolders: [Int64: Int] = [:]
+    /// The reservations that `allocator` lacks. Their write still shares its storage, so adding
+    /// them at once would copy all allocations.
+    var unmarked = ServiceAllocations()
+
+    mutating func addHolders(_ change: Int, of claims: ServiceAllocations) {
+      func add<Key>(_ keys: Set<Key>, to counts: inout [Key: Int]) {
+        for key in keys {
+          let count = counts[key, default: 0] + change
+          counts[key] = count == 0 ? nil : count
+        }
+      }
+      add(claims.addresses, to: &addressHolders)
+      add(claims.ports, to: &portHolders)
+    }
 
     mutating func load(address record: Record) throws(APIError) {
       try CrashGuard.load.require(record.key) { allocator.update(address: StoredRecord(record)) }
@@ -46,6 +63,8 @@ package final class ServiceIndex: Sendable {
   /// Returns an allocator with the current allocations. May block on disk I/O.
   package func allocator() throws(APIError) -> ServiceAllocator {
     try state.withLock { (state) throws(APIError) in
+      state.allocator.markAllocated(state.unmarked)
+      state.unmarked = ServiceAllocations()
       state.allocator.use(try store.serviceRanges(flags))
       // Read the RangeAllocation records before the Services: if they are unchanged at commit, no allocation was
       // missed.
@@ -69,7 +88,8 @@ package final class ServiceIndex: Sendable {
   /// - Returns: the reservation ID to pass to `end`, or nil if there is nothing to track.
   package func begin(_ plan: WritePlan) -> Int? {
     state.withLock { state in
-      guard let claims = state.allocator.reserve(plan) else { return nil }
+      guard let claims = state.allocator.expect(plan) else { return nil }
+      state.unmarked.formUnion(claims)
       state.lastNumber += 1
       // A deleted Service has no allocations.
       state.inFlight[state.lastNumber] = plan.change == .delete ? ServiceAllocations() : claims
@@ -159,14 +179,21 @@ package final class ServiceIndex: Sendable {
     let previous = state.claims[key]
     if previous == claims { return }
     state.claims[key] = claims
-    if let claims { state.allocator.markAllocated(claims) }
-    if let previous { state.released.formUnion(previous) }
+    if let claims {
+      state.addHolders(1, of: claims)
+      state.allocator.markAllocated(claims)
+    }
+    if let previous {
+      state.addHolders(-1, of: previous)
+      state.released.formUnion(previous)
+    }
   }
 
   /// Frees the released allocations that no other Service holds.
   private func release(_ state: inout State) {
     if state.released.isEmpty { return }
-    for claims in state.claims.values { state.released.subtract(claims) }
+    state.released.addresses = state.released.addresses.filter { state.addressHolders[$0] == nil }
+    state.released.ports = state.released.ports.filter { state.portHolders[$0] == nil }
     for claims in state.inFlight.values { state.released.subtract(claims) }
     state.allocator.release(state.released)
     state.released = ServiceAllocations()
