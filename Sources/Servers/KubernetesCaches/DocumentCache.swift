@@ -45,6 +45,7 @@ package final class DocumentCache: Sendable {
   private struct State {
     var kinds = ResourceTable.kubernetes
     var documents: [Key: Document] = [:]
+    /// The size of the documents other than OpenAPI v2.
     var byteCount = 0
     /// The queue of document builds. The first one is running.
     var jobs: [Job] = []
@@ -56,7 +57,8 @@ package final class DocumentCache: Sendable {
     }
   }
 
-  /// The maximum size of the cache in bytes. Above it, the cache is cleared.
+  /// The size above which the cache is cleared. OpenAPI v2 is exempt: it has only two forms, and
+  /// each is about as large as all CRDs together.
   private static let bytesMax = 32 * 1024 * 1024
   private static let overheadBytes = 512
 
@@ -71,7 +73,9 @@ package final class DocumentCache: Sendable {
   }
 
   /// The size of the cached documents and their keys.
-  package var byteCount: Int { state.withLock { $0.byteCount } }
+  package var byteCount: Int {
+    state.withLock { $0.documents.reduce(0) { $0 + Self.byteCount(of: $1.value, $1.key) } }
+  }
 
   /// Returns a document if it is cached and at hand. Cheap enough for an event loop.
   package func cached(
@@ -156,14 +160,22 @@ package final class DocumentCache: Sendable {
   }
 
   private static func insert(_ document: Document, as key: Key, in state: inout State) {
-    if state.byteCount > bytesMax { state.reset(state.kinds) }
+    if state.byteCount > bytesMax {
+      state.documents = state.documents.filter { $0.key.document == .openAPIv2 }
+      state.byteCount = 0
+    }
     if !key.extensions.isEmpty {
       state.documents = state.documents.filter { [[], key.extensions].contains($0.key.extensions) }
     }
     state.documents[key] = document
+    if key.document != .openAPIv2 {
+      state.byteCount += byteCount(of: document, key)
+    }
+  }
+
+  private static func byteCount(of document: Document, _ key: Key) -> Int {
     // Count the cache key too, because it comes from the client's `Accept` header and may be long.
-    state.byteCount +=
-      document.response.body.count + (document.compressed?.count ?? 0) + key.form.utf8.count
+    document.response.body.count + (document.compressed?.count ?? 0) + key.form.utf8.count
       + overheadBytes
   }
 }

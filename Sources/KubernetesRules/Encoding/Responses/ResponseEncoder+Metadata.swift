@@ -11,8 +11,11 @@ extension ResponseEncoder {
   /// Returns a stored value that has only what the response needs of a long one, or nil if it needs all.
   package func shortened(_ value: Span<UInt8>) -> Bytes? {
     guard value.count > Self.copiedBytes else { return nil }
-    if table != nil, form.rowObject != .whole { return stored?.withoutBinaryData(value) }
-    guard metadataVersion != nil else { return nil }
+    if let table, form.rowObject != .whole {
+      guard table.readsOnlyMetadata else { return stored?.withoutBinaryData(value) }
+    } else if metadataVersion == nil {
+      return nil
+    }
     if let stored, let content = stored.content(of: value) {
       guard let range = try? value.payload(1, in: content) else { return nil }
       return stored.wrapped(Self.message(withMetadata: value.copy(range)))

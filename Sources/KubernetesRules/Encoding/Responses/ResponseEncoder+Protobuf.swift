@@ -67,7 +67,12 @@ extension ResponseEncoder {
     {
       return (bytes, revised)
     }
-    let value = try value(record)
+    var value = try value(record)
+    if type.isCustom, !isWhole {
+      // A custom resource has no message, but the metadata of every built-in kind is encoded alike.
+      let metadata = value["metadata"] ?? .emptyObject
+      value = .object(["apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata])
+    }
     do throws(CodecError) {
       let encoded = try ObjectCodec.encode(value, as: .protobuf).bytes
       let content = try StorageEnvelope(encoded).content

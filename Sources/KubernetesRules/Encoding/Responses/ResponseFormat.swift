@@ -54,10 +54,12 @@ public struct ResponseFormat: Hashable, Sendable {
   /// - Parameter accept: the `Accept` header, or an empty string.
   /// - Parameter isCustom: whether the kind is a custom resource, which has no protobuf encoding.
   /// - Parameter hasTable: whether the kind has a table form.
+  /// - Parameter hasMetadataMessage: whether a client that accepts nothing else gets the metadata
+  ///   of a custom resource as protobuf.
   /// - Throws: 406 Not Acceptable if no format matches.
   public init(
     accept: ByteString, _ query: QueryParameters, userAgent: ByteString = "", for target: Target,
-    isCustom: Bool = false, hasTable: Bool = true
+    isCustom: Bool = false, hasTable: Bool = true, hasMetadataMessage: Bool = false
   ) throws(APIError) {
     let encodings = ObjectEncoding.all(isCustom: isCustom)
     var chosen: ResponseFormat?
@@ -80,6 +82,10 @@ public struct ResponseFormat: Hashable, Sendable {
           break search
         }
       }
+    }
+    if chosen == nil, hasMetadataMessage {
+      chosen = MediaRange.ranges(accept).filter { $0.accepts(.protobuf) }
+        .compactMap { ResponseFormat(.protobuf, $0.parameters) }.first { $0.shape != .whole }
     }
     // Watches cannot be streamed as YAML.
     if target == .watch, chosen?.encoding == .yaml { chosen = nil }

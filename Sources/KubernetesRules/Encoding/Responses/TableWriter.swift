@@ -6,23 +6,37 @@ internal import KeelsonSerialization
 
 /// Encodes the column definitions and the cells of a `Table` response.
 struct TableWriter: Sendable {
-  private let columns: [(column: ResourceColumn, cell: Cell)]
+  private let columns: [(column: ResourceColumn, cell: Cell, path: JSONPath?)]
   private let context: CellContext
   private let isCustom: Bool
-  /// What the cells read of a custom resource, or else the kind's storage format.
+  /// What the cells read of an object that is stored as JSON, or else the kind's storage format.
   private let projection: JSONProjection?
   private let stored: StoredForm?
   /// Whether the row of a finished Pod gets a `Completed` condition.
   private let marksCompletedRows: Bool
   /// The `columnDefinitions`, as JSON.
   let definitions: Bytes
+  /// Whether the cells need only the metadata of stored JSON, as those of CRDs do.
+  let readsOnlyMetadata: Bool
+
+  private static let nameAndCreation = JSONProjection([
+    ["apiVersion"], ["kind"], ["metadata", "name"], ["metadata", "creationTimestamp"],
+  ])
 
   init(_ type: ResourceType, version: ByteString, now: Int64) {
     let columns = TableColumns.definitions(type, version: version)
-    self.columns = columns.map { ($0, TableColumns.cell(of: $0, type)) }
+    self.columns = columns.map {
+      ($0, TableColumns.cell(of: $0, type), try? $0.jsonPath.map(JSONPath.init(relaxed:)))
+    }
     isCustom = type.isCustom
-    // The stored version decides the defaults.
-    projection = isCustom ? JSONProjection([["apiVersion"]] + TableColumns.paths(of: columns)) : nil
+    readsOnlyMetadata =
+      !isCustom && !type.isStoredAsProtobuf && columns.map(\.name) == ["Name", "Created At"]
+    if isCustom {
+      // The stored version decides the defaults.
+      projection = JSONProjection([["apiVersion"]] + TableColumns.paths(of: columns))
+    } else {
+      projection = readsOnlyMetadata ? Self.nameAndCreation : nil
+    }
     stored = StoredForm(type)
     marksCompletedRows = type.strategy.traits.marksCompletedRows
     // Always produce wide cells. Clients hide the columns that they do not want.
@@ -57,10 +71,14 @@ struct TableWriter: Sendable {
     output.append(UInt8(ascii: "["))
     // Each column of a CRD can repeat the whole object. Cells beyond the budget are empty.
     WorkBudget.presenting {
-      for (index, (column, cell)) in columns.enumerated() {
+      for (index, (column, cell, path)) in columns.enumerated() {
         if index > 0 { output.append(UInt8(ascii: ",")) }
         let text = WorkBudget.spend(steps: 50) ? cell(object, context) : ""
-        output.append(contentsOf: value(text, column).goJSON)
+        // The cell of a missing field is empty too, but becomes null.
+        let isEmptyString =
+          text.isEmpty && column.kind == .string && !WorkBudget.isExceeded
+          && (try? path?.find(object).first?.first) == Value.string("")
+        output.append(contentsOf: (isEmptyString ? .string("") : value(text, column)).goJSON)
       }
     }
     output.append(UInt8(ascii: "]"))

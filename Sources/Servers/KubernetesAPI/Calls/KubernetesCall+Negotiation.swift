@@ -18,10 +18,14 @@ extension KubernetesCall {
       return .negotiated(form, upgrade: nil)
     }
     guard verb == .list || verb == .watch || verb == .deleteCollection else {
-      return .negotiated(try format(for: .object, isCustom: type.isCustom), upgrade: nil)
+      let form = try format(for: .object, isCustom: type.isCustom, hasMetadataMessage: isRead)
+      return .negotiated(form, upgrade: nil)
     }
     do throws(APIError) {
-      var form = try format(for: verb == .watch ? .watch : .list, isCustom: type.isCustom)
+      // A protobuf list is read twice, and a webhook need not return the same bytes both times.
+      var form = try format(
+        for: verb == .watch ? .watch : .list, isCustom: type.isCustom,
+        hasMetadataMessage: verb == .watch || verb == .list && type.conversion == nil)
       let upgrade = try verb == .watch ? acceptWebSocket() : nil
       // A newline must only end an event.
       if upgrade != nil { form.isPretty = false }
@@ -44,7 +48,8 @@ extension KubernetesCall {
   }
 
   private func format(
-    for target: ResponseFormat.Target, isCustom: Bool = false, hasTable: Bool = true
+    for target: ResponseFormat.Target, isCustom: Bool = false, hasTable: Bool = true,
+    hasMetadataMessage: Bool = false
   ) throws(APIError) -> ResponseFormat {
     if target == .object, !isCustom, hasTable, request.query == nil,
       let cached = fields.objectFormat
@@ -53,6 +58,6 @@ extension KubernetesCall {
     }
     return try ResponseFormat(
       accept: fields.accept, query, userAgent: target == .watch ? "" : fields.userAgent,
-      for: target, isCustom: isCustom, hasTable: hasTable)
+      for: target, isCustom: isCustom, hasTable: hasTable, hasMetadataMessage: hasMetadataMessage)
   }
 }

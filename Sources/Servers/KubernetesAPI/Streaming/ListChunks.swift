@@ -14,8 +14,8 @@ struct ListChunks: ResponseChunks {
   private var selector: ObjectSelector?
   var source: RecordSource
   private var list: ListResponse?
-  /// The records whose encoded size is not summed yet. A protobuf list starts with its length, and needs no conversion
-  /// webhook because only built-in resources use protobuf.
+  /// The records whose encoded size is not summed yet. A protobuf list starts with its length, and is not offered
+  /// for a resource with a conversion webhook.
   private var unmeasured: RecordSource?
   /// The first items, which were encoded instead of measured. `source` continues behind them.
   private var kept: Bytes = []
