@@ -108,19 +108,33 @@ public final class MetricRegistry: Sendable {
         text += "\(name){\(self.text(labels))} \(plain(value))\n"
       }
     case .collectedHistograms(let values):
-      for sample in values() { append(sample, of: name, to: &text) }
+      var bounds: [Double]?
+      var buckets: [String] = []
+      for sample in values() {
+        // Formatting the bounds is most of the work, and the series of a metric share them.
+        if sample.bounds != bounds {
+          bounds = sample.bounds
+          buckets = (sample.bounds.map(plain) + ["+Inf"]).map { "le=\"\($0)\"} " }
+        }
+        append(sample, of: name, buckets: buckets, to: &text)
+      }
     }
   }
 
-  private func append(_ sample: HistogramSample, of name: String, to text: inout String) {
+  private func append(
+    _ sample: HistogramSample, of name: String, buckets: [String], to text: inout String
+  ) {
     let labels = self.text(sample.labels)
-    let comma = labels.isEmpty ? "" : ","
+    let start = "\(name)_bucket{\(labels)\(labels.isEmpty ? "" : ",")"
     let braces = labels.isEmpty ? "" : "{\(labels)}"
     // Prometheus expects cumulative counts.
     var total = 0
-    for (limit, count) in zip(sample.bounds.map(plain) + ["+Inf"], sample.counts) {
+    for (bucket, count) in zip(buckets, sample.counts) {
       total += count
-      text += "\(name)_bucket{\(labels)\(comma)le=\"\(limit)\"} \(total)\n"
+      text += start
+      text += bucket
+      text += String(total)
+      text += "\n"
     }
     text += "\(name)_sum\(braces) \(sample.sum)\n\(name)_count\(braces) \(total)\n"
   }

@@ -11,7 +11,7 @@ internal import KeelsonTelemetry
 final class StatusPages: HTTPHandler {
   private let member: Member
   private let health: MemberHealth
-  private let metrics: MetricRegistry
+  private let scrapes: ScrapeQueue
   private let recentMetrics: RecentMetrics
   private let linearizableRead: SharedHealthCheck
   private let healthSuccesses: Counter
@@ -21,7 +21,7 @@ final class StatusPages: HTTPHandler {
   {
     self.member = member
     self.health = health
-    self.metrics = metrics
+    scrapes = ScrapeQueue(metrics)
     self.recentMetrics = recentMetrics
     linearizableRead = SharedHealthCheck(timeout: member.configuration.requestTimeout) { done in
       member.probeRead { done($0.map { CallStatus($0).message }) }
@@ -59,7 +59,14 @@ final class StatusPages: HTTPHandler {
         "{\"etcdserver\":\"\(Version.etcdAPI)\",\"etcdcluster\":\"\(Version.etcdCluster)\","
           + "\"storage\":\"\(Version.etcdCluster)\",\"keelson\":\"\(Version.keelson)\"}", responder)
     case "/metrics":
-      respond(200, "text/plain; version=0.0.4; charset=utf-8", metrics.exposition(), responder)
+      let isQueued = scrapes.add { page in
+        responder.execute {
+          self.respond(200, "text/plain; version=0.0.4; charset=utf-8", page, responder)
+        }
+      }
+      if !isQueued {
+        respond(429, "text/plain; charset=utf-8", "too many requests for metrics\n", responder)
+      }
     case "/metrics/recent":
       let after = query.first("after").flatMap { Int64($0) } ?? 0
       let text = recentMetrics.text(after: after, problems: health.problems(of: member))

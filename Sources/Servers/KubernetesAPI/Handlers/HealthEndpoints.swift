@@ -1,3 +1,4 @@
+internal import KeelsonMember
 internal import KeelsonEncryption
 internal import KeelsonHTTPServer
 internal import KeelsonHTTPTransport
@@ -73,10 +74,13 @@ enum HealthEndpoints {
     guard call.request.method == "GET", path == "/metrics" || path == "/metrics/slis" else {
       return false
     }
-    let text =
-      path == "/metrics"
-      ? call.context.options.exposition() : call.context.monitoring.healthChecks.exposition
-    call.respond(200, Bytes(text.utf8), contentType: "text/plain; version=0.0.4; charset=utf-8")
+    // With many CRDs, the page has megabytes.
+    call.onReaderThread(in: .bulk) {
+      let text =
+        path == "/metrics"
+        ? call.context.options.exposition() : call.context.monitoring.healthChecks.exposition
+      call.respond(200, Bytes(text.utf8), contentType: "text/plain; version=0.0.4; charset=utf-8")
+    }
     return true
   }
 
