@@ -1,38 +1,48 @@
+package import KeelsonPrimitives
 package import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
-internal import KeelsonPrimitives
 package import KeelsonRequests
 internal import KeelsonSerialization
 
 /// Partitions the objects of a resource by what watches select.
 package struct ObjectClassifier: RecordClassifier {
-  /// The label or field whose values are the partitions. If nil, each key is a partition.
-  package let field: SelectorField?
+  /// The labels and fields whose values together name a partition. Without any, each key is one.
+  let fields: [SelectorField]
   /// The maximum size of a value that is classified.
   let maxBytes: Int
   package let store: DecryptingStore
 
-  package init(field: SelectorField?, maxBytes: Int, store: DecryptingStore) {
-    self.field = field
+  package init(fields: [SelectorField], maxBytes: Int, store: DecryptingStore) {
+    self.fields = fields
     self.maxBytes = maxBytes
     self.store = store
   }
 
   func classify(_ record: Record) -> RecordClass {
-    guard let field else { return .partition(record.key) }
+    if fields.isEmpty { return .partition(record.key) }
     guard record.valueCount <= maxBytes, let record = store.resident(record) else {
       return .unknown
     }
-    return switch record.withValueSpan(field.content) {
-    case .value(let value): .partition(value)
-    case .absent: .none
-    case .undecodable: .unknown
+    var partition: Bytes = []
+    for field in fields {
+      switch record.withValueSpan(field.content) {
+      case .value(let value): partition = Self.partition(partition, narrowedBy: value)
+      case .absent: return .none
+      case .undecodable: return .unknown
+      }
     }
+    return .partition(partition)
+  }
+
+  /// Adds the next field's value to the name of a partition. If two lists of values get the same
+  /// name, a watch only has more events to filter.
+  package static func partition(_ name: Bytes, narrowedBy value: Bytes) -> Bytes {
+    name.isEmpty ? value : name + [0] + value
   }
 
   package static func == (left: ObjectClassifier, right: ObjectClassifier) -> Bool {
-    left.field == right.field
+    left.fields == right.fields
   }
 
-  package func hash(into hasher: inout Hasher) { hasher.combine(field) }
+  package func hash(into hasher: inout Hasher) { hasher.combine(fields) }
 }

@@ -23,6 +23,8 @@ package enum SizeThreshold {
   /// Writes wait while it is read, and JSON must be scanned up to the selected field.
   package static let classifiedJSON = 32_768
   package static let classifiedProtobuf = 262_144
-  /// The maximum number of values in `label in (…)` for which a watch is indexed.
+  /// The maximum number of labels and fields by which a watch is indexed, and of the combinations
+  /// of their values in `label in (…)`.
+  package static let watchedFields = 6
   package static let watchedValues = 32
 }

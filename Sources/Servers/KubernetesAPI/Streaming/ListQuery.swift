@@ -118,19 +118,26 @@ struct ListQuery: Sendable {
 
   /// Returns the partitions that contain all objects which a watch selects, or nil if its selector has no equality.
   func partition(in store: DecryptingStore) -> (scope: ChangeJournals.Scope, values: Set<Bytes>)? {
-    func scope(_ field: SelectorField?) -> ChangeJournals.Scope {
+    func scope(_ fields: [SelectorField]) -> ChangeJournals.Scope {
       let maxBytes = type.isCustom ? SizeThreshold.classifiedJSON : SizeThreshold.classifiedProtobuf
       return ChangeJournals.Scope(
         prefix: type.prefix(namespace: nil),
-        classifier: ObjectClassifier(field: field, maxBytes: maxBytes, store: store))
+        classifier: ObjectClassifier(fields: fields, maxBytes: maxBytes, store: store))
     }
-    if keys.isSingleKey { return (scope(nil), [keys.key]) }
-    guard mayUseIndex,
-      let (field, values) = selector.equalities.first(where: {
-        $0.values.count <= SizeThreshold.watchedValues
-      })
-    else { return nil }
-    return (scope(field), Set(values))
+    if keys.isSingleKey { return (scope([]), [keys.key]) }
+    guard mayUseIndex else { return nil }
+
+    // Any of the equalities may be the selective one, so the partitions combine them.
+    var fields: [SelectorField] = []
+    var partitions: [Bytes] = [[]]
+    for (field, values) in selector.equalities where fields.count < SizeThreshold.watchedFields {
+      guard partitions.count * values.count <= SizeThreshold.watchedValues else { continue }
+      fields.append(field)
+      partitions = partitions.flatMap { name in
+        values.map { ObjectClassifier.partition(name, narrowedBy: $0) }
+      }
+    }
+    return fields.isEmpty ? nil : (scope(fields), Set(partitions))
   }
 
   private func lookUp(
