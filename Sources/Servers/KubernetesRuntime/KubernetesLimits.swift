@@ -46,6 +46,10 @@ public enum KubernetesLimits {
   public static let callsOfOneWebhook = 256
   /// The maximum total size of all webhook requests and responses in memory. Beyond it, requests get 429.
   public static let webhookBytes = 128 * 1024 * 1024
+  /// The size of the cached results of conversion webhooks. At the limit, the oldest are dropped.
+  public static let convertedObjectBytes = 64 * 1024 * 1024
+  /// How long such a result is used, so that a corrected webhook takes effect.
+  public static let convertedObjectSeconds = 300
   /// The maximum number of idle webhook connections. At the limit, the least recently used one is closed.
   public static let idleWebhookConnections = 64
   public static let idleWebhookSeconds: Int64 = 30

@@ -17,6 +17,9 @@ package enum SizeThreshold {
   package static let longReadObjects = 5_000
   /// The number of objects from which a selector uses an index. Scanning fewer takes about two milliseconds.
   package static let indexedObjects = 1_000
+  /// The same where a scan costs more: for the parameters of a policy, which each write selects,
+  /// and for a CRD with a conversion webhook, whose objects are read in full.
+  package static let indexedCostlyObjects = 64
   /// The number of matches in an index beyond which a list scans, because each page would sort them all.
   package static let indexCandidates = 10_000
   /// The maximum size of a custom resource, and of a built-in object, whose events reach only the watches that select it.

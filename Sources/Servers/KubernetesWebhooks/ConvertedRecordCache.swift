@@ -5,9 +5,9 @@ package import KeelsonMVCC
 internal import KeelsonPrimitives
 internal import Synchronization
 
-/// Caches recently converted records, so that the watches of a resource call the conversion webhook only once for each.
+/// Caches recently converted records, so that gets, lists and watches call the conversion webhook only once for each.
 ///
-/// Records are cached individually, because watches batch the same events differently.
+/// Records are cached individually, because each reader batches them differently.
 package final class ConvertedRecordCache: Sendable {
   /// Identifies one record in one API version.
   private struct Item: Hashable {
@@ -42,17 +42,24 @@ package final class ConvertedRecordCache: Sendable {
   private struct State {
     var entries: [Item: Entry] = [:]
     /// The converted entries, oldest first.
-    var done: Deque<Item> = []
+    var done: Deque<(item: Item, expiry: ContinuousClock.Instant)> = []
     var byteCount = 0
   }
 
-  /// The maximum number of cached records. Few are needed, because watches need a record at about the same time.
-  private static let recordsMax = 1_024
-  private static let bytesMax = 16 * 1024 * 1024
+  /// The approximate memory of an entry, besides its record.
+  private static let entryBytes = 256
 
+  private let bytesMax: Int
+  private let lifetime: Duration
   private let state = Mutex(State())
 
-  package init() {}
+  package init(
+    bytesMax: Int = KubernetesLimits.convertedObjectBytes,
+    lifetime: Duration = .seconds(KubernetesLimits.convertedObjectSeconds)
+  ) {
+    self.bytesMax = bytesMax
+    self.lifetime = lifetime
+  }
 
   /// Converts records. May block on disk I/O.
   /// - Parameter completion: called once, on any thread. After `tooManyRequests`, the caller should retry.
@@ -61,15 +68,17 @@ package final class ConvertedRecordCache: Sendable {
     completion: @escaping RecordConverter.Completion
   ) {
     let request = Request(records, completion)
-    let items = records.map { Item(conversion: converter.identity, revision: $0.revision) }
+    let identity = converter.identity
+    let items = records.map { Item(conversion: identity, revision: $0.revision) }
     let (misses, cached) = state.withLock { state -> ([Int], [Record]?) in
+      evict(from: &state)
       let misses = Self.add(request, items, to: &state)
       return (misses, request.missing == 0 ? request.records : nil)
     }
     if let cached { return completion(.success(cached)) }
     if misses.isEmpty { return }
     converter.convert(misses.map { records[$0] }) { outcome in
-      let ended = self.state.withLock { Self.end(misses.map { items[$0] }, outcome, in: &$0) }
+      let ended = self.state.withLock { self.end(misses.map { items[$0] }, outcome, in: &$0) }
       for (completion, outcome) in ended { completion(outcome) }
     }
   }
@@ -98,7 +107,7 @@ package final class ConvertedRecordCache: Sendable {
 
   /// Caches the converted records. Failures are not cached.
   /// - Returns: the completions of the finished requests, with their results.
-  private static func end(
+  private func end(
     _ items: [Item], _ outcome: Result<[Record], APIError>, in state: inout State
   ) -> [(RecordConverter.Completion, Result<[Record], APIError>)] {
     let requested = Set(items.map(\.revision))
@@ -121,18 +130,22 @@ package final class ConvertedRecordCache: Sendable {
       }
       if case .success(let records) = outcome { insert(records[index], as: item, in: &state) }
     }
+    evict(from: &state)
     return ended
   }
 
-  private static func insert(_ record: Record, as item: Item, in state: inout State) {
+  private func insert(_ record: Record, as item: Item, in state: inout State) {
     state.entries[item] = .done(record)
-    state.done.append(item)
-    state.byteCount += record.byteCount
-    while state.done.count > recordsMax || state.byteCount > bytesMax,
-      let oldest = state.done.popFirst()
-    {
-      if case .done(let record)? = state.entries.removeValue(forKey: oldest) {
-        state.byteCount -= record.byteCount
+    state.done.append((item, .now + lifetime))
+    state.byteCount += record.byteCount + Self.entryBytes
+  }
+
+  private func evict(from state: inout State) {
+    let now = ContinuousClock.now
+    while let oldest = state.done.first, state.byteCount > bytesMax || oldest.expiry <= now {
+      state.done.removeFirst()
+      if case .done(let record)? = state.entries.removeValue(forKey: oldest.item) {
+        state.byteCount -= record.byteCount + Self.entryBytes
       }
     }
   }

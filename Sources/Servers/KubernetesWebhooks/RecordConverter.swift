@@ -15,11 +15,16 @@ package struct RecordConverter: Sendable {
   package let conversion: RecordConversion
   package let readers: ReaderPool
   package let webhooks: WebhookClient
+  private let cache: ConvertedRecordCache
 
-  package init(conversion: RecordConversion, readers: ReaderPool, webhooks: WebhookClient) {
+  package init(
+    conversion: RecordConversion, readers: ReaderPool, webhooks: WebhookClient,
+    cache: ConvertedRecordCache
+  ) {
     self.conversion = conversion
     self.readers = readers
     self.webhooks = webhooks
+    self.cache = cache
   }
 
   /// The cache key of this conversion. It differs between conversions that may yield different objects.
@@ -33,7 +38,17 @@ package struct RecordConverter: Sendable {
 
   package func needsWebhook(_ value: Bytes) -> Bool { conversion.needsWebhook(value) }
 
-  /// Converts records. May block on disk I/O.
+  /// Converts the records of a get or a list, unless they are cached. May block on disk I/O.
+  package func read(_ records: [Record], completion: @escaping Completion) {
+    cache.convert(records, by: self) { outcome in
+      guard case .failure(.tooManyRequests) = outcome else { return completion(outcome) }
+      // A call that was shared with another request may have failed on that request's objects.
+      let isAccepted = readers.submit(in: .stream) { convert(records, completion: completion) }
+      if !isAccepted { completion(outcome) }
+    }
+  }
+
+  /// Converts records without the cache. May block on disk I/O.
   /// - Parameter isWanted: checked between webhook calls. Returning false cancels the conversion.
   package func convert(
     _ records: [Record], while isWanted: @escaping @Sendable () -> Bool = { true },

@@ -22,6 +22,14 @@ public struct ObjectSelector: Hashable, Sendable {
     let isJSON: Bool
     /// The custom resource and its requested version, if pruning and defaulting can change a selected field.
     var custom: CustomVersion?
+    /// The requested `apiVersion`, if a webhook converts the objects that are stored in others.
+    var webhookTarget: ByteString?
+
+    /// Like `object`, but nil if a webhook will convert the object, and may change its labels.
+    func finalObject(_ value: Span<UInt8>, _ projection: JSONProjection?) -> Value? {
+      let object = object(value, projection)
+      return webhookTarget == nil || object?["apiVersion"]?.string == webhookTarget ? object : nil
+    }
 
     func object(_ value: Span<UInt8>, _ projection: JSONProjection?) -> Value? {
       let stored = projection?.decode(value) ?? StoredValue(value.copy(value.indices))
@@ -32,7 +40,8 @@ public struct ObjectSelector: Hashable, Sendable {
 
     /// Returns nil for a kind that is stored as protobuf. The stored version decides a custom resource's defaults.
     func projection(of paths: @autoclosure () -> [[ByteString]]) -> JSONProjection? {
-      isJSON ? JSONProjection(paths() + (custom == nil ? [] : [["apiVersion"]])) : nil
+      let needsVersion = custom != nil || webhookTarget != nil
+      return isJSON ? JSONProjection(paths() + (needsVersion ? [["apiVersion"]] : [])) : nil
     }
   }
 
@@ -76,12 +85,15 @@ public struct ObjectSelector: Hashable, Sendable {
     }
   }
 
-  init(
+  package init(
     labels: LabelSelector, fields: [FieldTerm], _ type: ResourceType, version: ByteString
   ) throws(APIError) {
     self.labels = labels
     labelKeys = labels.requirements.count <= 8 ? labels.requirements.map(\.key) : nil
     decoder = Decoder(stored: StoredForm(type), isJSON: !type.isStoredAsProtobuf)
+    if type.conversion != nil {
+      decoder.webhookTarget = type.apiVersion(version)
+    }
     for term in fields {
       let definition = try SelectableField.named(term.field, of: type, version: version)
       let lookups = definition.paths.compactMap { MessageLookup($0, of: type) }

@@ -16,6 +16,7 @@ public struct SelectorField: Hashable, Sendable {
     case value(Bytes)
     /// The object lacks the label. An absent field has its default value instead.
     case absent
+    /// The object cannot be decoded, or a conversion webhook decides the value.
     case undecodable
   }
 
@@ -42,7 +43,7 @@ public struct SelectorField: Hashable, Sendable {
       if let message {
         do { labels = try value.labels([key], in: message) } catch { return .undecodable }
       } else {
-        guard let object = decoder.object(value, projection) else { return .undecodable }
+        guard let object = decoder.finalObject(value, projection) else { return .undecodable }
         labels = object[path: "metadata", "labels"]
       }
       return labels?[key]?.string.map { .value(Bytes($0.utf8)) } ?? .absent
@@ -50,7 +51,7 @@ public struct SelectorField: Hashable, Sendable {
       if let message, field.lookups != nil {
         return .value(Bytes(field.text(in: message, of: value).utf8))
       }
-      guard let object = decoder.object(value, projection) else { return .undecodable }
+      guard let object = decoder.finalObject(value, projection) else { return .undecodable }
       return .value(Bytes(field.text(in: object).utf8))
     }
   }
@@ -61,7 +62,10 @@ extension ObjectSelector {
   /// The namespace is left out, because it is part of the key.
   public var equalities: [(field: SelectorField, values: [Bytes])] {
     var found = fields.filter {
-      $0.term.isEqual && $0.field.definition.paths != [["metadata", "namespace"]]
+      let paths = $0.field.definition.paths
+      // With a webhook, defaults are applied during the conversion, which an index does not see.
+      let isAsStored = decoder.webhookTarget == nil || paths.first?.first == "metadata"
+      return $0.term.isEqual && isAsStored && paths != [["metadata", "namespace"]]
     }.map {
       (field(at: .field($0.field), $0.field.definition.paths), [Bytes($0.term.value.utf8)])
     }

@@ -203,6 +203,7 @@ extension RecordConverter {
       return nil
     }
     self.init(
-      conversion: conversion, readers: call.context.readers, webhooks: call.context.reads.webhooks)
+      conversion: conversion, readers: call.context.readers, webhooks: call.context.reads.webhooks,
+      cache: call.context.reads.convertedRecords)
   }
 }

@@ -27,7 +27,9 @@ struct ListQuery: Sendable {
     let name = namespace != nil || !type.isNamespaced ? selector.singleName : nil
     prefix = type.prefix(namespace: namespace)
     isClusterWide = namespace == nil
-    mayUseIndex = name == nil && type.conversion == nil && !selector.selectsAll
+    let expectsWebhook =
+      type.conversion != nil && type.apiVersion(path.resource.version) != type.storageVersion
+    mayUseIndex = name == nil && !expectsWebhook && !selector.selectsAll
     isContinuation = options.start != nil
     var keys = name.map { KeyRange(type.key(namespace: namespace, name: $0)) } ?? .prefix(prefix)
     if let start = options.start?.key(prefix: type.prefix(namespace: path.namespace)),
@@ -144,8 +146,10 @@ struct ListQuery: Sendable {
     at revision: Revision, in context: ReadContext, retry: SelectorIndexes.Waiter?
   ) -> SelectorIndexes.Lookup {
     let store = context.store.raw
+    let minimum =
+      type.conversion == nil ? SizeThreshold.indexedObjects : SizeThreshold.indexedCostlyObjects
     guard mayUseIndex, revision >= store.compactedRevision, revision <= store.completeRevision,
-      let count = store.count(below: prefix), count >= SizeThreshold.indexedObjects
+      let count = store.count(below: prefix), count >= minimum
     else { return .unavailable }
     // Reading a key by itself, and sorting it, costs several times as much as reading the next one in a scan.
     let maximum = min(count / 4, SizeThreshold.indexCandidates)

@@ -53,7 +53,7 @@ struct RecordSource: Sendable {
   /// Converts the pending batch. May block on disk I/O.
   func convert(completion: @escaping RecordConverter.Completion) {
     guard let converter, let batch else { fatalError("there is nothing to convert") }
-    converter.convert(batch.records, completion: completion)
+    converter.read(batch.records, completion: completion)
   }
 
   /// Replaces the pending batch with the result of `convert`.
