@@ -1,4 +1,4 @@
-internal import KeelsonAPIMachinery
+package import KeelsonAPIMachinery
 public import KeelsonDocuments
 public import KeelsonPrimitives
 public import KeelsonRequests
@@ -10,6 +10,9 @@ public struct AdmissionPolicies: Sendable {
   private var stored: StoredAdmission?
   /// The keys from which `withdrawing` has removed something.
   public var withdrawn: [Bytes] { stored?.withdrawn ?? [] }
+  /// Reads parameters while one write is planned. Without it, `requiredKeys` has to include those
+  /// of all bindings, because a mutation can change which ones match.
+  package var parameterReader: ParameterReader?
 
   /// Runs the compilation of the object at a key, or returns false to skip it.
   public typealias Guard = (_ key: Bytes, _ compile: () -> Void) -> Bool
@@ -64,12 +67,15 @@ public struct AdmissionPolicies: Sendable {
     return stored?.webhooks(at: key).contains { !names.contains($0.name) } ?? false
   }
 
-  private func stored(for target: WriteTarget) -> StoredAdmission? {
+  /// Whether no policy or webhook ever judges the writes of a type.
+  package static func exempt(_ type: ResourceType) -> Bool {
     // Policies and their bindings are exempt, so that a broken one can be removed. So are reviews,
     // so that no policy or webhook can break authentication or authorization.
-    guard let stored, !stored.isEmpty, !target.type.isVirtual,
-      !StoredAdmission.types.prefix(4).contains(where: target.type.isA)
-    else { return nil }
+    type.isVirtual || StoredAdmission.types.prefix(4).contains(where: type.isA)
+  }
+
+  private func stored(for target: WriteTarget) -> StoredAdmission? {
+    guard let stored, !stored.isEmpty, !Self.exempt(target.type) else { return nil }
     return stored
   }
 
@@ -100,10 +106,16 @@ public struct AdmissionPolicies: Sendable {
     guard let stored = stored(for: target), mayMatch(target, subresource, operations) else {
       return []
     }
+    let namespace = AdmissionChain.namespace(of: target)
+    if parameterReader != nil || !haveParameters { return namespace }
+
     let subresource = subresource ?? ""
-    return AdmissionChain.namespace(of: target)
+    let keys =
+      namespace
       + stored.validating.flatMap { $0.parameters(target, subresource, operations) }
       + stored.mutating.flatMap { $0.parameters(target, subresource, operations) }
+    var seen: Set<Bytes> = []
+    return keys.filter { seen.insert($0).inserted }
   }
 
   /// Evaluates the validating policies, and returns their warnings. `records` holds the records at `requiredKeys`.
@@ -118,10 +130,12 @@ public struct AdmissionPolicies: Sendable {
         "admission needs \(ByteString(decoding: key)), which has crashed this member; delete it")
     }
     var evaluation = PolicyEvaluation(
-      request: request, namespace: namespace, records: records, annotations: annotations)
+      request: request, namespace: namespace, records: records, parameterReader: parameterReader,
+      annotations: annotations)
     for entry in stored.validating where entry.mayMatch(request) {
       evaluation.run(entry.policy, entry.bindings)
     }
+    try parameterReader?.checkReads()
     if let rejection = evaluation.rejection { throw rejection }
     return evaluation.warnings
   }
@@ -129,7 +143,7 @@ public struct AdmissionPolicies: Sendable {
   /// Returns the mutating policies that may match, sorted by name.
   func mutatingPolicies(
     _ request: AdmissionAttributes
-  ) -> [(policy: MutatingPolicy, bindings: [PolicyBinding])] {
+  ) -> [(policy: MutatingPolicy, bindings: BindingIndex)] {
     guard let stored = stored(for: request.target) else { return [] }
     return stored.mutating.filter { $0.mayMatch(request) }.map { ($0.policy, $0.bindings) }
   }

@@ -138,6 +138,7 @@ public struct ObjectMutation {
       }
       if invocation.policy.allowsReinvocation { invoked.insert(invocation.identity) }
     }
+    try admission.policies.parameterReader?.checkReads()
     if let error = failures.error(request.target) { throw error }
   }
 
@@ -162,10 +163,11 @@ public struct ObjectMutation {
     var invocations: [Invocation] = []
     for (policy, bindings) in admission.policies.mutatingPolicies(request) {
       guard let matched = policy.base.matcher.match(request, in: namespace) else { continue }
-      for binding in bindings where binding.matcher.match(request, in: namespace) != nil {
+      for binding in bindings.matching(request, in: namespace) {
         do throws(PolicyError) {
           invocations += try binding.parameters(
-            policy.base.parameterKind, request.target, admission.records
+            policy.base.parameterKind, request.target, admission.records,
+            admission.policies.parameterReader
           ).map {
             Invocation(policy: policy, binding: binding, matched: matched, parameters: $0)
           }

@@ -8,7 +8,7 @@ internal import KeelsonSerialization
 final class StoredAdmission: Sendable {
   struct Entry<Policy: CompiledPolicy>: Sendable {
     var policy: Policy
-    var bindings: [PolicyBinding]
+    var bindings: BindingIndex
   }
 
   /// The objects of one kind, each compiled once per revision.
@@ -57,7 +57,7 @@ final class StoredAdmission: Sendable {
 
     /// The compiled policies, bindings or webhook configurations, sorted by name.
     var all: [Part] {
-      items.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map(\.value.part)
+      items.sorted { isOrdered($0.key, before: $1.key) }.map(\.value.part)
     }
   }
 
@@ -145,7 +145,7 @@ final class StoredAdmission: Sendable {
   ) -> [Entry<Policy>] {
     let byPolicy = Dictionary(grouping: bindings, by: \.policy)
     return policies.compactMap { policy in
-      byPolicy[policy.base.name].map { Entry(policy: policy, bindings: $0) }
+      byPolicy[policy.base.name].map { Entry(policy: policy, bindings: BindingIndex($0)) }
     }
   }
 
@@ -184,6 +184,6 @@ extension StoredAdmission.Entry {
     _ target: WriteTarget, _ subresource: ByteString, _ operations: [AdmissionAttributes.Operation]
   ) -> [Bytes] {
     guard mayMatch(target, subresource, operations) else { return [] }
-    return bindings.compactMap { $0.parametersKey(policy.base.parameterKind, target) }
+    return bindings.all.compactMap { $0.parametersKey(policy.base.parameterKind, target) }
   }
 }

@@ -29,6 +29,9 @@ public struct AdmissionAttributes: Sendable {
   /// The object's namespace, or its name if it is a Namespace. Empty for other cluster-scoped objects.
   var namespace: ByteString { isNamespace ? target.name : target.namespace ?? "" }
 
+  /// Returns the object that a namespace selector tests, given the request's stored Namespace.
+  func selectedNamespace(_ stored: Value?) -> Value? { isNamespace ? object ?? old : stored }
+
   /// Returns the `AdmissionRequest` without its objects, for the resource and version that a rule matched.
   func request(as matched: MatchedResource) -> Value {
     var request: Value.Object = [

@@ -49,9 +49,11 @@ struct PolicyBinding: Sendable {
       ? type.prefix(namespace: namespace) : type.key(namespace: namespace, name: parameters.name)
   }
 
-  /// Returns the parameter objects, or `[nil]` if the policy takes none. `records` must cover `parametersKey`.
+  /// Returns the parameter objects, or `[nil]` if the policy takes none.
+  /// - Parameter records: must cover `parametersKey`, unless there is a `reader`.
   func parameters(
-    _ kind: GroupVersionKind?, _ target: WriteTarget, _ records: [Bytes: StoredRecord]
+    _ kind: GroupVersionKind?, _ target: WriteTarget, _ records: [Bytes: StoredRecord],
+    _ reader: ParameterReader?
   ) throws(PolicyError) -> [Value?] {
     guard let parameters, let kind else { return [nil] }
     guard let type = target.kinds.type(apiVersion: kind.apiVersion, kind: kind.kind) else {
@@ -68,17 +70,15 @@ struct PolicyBinding: Sendable {
       throw PolicyError(
         "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources")
     }
+    guard WorkBudget.spend(steps: 200) else { throw PolicyError("too many parameters") }
+
+    let selector = ObjectSelector(labels: storedLabels(of: type), type)
+    let query = ParameterReader.Query(key: key, selector: selector)
     var found: [Value] = []
-    if let record = records[key] {
-      found = [try object(record, type, kind, target)]
-    } else if key.last == UInt8(ascii: "/") {
-      let keys = records.keys.filter { $0.starts(with: key) }
-        .sorted { $0.lexicographicallyPrecedes($1) }
-      for key in keys {
-        guard let record = records[key] else { continue }
-        let object = try object(record, type, kind, target)
-        let labels = object.metadata[\.labels]
-        if ObjectRules.selects(parameters.selector, labels) { found.append(object) }
+    for record in try reader?.records(for: query) ?? Self.select(query, from: records) {
+      let object = try object(record, type, kind, target)
+      if record.key == key || ObjectRules.selects(parameters.selector, object.metadata[\.labels]) {
+        found.append(object)
       }
     }
     if found.isEmpty, parameters.areRequired {
@@ -86,6 +86,28 @@ struct PolicyBinding: Sendable {
         "no params found for policy binding with `Deny` parameterNotFoundAction")
     }
     return found
+  }
+
+  /// Returns the requirements of the parameters' selector that can be tested on stored bytes.
+  private func storedLabels(of type: ResourceType) -> LabelSelector {
+    let changesOnRead =
+      type.conversion != nil
+      || type.schemas.values.contains { $0.structural?.defaultsMetadata == true }
+    // A decoded label that is not a string counts as empty.
+    let equalities = LabelEquality.all(in: changesOnRead ? nil : parameters?.selector)
+      .filter { !$0.values.contains("") }
+    return LabelSelector(requirements: equalities.map { .isOneOf($0.key, $0.values) })
+  }
+
+  private static func select(
+    _ query: ParameterReader.Query, from records: [Bytes: StoredRecord]
+  ) -> [StoredRecord] {
+    if let record = records[query.key] { return [record] }
+    guard query.isPrefix else { return [] }
+    let selector = query.selector
+    WorkBudget.charge(steps: ParameterReader.stepsPerRecord * records.count)
+    return records.values.filter { $0.key.starts(with: query.key) && selector.matches($0) }
+      .sorted { isOrdered($0.key, before: $1.key) }
   }
 
   private func object(

@@ -9,6 +9,7 @@ struct PolicyEvaluation {
   let request: AdmissionAttributes
   let namespace: Value?
   let records: [Bytes: StoredRecord]
+  let parameterReader: ParameterReader?
   let annotations: AuditAnnotations?
   private(set) var warnings: [ByteString] = []
   private(set) var rejection: APIError?
@@ -18,12 +19,12 @@ struct PolicyEvaluation {
   ]
 
   /// Evaluates a policy once for each matching binding and each of its parameter objects.
-  mutating func run(_ policy: ValidatingPolicy, _ bindings: [PolicyBinding]) {
+  mutating func run(_ policy: ValidatingPolicy, _ bindings: BindingIndex) {
     guard let matched = policy.base.matcher.match(request, in: namespace) else { return }
-    for binding in bindings where binding.matcher.match(request, in: namespace) != nil {
+    for binding in bindings.matching(request, in: namespace) {
       do throws(PolicyError) {
         let parameters = try binding.parameters(
-          policy.base.parameterKind, request.target, records)
+          policy.base.parameterKind, request.target, records, parameterReader)
         for object in parameters where !WorkBudget.isExceeded {
           let scope = AdmissionScope(
             request, as: matched, in: namespace, parameters: object,

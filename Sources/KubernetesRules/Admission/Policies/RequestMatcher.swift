@@ -51,8 +51,8 @@ struct RequestMatcher: Sendable {
 
   private let rules: [Rule]
   private let exclusions: [Rule]
-  private let namespaceSelector: Value?
-  private let objectSelector: Value?
+  let namespaceSelector: Value?
+  let objectSelector: Value?
   private let matchesEquivalents: Bool
   /// Whether an empty rule list matches every request, as it does in bindings.
   private let matchesAllWithoutRules: Bool
@@ -116,7 +116,7 @@ struct RequestMatcher: Sendable {
   private func matchesNamespace(of request: AdmissionAttributes, _ namespace: Value?) -> Bool {
     // A namespace selector never excludes cluster-scoped objects other than Namespaces.
     guard let namespaceSelector, !request.namespace.isEmpty else { return true }
-    let object = request.isNamespace ? request.object ?? request.old : namespace
+    let object = request.selectedNamespace(namespace)
     return ObjectRules.selects(namespaceSelector, object?.metadata[\.labels])
   }
 

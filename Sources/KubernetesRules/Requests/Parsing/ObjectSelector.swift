@@ -85,7 +85,15 @@ public struct ObjectSelector: Hashable, Sendable {
     }
   }
 
-  package init(
+  /// Creates a selector for the labels of objects as they are stored.
+  package init(labels: LabelSelector, _ type: ResourceType) {
+    self.labels = labels
+    labelKeys = nil
+    decoder = Decoder(stored: StoredForm(type), isJSON: !type.isStoredAsProtobuf)
+    projection = decoder.projection(of: [Self.labelsPath])
+  }
+
+  init(
     labels: LabelSelector, fields: [FieldTerm], _ type: ResourceType, version: ByteString
   ) throws(APIError) {
     self.labels = labels

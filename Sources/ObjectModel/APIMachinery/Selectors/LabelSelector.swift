@@ -29,6 +29,8 @@ public struct LabelSelector: Hashable, Sendable {
     requirements = try parser.requirements()
   }
 
+  package init(requirements: [Requirement]) { self.requirements = requirements }
+
   public func matches(_ object: Value) -> Bool {
     matches(labels: object[path: "metadata", "labels"])
   }

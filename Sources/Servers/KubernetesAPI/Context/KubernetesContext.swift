@@ -66,7 +66,7 @@ final class KubernetesContext: Sendable {
     access = AccessContext(
       member, store, clients: clients, authorization, keyAuthorizer, options, metrics, log: log)
     reads = ReadContext(member, store, kinds, metrics, revisionWindow: revisionWindow, log: log)
-    writes = WriteContext(member, store, kinds, access, options, metrics)
+    writes = WriteContext(member, store, kinds, access, reads.selectorIndexes, options, metrics)
     monitoring = Monitoring(member, metrics, auditLog, slowRequests)
   }
 }

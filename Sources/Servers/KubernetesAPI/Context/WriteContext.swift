@@ -19,6 +19,8 @@ final class WriteContext: Sendable {
   let access: AccessContext
   let services: ServiceIndex
   let policies: AdmissionPolicyCache
+  /// The indexes of lists, which also select the parameters of policies.
+  let selectorIndexes: SelectorIndexes
   let quotas: QuotaIndex
   let admissionRecords: AdmissionRecordCache
   let webhooks: WebhookClient
@@ -34,12 +36,14 @@ final class WriteContext: Sendable {
 
   init(
     _ member: Member, _ store: DecryptingStore, _ kinds: ResourceTableCache,
-    _ access: AccessContext, _ options: KubernetesOptions, _ metrics: RequestMetrics
+    _ access: AccessContext, _ selectorIndexes: SelectorIndexes, _ options: KubernetesOptions,
+    _ metrics: RequestMetrics
   ) {
     self.member = member
     self.store = store
     self.kinds = kinds
     self.access = access
+    self.selectorIndexes = selectorIndexes
     readers = member.readers
     admission = options.admission
     services = ServiceIndex(store, options.serviceRanges)

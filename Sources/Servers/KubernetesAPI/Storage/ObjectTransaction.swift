@@ -98,13 +98,23 @@ final class ObjectTransaction: @unchecked Sendable {
     if machine.request.isInternal { return perform(machine.start()) }
     machine.request.policyAuthorizer = context.access.policyAuthorizer
     if let policies = context.policies.current {
-      machine.request.policies = policies
+      use(policies)
       return perform(machine.start())
     }
+    // Otherwise, each of many new bindings would have all earlier ones indexed again.
+    if AdmissionPolicies.exempt(type) { return perform(machine.start()) }
     onReader { () throws(APIError) in
-      self.machine.request.policies = try self.context.policies.refresh()
+      self.use(try self.context.policies.refresh())
       self.threads.execute { self.perform(self.machine.start()) }
     }
+  }
+
+  private func use(_ policies: AdmissionPolicies) {
+    machine.request.policies = policies
+    guard policies.haveParameters else { return }
+    // A write that a policy may match is planned on a reader thread.
+    machine.request.policies.parameterReader = ParameterReader(
+      context.store, context.selectorIndexes)
   }
 
   /// Proposes the admitted write, or resumes at once if the write has ended in admission.
