@@ -351,15 +351,14 @@ struct RequestPipeline: Sendable {
       return .proceed
     }
     switch object {
-    case nil: return .proceed
-    case .copied(let record): return call.convert(record, path, type)
+    case nil, .copied: return .proceed
     case .resident(let record):
       if path.subresource == nil, call.audit?.logsResponse != true,
         sendStoredBytes(of: record, path)
       {
         return .finished
       }
-      return call.convert(StoredRecord(record), path, type)
+      return call.convert(record, path, type)
     }
   }
 

@@ -66,7 +66,7 @@ package struct RecordConverter: Sendable {
 
   /// Converts values in batches. May block on disk I/O.
   /// - Parameter completion: called once, on any thread, with each value's replacement, or nil if it is unchanged.
-  package func convert(
+  private func convert(
     _ values: [Bytes], behind done: [Bytes?] = [],
     while isWanted: @escaping @Sendable () -> Bool = { true },
     completion: @escaping @Sendable (Result<[Bytes?], APIError>) -> Void

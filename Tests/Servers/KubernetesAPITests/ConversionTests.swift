@@ -54,7 +54,7 @@ struct ConversionTests {
 
     let all = (0..<5).map { "\($0) ml" }
     #expect(Self.sizes(try await server.text("GET", Self.old)) == all)
-    #expect(webhook.takeCounts() == [5])
+    #expect(webhook.takeCounts() == [4])
     var (parts, next): ([String], String) = ([], "")
     repeat {
       let reply = try await server.text("GET", Self.old + "?limit=2&continue=" + next)
@@ -64,9 +64,9 @@ struct ConversionTests {
     #expect(parts == all)
     let odd = try await server.text("GET", Self.old + "?labelSelector=n%3D1")
     #expect(Self.sizes(odd) == ["1 ml", "3 ml"])
+    #expect(webhook.takeCounts().isEmpty)
 
     // Reads in the storage version call no webhook.
-    _ = webhook.takeCounts()
     #expect(try await server.text("GET", Self.new).contains(#""spec":{"amount":4}"#))
     #expect(try await server.text("GET", Self.new + "/c3").contains(#""spec":{"amount":3}"#))
     #expect(webhook.takeCounts().isEmpty)
@@ -83,8 +83,7 @@ struct ConversionTests {
     var watches: [OpenWatch] = []
     for _ in 0..<8 { watches.append(try await server.watch(path)) }
     for watch in watches { try await watch.text(through: "BOOKMARK") }
-    // The initial events are converted for each watch.
-    #expect(webhook.takeCounts().count == 8)
+    #expect(webhook.takeCounts() == [1])
     try await Self.put(0, amount: 7, on: server)
     try await server.delete(prefix: "/registry/shop.example/cups/")
     for watch in watches {
@@ -159,7 +158,7 @@ struct ConversionTests {
     webhook.become(.tiring(4))
     let list = try await server.sendRequest("GET", Self.old)
     #expect(list.status == 500 && list.text.contains("no cups"), "\(list.head)")
-    webhook.become(.tiring(4))
+    // The first four cups are cached now.
     let told = try await server.text(
       "GET",
       Self.old + "?watch=1&timeoutSeconds=30&sendInitialEvents=true&allowWatchBookmarks=true"
@@ -247,6 +246,7 @@ struct ConversionTests {
     for (mood, status) in [
       (CupWebhook.Mood.working, 200), (.working, 200), (.refusing, 500), (.confused, 500),
     ] {
+      try await Self.put(0, on: server)
       webhook.become(mood)
       #expect(try await server.sendRequest("GET", Self.old + "/c0").status == status)
     }

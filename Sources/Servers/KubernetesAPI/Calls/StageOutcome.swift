@@ -60,7 +60,7 @@ struct RequestTarget {
 
 /// The object that a get has read.
 enum ReadObject {
-  /// A small record that is in memory, and can be sent without a copy.
+  /// A record that is in memory, which may be sent without a copy, or have to be converted.
   case resident(Record)
   case copied(StoredRecord)
 }

@@ -45,10 +45,10 @@ extension KubernetesCall {
     return .deferred { call, resume in
       call.onReaderThread {
         call.rejectingErrors { () throws(APIError) in
-          let record = try call.context.store.readRecord(key)
+          let record = try call.context.store.range(RangeOperation(KeyRange(key))).records.first
           try call.checkCRD()
           guard let record else { throw .notFound(type, name) }
-          resume(.read(.copied(record)))
+          resume(.read(type.conversion == nil ? .copied(StoredRecord(record)) : .resident(record)))
         }
       }
     }
@@ -62,19 +62,17 @@ extension KubernetesCall {
   }
 
   /// Converts a custom resource to the requested version, if that needs a webhook.
-  func convert(_ record: StoredRecord, _ path: ObjectPath, _ type: ResourceType) -> StageOutcome {
+  func convert(_ record: Record, _ path: ObjectPath, _ type: ResourceType) -> StageOutcome {
     guard let converter = RecordConverter(type, version: path.resource.version, for: self),
       converter.changes(record.value)
-    else { return .read(.copied(record)) }
+    else { return .read(.copied(StoredRecord(record))) }
     return .deferred { call, resume in
       call.onReaderThread {
         let startTime = RequestTimes.now
-        converter.convert([record.value]) { outcome in
+        converter.read([record]) { outcome in
           call.times.add(.conversion, since: startTime)
           call.rejectingErrors { () throws(APIError) in
-            var record = record
-            record.value = try outcome.get()[0] ?? record.value
-            resume(.read(.copied(record)))
+            resume(.read(.copied(StoredRecord(try outcome.get()[0]))))
           }
         }
       }
