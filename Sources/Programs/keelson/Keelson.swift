@@ -1,3 +1,5 @@
+internal import KeelsonKubernetesAPI
+internal import KeelsonAPIMachinery
 internal import Glibc
 internal import KeelsonDescriptors
 internal import KeelsonEtcdAPI
@@ -88,6 +90,12 @@ struct Keelson {
   static func serve(
     _ settings: ServerSettings, _ logger: Logger, until signals: StopSignals
   ) {
+    let missing = settings.kubernetes.runtimeConfig.missingResources
+    if !missing.isEmpty {
+      logger.warning(
+        "--runtime-config enables a version in which some resources are not served",
+        metadata: ["missing": "\(missing.joined(separator: ","))"])
+    }
     FileModes.restrict()
     raiseFileLimit()
     growDescriptorTable()

@@ -80,7 +80,7 @@ public struct ObjectMutation {
     if call.showsObjectUnchanged, DocumentLimits().allow(object),
       let patched = try? patch.applied(checking: object)
     {
-      return patched == object ? nil : try decoded(patched, from: call.matched, completed)
+      return patched == object ? nil : try decoded(patched, by: call, completed)
     }
 
     // The patch may refer to what only the JSON has.
@@ -91,7 +91,27 @@ public struct ObjectMutation {
     do throws(JSONPatch.OperationError) { patched = try patch.applied(checking: seen) } catch {
       throw .internalError(error.message)
     }
-    return patched == seen ? nil : try decoded(patched, from: call.matched, completed)
+    return patched == seen ? nil : try decoded(patched, by: call, completed)
+  }
+
+  /// Decodes an object that a webhook has patched. As in kube-apiserver, its nulls in a custom
+  /// resource are not dropped like a client's, so that validation rejects them.
+  private func decoded(_ patched: Value, by call: WebhookCall, _ completed: Completion)
+    throws(APIError) -> Value
+  {
+    let object = try decoded(patched, from: call.matched, completed)
+    guard request.target.type.isCustom, request.kind(at: call.matched) == request.kind,
+      let type = request.target.kinds.schema.type(request.kind), let schema = type.structural
+    else { return object }
+
+    // The part of the object that the request cannot change is not validated as it was patched.
+    var written = patched
+    if request.subresource == "status" {
+      written = GenericObject { $0[\.status] = GenericObject(patched)[\.status] }.raw
+    } else if type.hasStatusSubresource {
+      written = GenericObject(patched).changed { $0[\.status] = nil }.raw
+    }
+    return schema.restoringNulls(of: written, in: object)
   }
 
   // MARK: Policies

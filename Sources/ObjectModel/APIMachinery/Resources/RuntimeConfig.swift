@@ -12,6 +12,16 @@ public struct RuntimeConfig: Hashable, Sendable {
 
   public var isDefault: Bool { servesOthers && settings.isEmpty }
 
+  /// The resources that exist in an enabled version, but are not served in it, as
+  /// `GROUP/VERSION/RESOURCE`.
+  package var missingResources: [ByteString] {
+    if settings.isEmpty { return [] }
+    return ResourceTable.kubernetes.types.flatMap { type in
+      type.versions.filter { settings["\(type.group)/\($0)"] == true && !type.isServed($0) }
+        .map { "\(type.apiVersion($0))/\(type.plural)" }
+    }
+  }
+
   /// Returns whether a built-in resource is served. The most specific setting decides.
   public func serves(group: ByteString, version: ByteString, resource: ByteString) -> Bool {
     let isServedByDefault = servesOthers && version.utf8.count == "v1".utf8.count

@@ -19,6 +19,31 @@ extension StructuralSchema {
   /// Defaults multiply in lists and inside each other, so those beyond the budget are omitted.
   public func defaulted(_ value: Value) -> Value { withDefaults(value) ?? value }
 
+  /// Returns a pruned value with the declared members that were null in `original`, outside metadata.
+  package func restoringNulls(of original: Value, in value: Value) -> Value {
+    withNulls(of: original, in: value) ?? value
+  }
+
+  private func withNulls(of original: Value, in value: Value) -> Value? {
+    if original.isCopy(of: value) { return nil }
+    if let elements = value.elements, let former = original.elements, former.count == elements.count
+    {
+      return Self.changed(elements) { items?.withNulls(of: former[$0], in: $1) }
+    }
+    guard let object = value.object else { return nil }
+    var restored: [Value.Object.Member] = []
+    for member in original.object?.members ?? [] where !(isResource && member.name == "metadata") {
+      guard let schema = child(member)?.schema else { continue }
+      if let kept = object[member.name] {
+        guard let new = schema.withNulls(of: member.value, in: kept) else { continue }
+        restored.append(.init(member.name, new))
+      } else if member.value.isNull {
+        restored.append(member)
+      }
+    }
+    return restored.isEmpty ? nil : .object(Value.Object(keepingLast: object.members + restored))
+  }
+
   /// Returns the value with each embedded resource replaced by the result of `change`.
   public func mapEmbeddedResources(
     in value: Value, _ change: (Value, FieldPath) -> Value

@@ -10,10 +10,12 @@ enum URLFunctions {
     [
       Function("url(string) -> kubernetes.URL") { values, frame in
         let text = try values.string(0, &frame)
-        guard let url = URLParts(text) else {
-          throw EvaluationError("URL parse error during conversion from string: \(quoted(text))")
+        do throws(URLParts.ParseError) {
+          return .extended(.url(try URLParts(parsing: text)))
+        } catch {
+          throw EvaluationError(
+            "URL parse error during conversion from string: parse \(quoted(text)): \(error.reason)")
         }
-        return .extended(.url(url))
       },
       Function("isURL(string) -> bool") { .bool(URLParts(try $0.string(0, &$1)) != nil) },
       Function("(kubernetes.URL).getQuery() -> map(string, list(string))") { values, frame in

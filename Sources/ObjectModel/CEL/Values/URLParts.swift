@@ -17,8 +17,19 @@ public struct URLParts: Hashable, Sendable {
     scheme.utf8.count + host.utf8.count + path.utf8.count + query.utf8.count
   }
 
-  public init?(_ text: ByteString) {
-    guard !text.isEmpty, text.utf8.allSatisfy({ $0 > 0x1f && $0 != 0x7f }) else { return nil }
+  /// Why a string is not a URL, in the words that kube-apiserver reports.
+  struct ParseError: Error {
+    let reason: ByteString
+  }
+
+  public init?(_ text: ByteString) { try? self.init(parsing: text) }
+
+  init(parsing text: ByteString) throws(ParseError) {
+    if text.isEmpty { throw ParseError(reason: "empty url") }
+    guard text.utf8.allSatisfy({ $0 > 0x1f && $0 != 0x7f }) else {
+      throw ParseError(reason: "net/url: invalid control character in URL")
+    }
+    if text.hasPrefix(":") { throw ParseError(reason: "missing protocol scheme") }
     var rest = ByteSubstring(text)
     if let position = rest.firstIndex(of: "#") { rest = rest[..<position] }
     if let position = rest.firstIndex(of: "?") {
@@ -42,27 +53,40 @@ public struct URLParts: Hashable, Sendable {
       rest = rest.dropFirst(2 + authority.count)
     } else if !rest.hasPrefix("/") {
       // An opaque URL such as `mailto:a@b` is absolute, but has no path.
-      guard !scheme.isEmpty, !rest.isEmpty else { return nil }
+      guard !scheme.isEmpty, !rest.isEmpty else {
+        throw ParseError(reason: "invalid URI for request")
+      }
       rest = ""
     }
     let parts = SplitURL(ByteString(authority))
-    guard Self.isValidAuthority(parts), Self.decoded(rest, plusIsSpace: false) != nil else {
-      return nil
+    if let reason = Self.problem(withAuthority: parts) { throw ParseError(reason: reason) }
+    if let escape = rest.decodingPercentEscapes().malformed {
+      throw ParseError(reason: "invalid URL escape \(quoted(escape))")
     }
     host = parts.hostAndPort
     path = ByteString(rest)
   }
 
-  private static func isValidAuthority(_ parts: SplitURL) -> Bool {
+  private static func problem(withAuthority parts: SplitURL) -> ByteString? {
+    let address = parts.hostAndPort
+    if address.hasPrefix("["), !parts.isBracketed {
+      guard let end = address.lastIndex(of: "]") else { return "missing ']' in host" }
+      return "invalid port \(quoted(ByteString(address[address.index(after: end)...]))) after host"
+    }
+    if parts.isHostAmbiguous || !(parts.port ?? "").utf8.allSatisfy(isDigit) {
+      let port = address[(address.lastIndex(of: ":") ?? address.startIndex)...]
+      return "invalid port \(quoted(ByteString(port))) after host"
+    }
+    let invalid = parts.host.utf8.first {
+      !isLetterOrDigit($0) && $0 <= 0x7f && !"-._~!$&'()*+,;=:[]<>\"%".utf8.contains($0)
+    }
+    if let invalid {
+      return "invalid character \(quoted(ByteString(Unicode.Scalar(invalid)))) in host name"
+    }
     let isValidUser = (parts.userInfo ?? "").utf8.allSatisfy {
       isLetterOrDigit($0) || "-._:~!$&'()*+,;=%@".utf8.contains($0)
     }
-    let isValidHost = parts.host.utf8.allSatisfy {
-      isLetterOrDigit($0) || $0 > 0x7f || "-._~!$&'()*+,;=:[]<>\"%".utf8.contains($0)
-    }
-    let hasUnclosedBracket = parts.hostAndPort.hasPrefix("[") && !parts.isBracketed
-    return isValidUser && isValidHost && !hasUnclosedBracket && !parts.isHostAmbiguous
-      && (parts.port ?? "").utf8.allSatisfy(isDigit)
+    return isValidUser ? nil : "net/url: invalid userinfo"
   }
 
   /// The host without its port and brackets.
