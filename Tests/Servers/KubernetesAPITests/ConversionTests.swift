@@ -1,3 +1,6 @@
+import KeelsonAPIMachinery
+import KeelsonKubernetesCaches
+import KeelsonRequests
 import Foundation
 import KeelsonMVCC
 import KeelsonMember
@@ -70,6 +73,33 @@ struct ConversionTests {
     #expect(try await server.text("GET", Self.new).contains(#""spec":{"amount":4}"#))
     #expect(try await server.text("GET", Self.new + "/c3").contains(#""spec":{"amount":3}"#))
     #expect(webhook.takeCounts().isEmpty)
+    await webhook.stop()
+    await server.stop()
+  }
+
+  @Test("are converted again once they have expired, or if they do not fit into the cache")
+  func cacheLimits() async throws {
+    let (server, webhook) = try await Self.start(cups: 2)
+    let context = server.api.context
+    let kinds = try context.kinds.refresh().table
+    let type = try #require(kinds.type(group: "shop.example", plural: "cups"))
+    let conversion = try #require(RecordConversion(type, version: "v1", in: kinds))
+    let records = try server.api.store.range(RangeOperation(.prefix(type.prefix()))).records
+    for (cache, calls) in [
+      (ConvertedRecordCache(), [2]), (ConvertedRecordCache(bytesMax: 1), [2, 2]),
+      (ConvertedRecordCache(lifetime: .zero), [2, 2]),
+    ] {
+      let converter = RecordConverter(
+        conversion: conversion, readers: context.readers, webhooks: context.reads.webhooks,
+        cache: cache)
+      for _ in 0..<2 {
+        let converted: [Record] = try await withCheckedThrowingContinuation { continuation in
+          converter.read(records) { continuation.resume(with: $0) }
+        }
+        #expect(converted.map(\.key) == records.map(\.key))
+      }
+      #expect(webhook.takeCounts() == calls)
+    }
     await webhook.stop()
     await server.stop()
   }

@@ -15,6 +15,7 @@ struct ReplacementTests {
     "with a member, or under the name kube-apiserver",
     arguments: [
       "credentials", "settings", "clients", "problems", "standalone", "export", "shortcuts",
+      "operators",
     ])
   func script(_ name: String) async throws { try await runScript(name) }
 
