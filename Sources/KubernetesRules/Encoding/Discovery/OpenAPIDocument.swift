@@ -54,10 +54,14 @@ struct OpenAPIDocument {
 
   private mutating func add(_ entries: [OpenAPIPaths.Entry]) {
     for entry in entries {
+      let shared = entry.parameters
       var item: Value.Object = [
-        "parameters": .array(entry.parameters.map { $0.value(specVersion) })
+        "parameters": .array(shared.map { $0.value(specVersion) })
       ]
-      for operation in entry.operations { item[operation.method] = value(operation, entry) }
+      for var operation in entry.operations {
+        operation.parameters.removeAll(where: shared.contains)
+        item[operation.method] = value(operation, entry)
+      }
       paths.append(.init(entry.path, .object(item)))
     }
   }
@@ -70,8 +74,7 @@ struct OpenAPIDocument {
       "x-kubernetes-action": .string(operation.action),
       "x-kubernetes-group-version-kind": OpenAPISchemas.identity(entry.resource.kind),
     ]
-    var parameters = operation.parameters.filter { !entry.parameters.contains($0) }
-      .map { $0.value(specVersion) }
+    var parameters = operation.parameters.map { $0.value(specVersion) }
     if let content = operation.body {
       let media =
         content == .common("Patch")
