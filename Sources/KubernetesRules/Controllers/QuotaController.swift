@@ -25,6 +25,8 @@ struct QuotaController: ObjectController {
   private static let pauseSeconds: Int64 = 60
   /// A recount is delayed by one second per this number of objects, so that other controllers get time to run.
   private static let objectsPerSecond = 20_000
+  /// The number of objects from which the deletions of one second share a recount.
+  private static let batchedObjects = 5_000
 
   private var namespaces: [ByteString: Namespace] = [:]
 
@@ -52,7 +54,8 @@ struct QuotaController: ObjectController {
 
   /// Returns the seconds until a recount. `size` is the number of objects to count.
   static func delay(releasesQuota: Bool, size: Int) -> Int64 {
-    max(releasesQuota ? 0 : delaySeconds, Int64(size / objectsPerSecond))
+    let releaseDelay: Int64 = size < batchedObjects ? 0 : 1
+    return max(releasesQuota ? releaseDelay : delaySeconds, Int64(size / objectsPerSecond))
   }
 
   private mutating func observe(quota object: ObservedObject, _ queue: inout WorkQueue) {

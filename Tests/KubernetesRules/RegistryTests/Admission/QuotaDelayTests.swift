@@ -100,6 +100,7 @@ struct QuotaDelayTests {
     try cluster.settle(seconds: 1)
     #expect(try Self.used(cluster) == "2499")
     #expect(QuotaController.delay(releasesQuota: true, size: 100) == 0)
+    #expect(QuotaController.delay(releasesQuota: true, size: 10_000) == 1)
     #expect(QuotaController.delay(releasesQuota: false, size: 100) == 5)
     #expect(QuotaController.delay(releasesQuota: false, size: 1_000_000) == 50)
   }
