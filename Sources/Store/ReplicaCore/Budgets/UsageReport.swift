@@ -91,6 +91,11 @@ package struct UsageReport: Sendable {
     let by = query.selection
     let namespaces = query.namespace.map { name in [table.namespaces[name]].compactMap(\.self) }
     for row in namespaces ?? table.namespaces {
+      // Most namespaces are too small for the report, and so are their resources.
+      if by == .group, Double(row.usage.bytes) <= lowestRank {
+        groupCount += 1 + row.parts.count
+        continue
+      }
       let namespace = StorageGroup(namespace: row.name)
       if by != .resource {
         let hasQuota = row.parts[StorageBudgets.quotaPrefix] != nil
