@@ -149,6 +149,16 @@ final class RunningServer: MeasuredTarget, @unchecked Sendable {
     }
   }
 
+  /// Reads every value once, in small pages. Until then, etcd's values are in the page cache, and
+  /// do not count as its memory.
+  func readAll(_ keys: KeySpace) async throws {
+    let pageKeys = 1_000
+    for first in stride(from: 0, to: keys.count, by: pageKeys) {
+      _ = try await call(
+        Methods.range, Requests.range(keys.key(first), end: keys.key(first + pageKeys)))
+    }
+  }
+
   func cpuSeconds() throws -> Double {
     guard let seconds = clock.seconds else { throw BenchError("\(name) has ended") }
     return seconds

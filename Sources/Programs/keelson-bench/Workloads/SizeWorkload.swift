@@ -28,8 +28,8 @@ struct SizeWorkload: Workload {
         are measured at 10 × 10.
 
         A restart is measured from the start of the program to its first response to a read, with \
-        all keys. The table has the median of several rounds. The memory after a restart is that \
-        of the idle server.
+        all keys. The table has the median of several rounds. Memory is that of the idle server, \
+        after it has read all values.
         """,
       columns: [
         "keys", "", "resident MiB, loaded", "restarted", "get: CPU µs", "put: CPU µs",
@@ -65,6 +65,7 @@ struct SizeWorkload: Workload {
     let keys = KeySpace("size", count: count, valueBytes: 1_024)
     let idleSeconds = bench.isQuick ? 2.0 : 20
     try await bench.fill(server, keys)
+    try await server.readAll(keys)
     try await server.waitUntilIdle(seconds: idleSeconds)
     figures.loadedMebibytes = server.memory.residentMebibytes
 
@@ -84,6 +85,7 @@ struct SizeWorkload: Workload {
     }
     for _ in 0..<(bench.isQuick ? 1 : 2) {
       figures.restartAfterTerm.append(try await restart(after: SIGTERM))
+      try await server.readAll(keys)
       // A server may start serving before it has loaded everything into memory.
       try await server.waitUntilIdle(seconds: idleSeconds)
       figures.restartedMebibytes = server.memory.residentMebibytes
