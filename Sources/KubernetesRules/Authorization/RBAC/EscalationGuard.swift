@@ -99,6 +99,8 @@ public struct EscalationGuard: Sendable {
   private func confirm(_ rules: [PolicyRule]) throws(APIError) {
     let missing = missing(rules)
     if missing.isEmpty { return }
+    // Beyond the budget, all rules count as missing, and their message would be discarded.
+    try WorkBudget.require()
     let lines = Set(PolicyRule.compact(missing).map(\.description))
       .sorted()
     let resolutionError = authorizer.rules(for: user, in: namespace).resolutionError
