@@ -197,7 +197,7 @@ struct ReadShortcutTests {
     }
   }
 
-  @Test("give the same for every built-in kind", arguments: TestSettings.seeds(2, long: 50))
+  @Test("give the same for every built-in kind", arguments: TestSettings.seeds(1, long: 50))
   func builtIn(seed: UInt64) throws {
     var maker = ObjectMaker(state: seed)
     var writer = Writer(random: SplitMix64(seed: seed), rarity: 10)

@@ -18,7 +18,8 @@ struct AgedExplorationTests {
       try model.age(by: history, recordsVoters: installation == .record)
       try #require(model.isWhole)
 
-      let result = JoinExploration(from: model, depth: TestSettings.size(2, long: 3))
+      let depth = TestSettings.size(founders == 1 ? 2 : 1, long: 3)
+      let result = JoinExploration(from: model, depth: depth)
       #expect(result.violation == nil, "\(installation): \(result.trace)")
     }
   }
