@@ -55,6 +55,11 @@ struct Kustomization {
     return result.content.string("apiVersion").contains(".fluxcd.io/") ? nil : result
   }
 
+  /// Whether kustomize would fetch an entry that is not on the disk.
+  static func isRemote(_ entry: String) -> Bool {
+    entry.contains(":") || entry.hasPrefix("github.com/")
+  }
+
   /// Returns the canonical path of an entry; nil if it is not on the disk.
   func resolve(_ entry: String) -> String? {
     Paths.canonical(entry.hasPrefix("/") ? entry : "\(folder)/\(entry)")

@@ -15,8 +15,15 @@ final class KustomizeBuild {
     var file: String
     var position = Position.start
     var message: String
-    /// Whether kustomize has reported it, as opposed to a check before the build.
-    var isFromKustomize = false
+
+    /// Whether kustomize has not found the object or the patch that a change needs.
+    var lacksTarget: Bool {
+      let signs = [
+        "no matches for", "no resource matches", "nothing selected", "unable to find",
+        "cannot be mapped", "cannot merge or replace", "must specify one of", "is empty",
+      ]
+      return signs.contains { message.contains($0) }
+    }
   }
 
   /// What was left out of the copy, with the kustomization file that names it.
@@ -103,13 +110,12 @@ final class KustomizeBuild {
     let text = String(decoding: output, as: UTF8.self).split(separator: "\n")
       .filter { !$0.hasPrefix("# Warning") }.joined(separator: " ")
     let file = lastOriginal(in: text) ?? root.path
-    if let error = PathFile(path: file).forEachObject({ _ in }) {
+    if Paths.isFile(file), let error = PathFile(path: file).forEachObject({ _ in }) {
       throw Problem(file: file, position: error.position, message: String(error.message))
     }
     let message = withOriginalPaths(text, relativeTo: checkout.root)
     throw Problem(
-      file: file, message: message.isEmpty ? "\(command[0]) \(outcome)" : message,
-      isFromKustomize: true)
+      file: file, message: message.isEmpty ? "\(command[0]) \(outcome)" : message)
   }
 
   // MARK: Copying
@@ -171,7 +177,7 @@ final class KustomizeBuild {
       if isInline, role == .plugin {
         return try copyPlugins(Bytes(entry.utf8), from: source.path, of: source, to: folder)
       }
-      guard start.contains(":") || start.hasPrefix("github.com/") else {
+      guard Kustomization.isRemote(start) else {
         throw problem("does not exist")
       }
       guard fetchesRemotes else {
@@ -219,7 +225,10 @@ final class KustomizeBuild {
     }
     var text = Bytes()
     for plugin in plugins {
-      guard plugin["apiVersion"] == "builtin", !plugin.string("kind").hasPrefix("Helm") else {
+      // kustomize would unpack a nested list, whose paths have not been checked.
+      guard plugin["apiVersion"] == "builtin", plugin["items"] == nil,
+        !plugin.string("kind").hasPrefix("Helm")
+      else {
         omit(.generator, String(plugin.string("kind")), of: source)
         continue
       }

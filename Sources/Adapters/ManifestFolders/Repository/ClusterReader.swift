@@ -185,15 +185,24 @@ final class ClusterReader {
     if isCertain, sources.isLocal(sync), !sync.path.isEmpty {
       return fail(step, "the repository has no folder \(path)")
     }
-    reader.result.skip(sync.object.origin, Omission(.otherSource, "\(path) of \(sync.source)"))
+    reader.result.skip(sync.object.origin, Omission(.otherSource, "\(path) of \(sync.title)"))
   }
 
   private func publish() {
+    let result = reader.result
+    // Orders that all point to other repositories say nothing about the files around them.
+    if items.isEmpty { isDeclared = false }
+    if items.isEmpty, firstItems.allSatisfy({ $0.object.renderer == nil }) {
+      result.looseFiles += firstItems.filter(\.isSelected).map {
+        result.file(for: $0.object, isSelected: true)
+      }
+      return
+    }
+
     let applied = Set(items.values.joined().map(\.object.origin))
     items["", default: []].insert(
       contentsOf: firstItems.filter { !applied.contains($0.object.origin) }, at: 0)
 
-    let result = reader.result
     for (destination, items) in items.sorted(by: { $0.key < $1.key }) {
       let name = result.name(of: entry) + (destination.isEmpty ? "" : " to \(destination)")
       let files = items.map { result.file(for: $0.object, isSelected: $0.isSelected) }

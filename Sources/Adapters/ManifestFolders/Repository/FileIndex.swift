@@ -27,6 +27,8 @@ final class FileIndex {
   /// The files with `${`.
   private(set) var templates: Set<String> = []
   private(set) var usesPostBuild = false
+  /// Whether a policy may have parameters, which can be objects of any kind.
+  private var hasParameters = false
   private var kustomizations: [String: Kustomization?] = [:]
   private var references: [String: [(path: String, role: Kustomization.Role)]] = [:]
 
@@ -60,6 +62,7 @@ final class FileIndex {
       text.contains($0 as ByteString)
     }) {
       policyFiles.insert(file)
+      hasParameters = hasParameters || text.contains("paramKind")
     }
 
     guard Sync.keywords.contains(where: { text.contains(ByteString($0.description)) }),
@@ -118,6 +121,21 @@ final class FileIndex {
       }
     }
     return parts
+  }
+
+  /// Whether the objects of these files can change how others are rendered or judged.
+  func affectsOthers(_ parts: Parts) -> Bool {
+    let kinds: Set<ByteString> = [
+      "Application", "ArtifactGenerator", "ConfigMap", "CustomResourceDefinition", "GitRepository",
+      "Kustomization", "LimitRange", "Namespace", "PriorityClass", "RuntimeClass", "Secret",
+    ]
+    let generates = parts.settings.compactMap(kustomization(at:)).contains {
+      $0.content.object?.members.contains { $0.name.lowercased().contains("generator") } == true
+    }
+    if generates || hasParameters || !policyFiles.isDisjoint(with: parts.resources) { return true }
+    return parts.resources.contains { file in
+      PathFile(path: file).objects.contains { kinds.contains($0["kind"]?.string ?? "") }
+    }
   }
 
   /// Returns the kustomization that Flux or Argo CD builds for a folder.

@@ -84,13 +84,14 @@ package final class Repository {
 
   /// Renders one kustomization for `-k`. Nothing is left out, because the result may be applied.
   package static func rendered(_ folder: String) throws(ManifestSearch.Failure) -> LoadedFile {
-    guard let real = Paths.canonical(folder) else {
-      throw .init("\(folder): there is no such folder")
+    var root = Paths.canonical(folder).flatMap(Kustomization.read)
+    if root == nil, Kustomization.isRemote(folder), let working = Paths.canonical(".") {
+      let content = Value.object(["resources": .array([.string(ByteString(folder))])])
+      root = Kustomization(path: working, folder: working, content: content)
     }
-    guard let root = Kustomization.read(in: real) else {
-      throw .init("\(folder): the folder has no kustomization.yaml")
-    }
-    let build = try KustomizeBuild(in: Checkout(around: real), fetchesRemotes: true)
+    guard let root else { throw .init("\(folder): it is no folder with a kustomization.yaml") }
+
+    let build = try KustomizeBuild(in: Checkout(around: root.folder), fetchesRemotes: true)
     let result = Result { () throws(KustomizeBuild.Problem) in try build.objects(of: root) }
     if let omitted = build.omissions.first?.omission.subject {
       throw .init("\(omitted) needs Helm or a plugin; render the folder yourself, and use -f -")

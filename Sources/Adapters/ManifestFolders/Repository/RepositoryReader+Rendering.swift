@@ -36,6 +36,10 @@ extension RepositoryReader {
       parts.resources.flatMap { objects(in: $0, isSelected: affected.contains($0)) }
     }
 
+    // A commit hook names a few files, and each run of kustomize takes tenths of a second.
+    if affected.isEmpty, !result.options.fetchesRemoteBases, !index.affectsOthers(parts) {
+      return []
+    }
     // A mere list of files needs no kustomize.
     let isList = parts.settings.isEmpty && root.content.object?.count == 1
     if isList, parts.resources.count == root.content.list("resources").count { return unrendered() }
@@ -64,7 +68,7 @@ extension RepositoryReader {
         object.patches = parts.settings
         return Item(object: object, isSelected: affected.contains(object.origin))
       }
-    case .failure(let problem) where problem.isFromKustomize && !build.omissions.isEmpty:
+    case .failure(let problem) where problem.lacksTarget && !build.omissions.isEmpty:
       // A patch fails without the object that was left out.
       return unrendered()
     case .failure(let problem):

@@ -67,7 +67,13 @@ final class RepositoryReader {
     }
     // Other clusters begin in a folder that is applied by hand, or by an operator.
     let free = index.tops.filter { !covered.contains($0) }
-    for holder in holders where !covered.contains(holder) && !consumed.contains(holder) {
+    let appliedFolders = Set(covered.map(Paths.parent))
+    func liesAmongApplied(_ file: String) -> Bool {
+      Paths.ancestry(of: file, upTo: checkout.root).contains(where: appliedFolders.contains)
+    }
+    // Files that are switched off go last, because they need the patches of their neighbours.
+    let ordered = holders.filter { !liesAmongApplied($0) } + holders.filter(liesAmongApplied)
+    for holder in ordered where !covered.contains(holder) && !consumed.contains(holder) {
       try readCluster(around: holder, among: free)
     }
     // What is left applies itself, or is part of a cycle.

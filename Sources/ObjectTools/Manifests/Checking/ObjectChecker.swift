@@ -75,9 +75,13 @@ struct ObjectChecker {
   }
 
   private var errors: [ManifestError] {
-    findings.sorted { $0.position < $1.position }.map {
+    let kind = GroupVersionKind(apiVersion: apiVersion, kind: type.kind)
+    return findings.sorted { $0.position < $1.position }.map {
       var error = ManifestError(file: file, position: $0.position, message: $0.message)
       error.cause = $0.cause
+      if $0.isStrictOnly, !$0.message.hasSuffix("?"), rules.kindsWithoutCRD.contains(kind) {
+        error.message += "; if your CRD is newer than the schema, name it with --with"
+      }
       return error
     }
   }

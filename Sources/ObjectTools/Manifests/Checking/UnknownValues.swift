@@ -20,6 +20,8 @@ package struct UnknownValues: Hashable, Sendable {
 
   private var positions: Set<Position> = []
   private var names: Set<ByteString> = []
+  /// The names of the fields that have got a number, a boolean or the like in place of the marker.
+  private var replacedNames: Set<ByteString> = []
   private var rules: [DependentRule] = []
 
   /// Puts stand-ins into a document. Returns nil if it has no unknown value.
@@ -41,6 +43,11 @@ package struct UnknownValues: Hashable, Sendable {
   /// Whether CEL source text names one of the fields.
   func areRead(by expression: ByteString) -> Bool { Self.mentions(expression, anyOf: names) }
 
+  /// Whether the message of an admission plugin names a field with a stand-in.
+  func mayCause(denial: ByteString) -> Bool {
+    Self.mentions(denial, anyOf: replacedNames)
+  }
+
   private static func mentions(_ expression: ByteString, anyOf names: Set<ByteString>) -> Bool {
     let words = expression.utf8.split { !isLetterOrDigit($0) && $0 != UInt8(ascii: "_") }
     return words.contains { names.contains(ByteString(decoding: $0)) }
@@ -58,6 +65,7 @@ package struct UnknownValues: Hashable, Sendable {
       let name = path.last { Int($0) == nil } ?? ""
       positions.insert(node.position)
       node.content = standIn(type, schema, at: path) ?? node.content
+      if node.string != value.string { replacedNames.insert(name) }
       // The rules of built-in kinds name the neighbouring field that they compare with.
       rules.append(DependentRule(path: path.dropLast(), text: "`\(name)`"))
       if node.string == nil {

@@ -47,8 +47,10 @@ extension Manifest {
     let lacksRules = causes.count == 1 && causes[0].message.contains("rules were not checked")
     let policy = policies.first { error.message.contains("olicy '\($0.key)' with binding") }
     // The denials of Pod Security and LimitRanges name the fields that they are about.
-    let rule = policy?.value ?? (error.code == 403 ? error.explanation : "")
-    guard lacksRules || unknownValues.areRead(by: rule) else { return nil }
+    let isRead =
+      policy.map { unknownValues.areRead(by: $0.value) }
+      ?? (error.code == 403 && unknownValues.mayCause(denial: error.explanation))
+    guard lacksRules || isRead else { return nil }
 
     var notice = errorMessage("skipped, because a rule reads a variable whose value is unknown")
     notice.omission = Omission(.unknownValue, kindOf: root)

@@ -72,8 +72,8 @@ package struct ManifestValidation {
 
     var catalog = schemas.map(CatalogTypes.init)
     var all = Findings()
-    for cluster in clusters
-    where !cluster.files.allSatisfy({ options.contextFiles.contains($0.name) }) {
+    let reported = clusters.filter { $0.files.contains { !options.contextFiles.contains($0.name) } }
+    for cluster in reported {
       var options = options
       options.kinds = cluster.isDeclared ? shared : everywhere
       if catalog != nil {
@@ -82,7 +82,7 @@ package struct ManifestValidation {
         try await catalog?.define(options.kindsWithoutCRD, in: &options.kinds)
       }
 
-      let isAlone = cluster.isDeclared || clusters.count == 1
+      let isAlone = cluster.isDeclared || reported.count == 1
       let found = try await validate(cluster, options, mayBePart: !isAlone)
       all.valid += found.valid
       all.errors += found.errors
