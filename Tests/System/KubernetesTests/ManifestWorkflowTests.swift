@@ -17,6 +17,9 @@ struct ManifestWorkflowTests {
   @Test("keelsonctl validates, compares, applies and rolls back")
   func commands() async throws { try await runPythonTests("manifests/commands") }
 
+  @Test("validate and check-access read whole repositories")
+  func repositories() async throws { try await runPythonTests("manifests/repositories") }
+
   @Test("members follow a folder")
   func folder() async throws { try await runPythonTests("manifests/folder") }
 

@@ -83,9 +83,9 @@ class Files(Case):
             "playbook.yaml": "- hosts: all\n"}
         for name, content in files.items():
             self.write(name, content)
-        words = ["-R", "-f", ".", "--skip", "Kustomization"]
+        words = ["-R", "-f", ".", "--skip", "Kustomization", "--fetch-remote-bases"]
         output = self.validate(*words, env=environment)
-        assert output.endswith("\n6 valid, 0 invalid, 8 skipped\n"), output
+        assert output.endswith("\n7 valid, 0 invalid, 8 skipped\n"), output
         assert remote in output
 
         self.write("base/map.yaml", files["base/map.yaml"] + "  'a b': c\n")

@@ -1,0 +1,329 @@
+"""validate and check-access on Flux and Argo CD repositories: docs/validate.md."""
+
+import json
+import os
+import threading
+import unittest
+from http.server import BaseHTTPRequestHandler, HTTPServer
+
+import yaml
+from harness import PEERS, Case, Member
+from support import ORDERS, binding, config_map, control, manifest, text
+
+ADMISSION = {"apiVersion": "admissionregistration.k8s.io/v1"}
+ORDER_SCHEMA = {"type": "object", "properties": {"spec": {
+    "type": "object", "additionalProperties": False, "required": ["most"],
+    "x-kubernetes-validations": [
+        {"rule": "!has(self.size) || self.size <= self.most", "message": "too large"},
+        {"rule": "!has(self.link) || self.link.startsWith('/')", "message": "not absolute"}],
+    "properties": {
+        "size": {"type": ["integer", "null"]}, "most": {"type": "integer", "default": 5},
+        "link": {"type": "string", "pattern": "^[/a-c]+$"}, "mode": {"type": "string", "enum": ["fast"]},
+        "port": {"oneOf": [{"type": "string"}, {"type": "integer"}]}, "extra": {"type": "object"}}}}}
+
+
+def flux(name, path, source="flux-system", **spec):
+    spec |= {"path": path, "sourceRef": {"kind": "GitRepository", "name": source}}
+    return manifest("Kustomization", name, "flux-system", apiVersion="kustomize.toolkit.fluxcd.io/v1", spec=spec)
+
+
+def application(name, path, server="https://kubernetes.default.svc", **source):
+    source = {"repoURL": "https://example.test/team/own.git", "path": path} | source
+    spec = {"source": source, "destination": {"server": server, "namespace": name}}
+    return manifest("Application", name, "argocd", apiVersion="argoproj.io/v1alpha1", spec=spec)
+
+
+def pod(name, namespace=None, image="shop", **spec):
+    return manifest("Pod", name, namespace, spec={"containers": [{"name": "c", "image": image}]} | spec)
+
+
+def namespace(name, level):
+    return manifest("Namespace", name) | {"metadata": {"name": name, "labels": {"pod-security.kubernetes.io/enforce": level}}}
+
+
+def policy(expression, parameters=None):
+    rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
+    spec = {"validations": [{"expression": expression}], "matchConstraints": {"resourceRules": [rule]}}
+    bound = {"policyName": "p", "validationActions": ["Deny"]}
+    if parameters:
+        spec["paramKind"] = {"apiVersion": "v1", "kind": "ConfigMap"}
+        bound["paramRef"] = {"name": parameters, "namespace": "default", "parameterNotFoundAction": "Deny"}
+    return [manifest("ValidatingAdmissionPolicy", "p", spec=spec) | ADMISSION,
+            manifest("ValidatingAdmissionPolicyBinding", "p", spec=bound) | ADMISSION]
+
+
+class Repository(Case):
+    def setUp(self):
+        super().setUp()
+        self.root = self.folder / "repo"
+        (self.root / ".git").mkdir(parents=True)
+
+    def write(self, files):
+        for name, content in files.items():
+            path = self.root / name
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(text(content) if isinstance(content, list) else json.dumps(content) if isinstance(content, dict) else content)
+
+    def command(self, *words, code=0):
+        variables = {"PATH": str(PEERS / "bin"), "KUBECONFIG": os.devnull, "XDG_CACHE_HOME": str(self.folder / "cache")}
+        return control(*words, code=code, cwd=self.root, env=os.environ | variables)
+
+    def report(self, *words, code=0):
+        return json.loads(self.command("validate", "--ignore-missing-schemas", "-o", "json", *words, code=code))
+
+    def assert_errors(self, words, expected):
+        """Checks that exactly these files have one error each, with these words in it."""
+        report = self.report(*words, code=1)
+        errors = [(error["file"].removeprefix("./"), error["message"]) for error in report["errors"]]
+        self.assertCountEqual([file for file, _ in errors], expected, errors)
+        for file, message in errors:
+            self.assertIn(expected[file], message)
+        return report
+
+    def rendered(self, *words):
+        return {item["metadata"]["name"]: item for item in yaml.safe_load_all(self.command("validate", "-R", ".", "--render", *words))}
+
+    def serve(self, responses):
+        """Returns the URL of a server with a status and a body for each path, and the list of its requests."""
+        requests = []
+
+        class Handler(BaseHTTPRequestHandler):
+            def do_GET(self):
+                requests.append(self.path)
+                status, body = responses.get(self.path, (404, ""))
+                self.send_response(status)
+                self.send_header("Content-Length", str(len(body)))
+                if status == 302:
+                    self.send_header("Location", body)
+                self.end_headers()
+                self.wfile.write(body.encode())
+
+            def log_message(self, *_):
+                pass
+
+        server = HTTPServer(("127.0.0.1", 0), Handler)
+        server.handle_error = lambda *_: None
+        threading.Thread(target=server.serve_forever, args=[0.02], daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return f"http://127.0.0.1:{server.server_port}", requests
+
+
+class Reading(Repository):
+    def test_flux_edits_the_kustomization(self):
+        patch = {"target": {"kind": "Pod"}, "patch": json.dumps([{"op": "add", "path": "/spec/hostname", "value": "patched"}])}
+        self.write({
+            "cluster/all.yaml": [flux("flux-system", "./cluster"), flux(
+                "shop", "./shop", targetNamespace="shop", namePrefix="new-", components=["../extra"], patches=[patch],
+                images=[{"name": "shop", "newTag": "2"}], commonMetadata={"labels": {"team": "a"}})],
+            "shop/kustomization.yaml": {"resources": ["pod.yaml"], "namePrefix": "old-"},
+            "shop/pod.yaml": [pod("a")],
+            "extra/kustomization.yaml": {
+                "kind": "Component",
+                "configMapGenerator": [{"name": "b", "files": ["../texts/key"], "options": {"disableNameSuffixHash": True}}]},
+            "texts/key": "value"})
+        objects = self.rendered()
+        self.assertEqual(objects["new-a"]["metadata"], {"name": "new-a", "namespace": "shop", "labels": {"team": "a"}})
+        self.assertEqual(objects["new-a"]["spec"], pod("a", image="shop:2", hostname="patched")["spec"])
+        self.assertEqual(objects["new-b"]["data"], {"key": "value"})
+
+    def test_substitution(self):
+        # The results are those of `flux envsubst`.
+        cases = {
+            "$A $${A} $$${A}": "$A ${A} $ab.C.d", "x${UNSET}": "x", "${UNSET:=${A}x} ${UNSET:-d} ${A:+d}": "ab.C.dx d ab.C.d",
+            "${#A}": 6, "${A^} ${A^^} ${A,,}": "Ab.C.d AB.C.D ab.c.d", "${A:1} ${A:1:2}": "b.C.d b.",
+            "${A#*.} ${A##*.} ${A%.*} ${A%%.*}": "C.d d ab.C ab", "${A/./-} ${A//./-} ${A/#a/-} ${A/%d/-}": "ab-C.d ab-C-d -b.C.d ab.C.-",
+            "${B} ${C} ${GIVEN}": "map secret flag"}
+        sources = [{"kind": kind, "name": "values"} for kind in ("ConfigMap", "Secret")]
+        disabled = {"name": "b", "labels": {"kustomize.toolkit.fluxcd.io/substitute": "disabled"}}
+        self.write({
+            "cluster/all.yaml": [flux("shop", "shop", postBuild={"substitute": {"A": "ab.C.d"}, "substituteFrom": sources}),
+                                 flux("v", "v")],
+            "v/all.yaml": [config_map("values", "flux-system", A="map", B="map", C="map"),
+                           manifest("Secret", "values", "flux-system", data={"C": "c2VjcmV0"})],
+            "shop/all.yaml": [manifest("Order", "a", spec=list(cases)), config_map("b", k="${A}") | {"metadata": disabled}]})
+        objects = self.rendered("--var", "GIVEN=flag", "--var", "B=flag")
+        self.assertEqual(objects["a"]["spec"], list(cases.values()))
+        self.assertEqual(objects["b"]["data"], {"k": "${A}"})
+        self.write({"shop/script.yaml": [config_map("c", k="${A[0]}")], "shop/deep.yaml": [config_map("d", k="${A:=" * 10_000)]})
+        self.assert_errors(["-R", "."], {"shop/script.yaml": "${A[0]}", "shop/deep.yaml": "no valid variable"})
+
+    def test_an_unknown_value_hides_no_other_error(self):
+        unknown = {"activeDeadlineSeconds": "${N}", "dnsPolicy": "${DNS}", "tolerations": "${LIST}"}
+        order = {"link": "${LINK}", "mode": "${MODE}"}
+        self.write({
+            "../schemas/example.test/order_v1.json": ORDER_SCHEMA,
+            "cluster/all.yaml": [flux("shop", "shop", postBuild={"substituteFrom": [{"kind": "Secret", "name": "absent"}]}),
+                                 namespace("safe", "baseline"), *policy("object.spec.containers.all(c, c.image == 'shop')")],
+            "shop/good.yaml": [pod("${NAME}", **unknown), manifest("Order", "a", spec=order | {"size": 9, "most": "${N}"})],
+            "shop/undecided.yaml": [pod("a", image="${IMAGE}")],
+            "shop/rule.yaml": [pod("b", restartPolicy="Sometimes", **unknown)],
+            "shop/policy.yaml": [pod("c", image="other", **unknown)],
+            "shop/security.yaml": [pod("${NAME}", "safe", hostPID=True, **unknown)],
+            "shop/cel.yaml": [manifest("Order", "b", spec=order | {"size": 9})]})
+        report = self.assert_errors(["-R", ".", "--schema-location=../schemas"], {
+            "shop/rule.yaml": "Sometimes", "shop/policy.yaml": "denied", "shop/security.yaml": "pod/${NAME}", "shop/cel.yaml": "too large"})
+        self.assertEqual(report["unknownVariables"], ["DNS", "IMAGE", "LINK", "LIST", "MODE", "N", "NAME"])
+        self.assertEqual([group["count"] for group in report["unchecked"] if group["cause"] == "unknown-value"], [1])
+
+    def test_rules_stay_in_their_cluster(self):
+        limit = manifest("LimitRange", "a", "small", spec={"limits": [{"type": "Pod", "max": {"cpu": "1"}}]})
+        self.write({
+            "clusters/one/all.yaml": [flux("apps", "apps"), flux("rules", "rules")],
+            "clusters/two/all.yaml": [flux("apps", "apps")],
+            "rules/kustomization.yaml": {"resources": ["all.yaml"]},
+            "rules/all.yaml": [ORDERS, limit, namespace("safe", "baseline"), *policy("object.metadata.name != 'denied'")],
+            "apps/policy.yaml": [pod("denied")], "apps/security.yaml": [pod("a", "safe", hostPID=True)],
+            "apps/limit.yaml": [pod("a", "small")], "apps/order.yaml": [manifest("Order", "a")]})
+        denied = ["apps/policy.yaml", "apps/security.yaml", "apps/limit.yaml"]
+        report = self.assert_errors(["-R", "."], dict.fromkeys(denied, "clusters/one"))
+        self.assertIn(("example.test/v1/Order", 1), [(group["subject"], group["count"]) for group in report["unchecked"]])
+        self.assert_errors(["apps/policy.yaml"], {"apps/policy.yaml": "denied"})
+        self.report("-R", ".", "--exclude=apps")
+
+    def test_argo_cd(self):
+        self.write({
+            "root.yaml": [application("root", "apps")],
+            "apps/all.yaml": [
+                namespace("safe", "baseline"), application("safe", "shop", directory={"recurse": True, "exclude": "{old,older}/*"}),
+                application("foreign", "shop", repoURL="https://example.test/team/other"),
+                application("far", "far", server="https://far.example.test")],
+            "shop/below/pod.yaml": [pod("a", hostPID=True)], "shop/old/pod.yaml": [pod("b", hostPID=True)],
+            "far/pod.yaml": [pod("c", "safe", hostPID=True)]})
+        report = self.assert_errors(["-R", "."], {"shop/below/pod.yaml": "hostPID"})
+        self.assertEqual([group["cause"] for group in report["unchecked"]], ["missing-schema", "other-source"])
+
+    def test_a_kustomization_that_is_switched_off_gets_the_patches_of_its_neighbours(self):
+        patch = {"target": {"kind": "Kustomization"}, "patch": json.dumps([{"op": "add", "path": "/spec/prune", "value": True}])}
+        self.write({
+            "cluster/all.yaml": [flux("apps", "apps", patches=[patch])], "apps/kustomization.yaml": {"resources": ["used.yaml"]},
+            "apps/used.yaml": [flux("used", "shop")], "apps/unused.yaml": [flux("unused", "shop")], "shop/a.yaml": [pod("a")]})
+        self.assertIs(self.rendered()["unused"]["spec"]["prune"], True)
+
+    def test_named_files(self):
+        self.write({
+            "base/kustomization.yaml": {"resources": ["pod.yaml"]}, "base/pod.yaml": [pod("a")],
+            "production/kustomization.yaml": {"resources": ["../base"], "patches": [{"path": "patch.yaml"}]},
+            "production/patch.yaml": [manifest("Pod", "a", spec={"hostname": "b"})],
+            "chart/Chart.yaml": "apiVersion: v2\nname: chart\n", "chart/values.yaml": "kind: big\n",
+            "skaffold.yaml": [manifest("Config", "a", apiVersion="skaffold/v3")],
+            "unrelated.yaml": [config_map("A")], "crd.yaml": [ORDERS], "order.yaml": [manifest("Order", "a")]})
+        self.assertEqual(self.command("validate", "production/patch.yaml", "order.yaml"), "2 valid, 0 invalid, 0 skipped\n")
+        self.command("validate", "chart/Chart.yaml", "chart/values.yaml", "skaffold.yaml", "--fail-on-unchecked")
+        self.write({"production/patch.yaml": [manifest("Pod", "a", spec={"hostname": "B"})]})
+        (self.root / ".git").rmdir()
+        self.assert_errors(["production/patch.yaml"], {"production/patch.yaml": "hostname"})
+
+    def test_cycles_and_paths(self):
+        self.write({
+            "../outside/a.yaml": [config_map("a")], ".git/config": "secret",
+            "cluster/a.yaml": [flux("a", "a")], "a/b.yaml": [flux("b", "b")], "b/a.yaml": [flux("a", "a")],
+            "cluster/out.yaml": [flux("out", "../outside")], "cluster/typo.yaml": [flux("typo", "missing")],
+            "one/kustomization.yaml": {"resources": ["../two"]}, "two/kustomization.yaml": {"resources": ["../one"]},
+            "up/kustomization.yaml": {"Resources": ["../../outside/a.yaml"]},
+            "git/kustomization.yaml": {"configMapGenerator": [{"name": "a", "files": ["k=../.git/config"]}]},
+            "inline/kustomization.yaml": {"transformers": [
+                json.dumps(manifest("PatchTransformer", "a", apiVersion="builtin", path=f"{self.folder}/outside/a.yaml"))]}})
+        (self.root / "link.yaml").symlink_to("../outside/a.yaml")
+        self.assert_errors(["-R", "."], {
+            "b/a.yaml": "cycle", "two/kustomization.yaml": "cycle", "cluster/typo.yaml": "no folder",
+            "cluster/out.yaml": "leads out", "link.yaml": "leads out",
+            **{f"{name}/kustomization.yaml": "outside the repository" for name in ("up", "git", "inline")}})
+        self.assertIn("outside the repository", self.command("validate", "-k", "up", code=2))
+
+    def test_nothing_is_fetched_or_run(self):
+        url, requests = self.serve({"/a.yaml": (200, text([config_map("remote")]))})
+        function = {"name": "a", "annotations": {"config.kubernetes.io/function": "exec: {path: ./run}"}}
+        labels = manifest("LabelTransformer", "a", apiVersion="builtin", labels={"a": "b"},
+                          fieldSpecs=[{"path": "metadata/labels", "create": True}])
+        self.write({
+            "kustomization.yaml": {"resources": ["own.yaml", f"{url}/a.yaml"], "generators": ["plugin.yaml"],
+                                   "transformers": ["labels"], "helmCharts": [{"name": "shop"}]},
+            "own.yaml": [config_map("own")], "plugin.yaml": [manifest("Order", "a") | {"metadata": function}],
+            "labels/kustomization.yaml": {"resources": ["labels.yaml"]}, "labels/labels.yaml": [labels],
+            "run": f"#!/bin/sh\n: > {self.folder}/ran\n"})
+        (self.root / "run").chmod(0o755)
+        self.assertIn("\n1 valid, 0 invalid, 3 skipped\n", self.command("validate", "-R", ".", "--fail-on-unchecked", code=1))
+        self.assertEqual(requests, [])
+        self.assertIn("labels:\n    a: b\n  name: remote", self.command("validate", "-R", ".", "--fetch-remote-bases", "--render"))
+        self.assertIn("needs Helm or a plugin", self.command("validate", "-k", ".", code=2))
+        self.assertFalse((self.folder / "ran").exists())
+        self.assertIn("1 valid", self.command("validate", "-k", f"{url}/a.yaml"))
+
+    def test_a_part_that_is_left_out_excuses_only_its_patches(self):
+        chart = {"helmCharts": [{"name": "shop"}], "resources": ["../own.yaml"]}
+        self.write({"own.yaml": [config_map("own")], "typo/kustomization.yaml": chart | {"namespaze": "a"},
+                    "patched/kustomization.yaml": chart | {"patches": [{"patch": text([pod("of-the-chart")])}]}})
+        self.assertEqual(self.assert_errors(["-R", "."], {"typo/kustomization.yaml": "namespaze"})["summary"]["valid"], 1)
+
+    def test_an_application_of_another_repository_makes_no_cluster(self):
+        self.write({"rules/all.yaml": policy("false"), "apps/a.yaml": [application("a", "elsewhere")], "apps/pod.yaml": [pod("a")]})
+        self.assert_errors(["-R", "."], {"apps/pod.yaml": "denied"})
+
+    def test_check_access(self):
+        role = manifest("Role", "deployer", "shop", rules=[{"apiGroups": [""], "resources": ["pods"], "verbs": ["create"]}])
+        self.write({
+            "clusters/one/all.yaml": [flux("roles", "roles"), flux("users", "users")], "clusters/two/all.yaml": [flux("users", "users")],
+            "roles/kustomization.yaml": {"resources": ["all.yaml"]}, "roles/all.yaml": [namespace("shop", "privileged"), role],
+            "users/all.yaml": [binding("ann", "shop", "deployer", "ann")], "../accepted.yaml": "accepted:\n- a: b\n\tc: d\n"})
+        items = json.loads(self.command("kube", "check-access", "-R", "-f", ".", "-o", "json", code=1))["items"]
+        self.assertEqual([(item["check"], item["clusters"]) for item in items],
+                         [("escalation", ["clusters/one"]), ("missing-role", ["clusters/two"])])
+        self.assertIn("accepted.yaml:3:1: ", self.command("kube", "check-access", "-k", "roles", "--accepted=../accepted.yaml", code=2))
+
+
+class Schemas(Repository):
+    def test_folders_and_templates(self):
+        self.write({
+            "../schemas/example.test/order_v1.json": ORDER_SCHEMA, "../schemas/example.test/unused_v1.json": "[", "../order_v1.json": "[",
+            "good.yaml": [manifest("Order", "a", spec={"size": None, "port": 80, "extra": {"any": 1}})],
+            "rule.yaml": [manifest("Order", "b", spec={"size": 6})], "typo.yaml": [manifest("Order", "c", spec={"sice": 1})],
+            "missing.yaml": [manifest("Order", "d", apiVersion=version) for version in ("example.test/v2", "../v1")]
+                            + [manifest("Order", "e") | {"kind": "../../order"}]})
+        for location in "../schemas", "../schemas/{{ .Group }}/{{.ResourceKind}}_{{.ResourceAPIVersion}}.json":
+            words = ["-R", ".", "--schema-location=default", "--schema-location=.git", f"--schema-location={location}"]
+            summary = self.assert_errors(words, {"rule.yaml": "too large", "typo.yaml": "did you mean size"})["summary"]
+            self.assertEqual((summary["checked"], summary["unchecked"]), (3, 3))
+        for location in "../absent", "../{{.Other}}.json", "../{{.Kind}}_v1.json":
+            self.command("validate", "good.yaml", f"--schema-location={location}", code=2)
+
+        self.write({"../crds/kustomization.yaml": {"resources": ["crd.yaml"]}, "../crds/crd.yaml": [ORDERS]})
+        self.command("validate", "rule.yaml", "--with=../crds", "--schema-location=../schemas")
+        self.command("validate", "rule.yaml", "../crds/crd.yaml", "--schema-location=../schemas")
+
+    def test_downloads(self):
+        path = "/example.test/order_v1.json"
+        other, other_requests = self.serve({})
+        failures = {"/down": (503, ""), "/page": (200, "<html>"), "/away": (302, other + path),
+                    "/large": (200, json.dumps(ORDER_SCHEMA) + " " * (16 << 20))}
+        responses = failures | {"/moved": (302, f"/good{path}"), "/good": (200, json.dumps(ORDER_SCHEMA))}
+        url, requests = self.serve({start + path: response for start, response in responses.items()})
+        self.write({"a.yaml": [config_map("a"), manifest("Order", "a", spec={"size": 6})]})
+        for _ in range(2):
+            self.assert_errors(["a.yaml", f"--schema-location={url}/none", f"--schema-location={url}/moved"], {"a.yaml": "too large"})
+        self.assertEqual(requests, [start + path for start in ("/none", "/moved", "/good")])
+        for start in failures:
+            output = self.command("validate", "a.yaml", "--ignore-missing-schemas", f"--schema-location={url}{start}", code=2)
+            self.assertIn("cannot be read", output)
+        self.assertEqual(other_requests, [])
+
+    def test_with_a_cluster(self):
+        member = Member(self).start()
+        server = f"--kubeconfig={member.kubeconfig}"
+        rules = [ORDERS, namespace("safe", "baseline"), config_map("names", denied="b"),
+                 *policy("object.metadata.name != params.data.denied", "names")]
+        self.write({"../rules/.git/HEAD": "", "../rules/all.yaml": rules,
+                    "../rules/app/kustomization.yaml": {"resources": ["../all.yaml"]}})
+        self.command("apply", "-k", "../rules/app", server)
+
+        self.write({"good.yaml": [pod("a"), manifest("Order", "a"), namespace("safe", "baseline")],
+                    "policy.yaml": [pod("b")], "security.yaml": [pod("c", "safe", hostPID=True)]})
+        report = self.assert_errors(["-R", ".", "--with-cluster", server], {"policy.yaml": "denied", "security.yaml": "hostPID"})
+        self.assertEqual(report["unchecked"], [])
+        self.assertEqual(member.get("/api/v1/pods")["items"], [])
+        self.write({"../ann": member.kubeconfig.read_text().replace("token:", "as: ann\n    token:")})
+        self.command("validate", "good.yaml", "--with-cluster", "--kubeconfig=../ann", code=2)
+
+
+if __name__ == "__main__":
+    unittest.main()
