@@ -24,10 +24,12 @@ struct KubeRecover: AsyncParsableCommand {
       A namespace returns with its contents, and a CRD with its custom resources. Events and \
       Leases are left out. The command shows what it would do, and asks first.
 
-      It uses the store's history since the last compaction. For older states, give --from-backups \
-      with the Kubernetes API, or --target or --snapshot with the etcd API. The objects are written as they were stored, without admission. If an object \
+      It uses the store's history since the last compaction. For older states, give --from-backups. \
+      The objects are written as they were stored, without admission. If an object \
       cannot be recovered, the command writes the others, and the exit code is 1. If owners return with \
       their dependents, restart kube-controller-manager first: the command refuses otherwise.
+
+      With the etcd API, --target or --snapshot takes the place of --from-backups.
       """,
     examples: [
       "keelsonctl kube recover namespace/shop",

@@ -97,6 +97,7 @@ struct Plugin: ParsableCommand {
   /// Returns a help page or a message with the commands as users of the plugin write them.
   static func worded(_ text: String) -> String {
     guard flags != nil else { return text }
+    let text = text.replacing("keelsonctl help ", with: "kubectl keelson help ")
     return configuration.subcommands.reduce(text) { text, command in
       [" ", "\n"].map { command._commandName + $0 }.reduce(text) { text, word in
         text.replacing("kube " + word, with: word)
