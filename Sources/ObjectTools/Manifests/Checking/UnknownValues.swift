@@ -35,8 +35,9 @@ package struct UnknownValues: Hashable, Sendable {
   func mayCause(_ error: FieldError, in root: SourceNode) -> Bool {
     if isUnknown(at: error.position(in: root)) { return true }
     let path = FieldError.steps(of: error.field)
+    let message = error.description + error.hint
     return rules.contains { rule in
-      path.starts(with: rule.path) && (rule.text.isEmpty || error.message.contains(rule.text))
+      path.starts(with: rule.path) && (rule.text.isEmpty || message.contains(rule.text))
     }
   }
 
@@ -71,6 +72,9 @@ package struct UnknownValues: Hashable, Sendable {
       if node.string == nil {
         rules.append(DependentRule(path: path.dropLast(), text: " \(name)"))
       }
+      if ["labels", "matchLabels"].contains(path.dropLast().last) {
+        rules.append(DependentRule(path: [], text: "they lack \(name)="))
+      }
       return [name]
 
     case .array(var elements):
@@ -94,6 +98,11 @@ package struct UnknownValues: Hashable, Sendable {
         found.formUnion(replace(in: &members[index].node, inner, own, at: path + [name]))
       }
       node.content = .object(members)
+      // A volume with an error counts as missing for its mounts.
+      if !found.isEmpty, path.dropLast().last == "volumes", let name = node["name"]?.string {
+        let quoted = name.contains(Self.marker) ? "" : "\"\(name)\""
+        rules.append(DependentRule(path: path.dropLast(2), text: "Not found: \(quoted)"))
+      }
     }
 
     for rule in found.isEmpty ? [] : schema?.list("x-kubernetes-validations") ?? []
@@ -135,6 +144,8 @@ package struct UnknownValues: Hashable, Sendable {
     case .bytes: return .scalar("e30=")
     case .time, .microTime: return .scalar("2000-01-01T00:00:00.000000Z")
     case .any, .either: return nil
+    // An empty JSON object is valid in every type of Secret.
+    case .string where path.first == "stringData": return .scalar("{}")
     case .string:
       let samples = [
         "cidr": "192.0.2.\(number % 256)/32", "ipv4": "192.0.2.\(number % 256)",

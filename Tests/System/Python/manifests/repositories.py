@@ -150,19 +150,30 @@ class Reading(Repository):
 
     def test_an_unknown_value_hides_no_other_error(self):
         unknown = {"activeDeadlineSeconds": "${N}", "dnsPolicy": "${DNS}", "tolerations": "${LIST}"}
+        mounting = {"containers": [{"name": "c", "image": "shop", "volumeMounts": [{"name": "v", "mountPath": "/v"}]}],
+                    "volumes": [{"name": "v", "nfs": {"server": "a", "path": "${LINK}"}}]}
+        template = {"metadata": {"labels": {"app": "shop", "version": "${N}"}}, "spec": mounting}
+
+        def deployment(app):
+            spec = {"replicas": "${N}", "selector": {"matchLabels": {"app": app}}, "template": template}
+            return manifest("Deployment", app, apiVersion="apps/v1", spec=spec)
+
+        login = manifest("Secret", "a", type="kubernetes.io/dockerconfigjson", stringData={".dockerconfigjson": "${LIST}"})
         order = {"link": "${LINK}", "mode": "${MODE}"}
         self.write({
             "../schemas/example.test/order_v1.json": ORDER_SCHEMA,
             "cluster/all.yaml": [flux("shop", "shop", postBuild={"substituteFrom": [{"kind": "Secret", "name": "absent"}]}),
                                  namespace("safe", "baseline"), *policy("object.spec.containers.all(c, c.image == 'shop')")],
             "shop/good.yaml": [pod("${NAME}", **unknown), manifest("Order", "a", spec=order | {"size": 9, "most": "${N}"})],
+            "shop/related.yaml": [deployment("${NAME}"), login], "shop/selector.yaml": [deployment("other")],
             "shop/undecided.yaml": [pod("a", image="${IMAGE}")],
             "shop/rule.yaml": [pod("b", restartPolicy="Sometimes", **unknown)],
             "shop/policy.yaml": [pod("c", image="other", **unknown)],
             "shop/security.yaml": [pod("${NAME}", "safe", hostPID=True, **unknown)],
             "shop/cel.yaml": [manifest("Order", "b", spec=order | {"size": 9})]})
         report = self.assert_errors(["-R", ".", "--schema-location=../schemas"], {
-            "shop/rule.yaml": "Sometimes", "shop/policy.yaml": "denied", "shop/security.yaml": "pod/${NAME}", "shop/cel.yaml": "too large"})
+            "shop/rule.yaml": "Sometimes", "shop/policy.yaml": "denied", "shop/security.yaml": "pod/${NAME}",
+            "shop/cel.yaml": "too large", "shop/selector.yaml": "app=other"})
         self.assertEqual(report["unknownVariables"], ["DNS", "IMAGE", "LINK", "LIST", "MODE", "N", "NAME"])
         self.assertEqual([group["count"] for group in report["unchecked"] if group["cause"] == "unknown-value"], [1])
 
