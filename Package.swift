@@ -507,21 +507,26 @@ let package = Package(
       ]),
 
     // Programs.
+    module(
+      "Programs/CommandRuntime",
+      [
+        "Descriptors", "Documents", "Environment", "KeelsonClient", "KubernetesConnection",
+        "LinuxEnvironment", "ObjectClient", "Primitives",
+      ], settings: unoptimized),
     program(
       "Programs/keelson",
       nio + [
         "APIMachinery", "Access", "Admission", "Archive", "Audit", "Authentication",
-        "Authorization", "CKeelsonBuildCommit", "Certificates", "Controllers", "Descriptors",
-        "Documents", "Encryption", "Environment", "EtcdAPI", "HTTPServer", "HTTPTransport",
-        "Identity", "JobObjects", "Jobs", "KeelsonClient", "KubernetesAPI",
+        "Authorization", "CKeelsonBuildCommit", "Certificates", "CommandRuntime", "Controllers",
+        "Descriptors", "Documents", "Encryption", "Environment", "EtcdAPI", "HTTPServer",
+        "HTTPTransport", "Identity", "JobObjects", "Jobs", "KeelsonClient", "KubernetesAPI",
         "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime",
-        "LinuxEnvironment", "MVCC", "Member", "PeerTransport", "Primitives", "Proxy", "Registry",
-        "ReplicaCore", "Requests", "S3", "ServiceRecords", "Storage", "Telemetry", "URLs",
+        "LinuxEnvironment", "MVCC", "Member", "ObjectClient", "ObjectPrinting", "PeerTransport",
+        "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests", "S3",
+        "Serialization", "ServiceRecords", "SnapshotFile", "Storage", "Telemetry", "URLs",
         .product(name: "Logging", package: "swift-log"),
+        .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ], settings: unoptimized),
-    module(
-      "Programs/CommandRuntime",
-      ["Primitives", "Descriptors", "KeelsonClient", "KubernetesConnection"], settings: unoptimized),
     module(
       "Programs/StoreMigration",
       [

@@ -20,6 +20,9 @@ struct Keelson {
     let signals = StopSignals()
     let program = CommandLine.arguments.first?.split(separator: "/").last
     if program == "kube-apiserver" { return StandaloneServer.main(until: signals) }
+    if CommandLine.arguments.dropFirst().first == "open" {
+      OpenCommand.main(Array(CommandLine.arguments.dropFirst(2)), until: signals)
+    }
     // The image sets this variable, but in etcd's place the port belongs to kube-apiserver.
     if program == "etcd" { unsafe unsetenv("KEELSON_LISTEN_KUBE_URLS") }
     let values: FlagValues
@@ -196,12 +199,17 @@ struct StopSignals {
     return set
   }
 
-  /// Blocks until a shutdown signal arrives, and returns its name.
-  func wait() -> String {
+  /// Blocks until a shutdown signal arrives.
+  func waitForNumber() -> Int32 {
     var set = Self.set
     var signal: Int32 = 0
     unsafe sigwait(&set, &signal)
-    switch signal {
+    return signal
+  }
+
+  /// Blocks until a shutdown signal arrives, and returns its name.
+  func wait() -> String {
+    switch waitForNumber() {
     case SIGTERM: return "SIGTERM"
     case SIGINT: return "SIGINT"
     default: return "SIGHUP"

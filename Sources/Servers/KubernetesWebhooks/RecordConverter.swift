@@ -14,11 +14,12 @@ package struct RecordConverter: Sendable {
 
   package let conversion: RecordConversion
   package let readers: ReaderPool
-  package let webhooks: WebhookClient
+  /// Without a client, objects stay in the version in which they are stored.
+  private let webhooks: WebhookClient?
   private let cache: ConvertedRecordCache
 
   package init(
-    conversion: RecordConversion, readers: ReaderPool, webhooks: WebhookClient,
+    conversion: RecordConversion, readers: ReaderPool, webhooks: WebhookClient?,
     cache: ConvertedRecordCache
   ) {
     self.conversion = conversion
@@ -89,7 +90,7 @@ package struct RecordConverter: Sendable {
     }
     do throws(APIError) {
       let batch = try conversion.batch(Array(values.prefix(count)), at: .now)
-      guard let call = batch.call else { return resume(batch.replacements) }
+      guard let call = batch.call, let webhooks else { return resume(batch.replacements) }
       let share = webhooks.share()
       try webhooks.invoke(
         call, seconds: Double(ObjectLimits.conversionSeconds), holding: share

@@ -148,6 +148,7 @@ public struct ResponseEncoder: Sendable {
   /// Scans a custom resource, and returns nil if reading changes it. With a webhook, the caller has normalized it.
   private func scanIfServable(_ json: Bytes) -> JSONScanner? {
     if type.conversion == nil { return type.scanNormalized(stored: json, in: apiVersion) }
+    guard version(of: json) == apiVersion else { return nil }
     var scanner = JSONScanner(json, in: json.indices)
     return scanner.skipValue() ? scanner : nil
   }
@@ -227,6 +228,11 @@ public struct ResponseEncoder: Sendable {
 
   /// Decodes a record in the requested version, with `resourceVersion` set and its CRD's current schema applied.
   public func value(_ record: StoredRecord) throws(APIError) -> Value {
-    try record.object(type, in: apiVersion)
+    try record.object(type, in: version(of: record.value))
+  }
+
+  /// An object that its webhook has not converted keeps its version, because it has that schema.
+  private func version(of stored: Bytes) -> ByteString {
+    type.conversion == nil ? apiVersion : ResourceType.apiVersion(ofStored: stored) ?? apiVersion
   }
 }

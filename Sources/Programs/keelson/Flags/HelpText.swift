@@ -13,6 +13,7 @@ enum HelpText {
 
       Usage:
         keelson [flags]
+        keelson open <file> [-- <command>...]   Serves a backup read-only; see keelson open --help.
 
       Example:
         keelson --data-dir data --listen-kube-urls https://127.0.0.1:6443

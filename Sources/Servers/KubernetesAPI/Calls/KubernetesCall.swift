@@ -202,8 +202,9 @@ extension RecordConverter {
     guard let conversion = RecordConversion(type, version: version, in: call.kinds) else {
       return nil
     }
+    let webhooks = call.context.options.callsConversionWebhooks ? call.context.reads.webhooks : nil
     self.init(
-      conversion: conversion, readers: call.context.readers, webhooks: call.context.reads.webhooks,
+      conversion: conversion, readers: call.context.readers, webhooks: webhooks,
       cache: call.context.reads.convertedRecords)
   }
 }

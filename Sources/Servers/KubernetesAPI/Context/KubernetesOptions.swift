@@ -13,6 +13,7 @@ public struct KubernetesOptions: Sendable {
   public var runtimeConfig = RuntimeConfig()
   public var serviceRanges = ServiceRanges.Flags()
   package var proxy = ProxyOptions()
+  var callsConversionWebhooks = true
   /// This member's endpoint in the `kubernetes` Service; nil if other machines cannot reach it.
   public var endpoint: ServerRecord?
   /// Returns the text of `/metrics`.

@@ -118,7 +118,13 @@ extension DataDirectory {
   public static func create(
     at path: String, from source: RestoreSource, options: RestoreOptions = RestoreOptions()
   ) throws(MemberError) -> RestoreResult {
-    let directory = DataDirectory(path, separateLog: options.logDirectory)
+    try create(
+      DataDirectory(path, separateLog: options.logDirectory), from: source, options: options)
+  }
+
+  static func create(
+    _ directory: DataDirectory, from source: RestoreSource, options: RestoreOptions
+  ) throws(MemberError) -> RestoreResult {
     let lock: any DirectoryLock
     do throws(StorageError) {
       lock = try directory.lock()

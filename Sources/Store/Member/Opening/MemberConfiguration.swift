@@ -157,6 +157,8 @@ public struct MemberConfiguration: Sendable {
   public var engineCacheBytes = 64 * 1024 * 1024
   /// Whether the engine is in memory instead of RocksDB. The member starts faster, and its directory cannot be opened again.
   public var isTemporary = false
+  /// The data with which a temporary member starts. Its revisions are kept.
+  package var initialData: (@Sendable () -> RestoreSource)?
   /// The backlog of applied bytes not yet in the engine above which writes are delayed.
   var engineBacklogBytes = min(256 << 20, ResourceLimits.present.budgetBytes / 8)
   /// Terminates the process after an error that must not be retried, such as a failed fsync or a corrupt log or engine.

@@ -32,6 +32,12 @@ struct MemberOpener {
       segmentBytes: configuration.logSegmentBytes, syncsLog: configuration.syncsLog,
       cacheBytes: configuration.engineCacheBytes, isTemporary: configuration.isTemporary)
     self.directory = directory
+    if let source = configuration.initialData?() {
+      var options = RestoreOptions()
+      options.bumpRevision = 0
+      _ = try DataDirectory.create(directory, from: source, options: options)
+    }
+
     let known: DataDirectory.Identity?
     do throws(StorageError) {
       lock = try directory.lock()

@@ -1,12 +1,12 @@
 internal import KeelsonDocuments
 internal import KeelsonEnvironment
 internal import KeelsonLinuxEnvironment
-internal import KeelsonObjectClient
+package import KeelsonObjectClient
 internal import KeelsonPrimitives
 
 extension PastMoment {
   /// Parses the value of `--at` or `--to-time`: a duration before now, or an RFC 3339 time.
-  init(at text: String, flag: String = "--at") throws(Failure) {
+  package init(at text: String, flag: String = "--at") throws(Failure) {
     let now = Duration.nanoseconds(LinuxClock().wallTime().nanoseconds)
     // Go's durations have no days, so those are parsed here, as in 1d and 1d12h.
     let parts = text.split(separator: "d", maxSplits: 1, omittingEmptySubsequences: false)

@@ -1,23 +1,23 @@
 internal import Glibc
 
 /// Shows the progress of a long command on standard error.
-final class ProgressMeter {
+package final class ProgressMeter {
   private let isOnTerminal = isatty(STDERR_FILENO) == 1
   private let logsProgress: Bool
   private var nextUpdate: ContinuousClock.Instant
   private var isShown = false
 
   /// - Parameter logsProgress: whether a line is printed every five seconds if standard error is not a terminal.
-  init(logsProgress: Bool = false) {
+  package init(logsProgress: Bool = false) {
     self.logsProgress = logsProgress
     nextUpdate = .now + .milliseconds(isOnTerminal ? 500 : 5_000)
   }
 
-  func show(_ bytes: Int64, of total: Int64) {
+  package func show(_ bytes: Int64, of total: Int64) {
     show("\(ByteCount.text(bytes)) of about \(ByteCount.text(total))")
   }
 
-  func show(_ progress: @autoclosure () -> String) {
+  package func show(_ progress: @autoclosure () -> String) {
     guard isOnTerminal || logsProgress, ContinuousClock.now >= nextUpdate else { return }
     nextUpdate = .now + .milliseconds(isOnTerminal ? 200 : 5_000)
     isShown = isOnTerminal
@@ -25,7 +25,7 @@ final class ProgressMeter {
     Output.writeError(isOnTerminal ? "\r\u{1B}[K\(text)" : text + "\n")
   }
 
-  func clear() {
+  package func clear() {
     if isShown { Output.writeError("\r\u{1B}[K") }
   }
 }

@@ -1,0 +1,137 @@
+internal import ArgumentParser
+internal import KeelsonArchive
+internal import KeelsonCommandRuntime
+internal import KeelsonEncryption
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonObjectClient
+internal import KeelsonPrimitives
+internal import KeelsonRecovery
+internal import KeelsonS3
+internal import KeelsonSnapshotFile
+
+/// The arguments that say what `keelson open` reads.
+struct BackupSource: ParsableArguments, Sendable {
+  @Argument(help: "A snapshot of etcd or Keelson, or a copy of etcd's member/snap/db.")
+  var file: String?
+
+  @Option(
+    help: ArgumentHelp("A backup target: file:///PATH or s3://BUCKET/PREFIX.", valueName: "url"))
+  var target: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "The target's state at this time, or so long ago, such as 10m (default: the newest).",
+      valueName: "time"))
+  var at: String?
+
+  @Option(help: "The target's state at this revision.")
+  var revision: Int64?
+
+  @Option(help: ArgumentHelp("The timeline, if the target has several.", valueName: "id"))
+  var timeline: String?
+
+  @Option(help: ArgumentHelp("The file with the target's keys.", valueName: "file"))
+  var keyFile: String?
+
+  @Flag(help: "Also read backups from before the target's encryption was turned on.")
+  var allowUnencrypted = false
+
+  @Option(
+    help: ArgumentHelp(
+      "The cluster's EncryptionConfiguration, if objects are encrypted at rest.", valueName: "file")
+  )
+  var encryptionProviderConfig: String?
+
+  @Option(
+    help: ArgumentHelp("The key prefix of objects, as in kube-apiserver.", valueName: "prefix"))
+  var etcdPrefix = "/registry"
+
+  func validate() throws {
+    guard (file == nil) != (target == nil) else {
+      throw ValidationError("give either a snapshot file or --target")
+    }
+    if file != nil, at != nil || revision != nil || timeline != nil || keyFile != nil {
+      throw ValidationError("--at, --revision, --timeline and --key-file need --target")
+    }
+    if at != nil, revision != nil {
+      throw ValidationError("--at and --revision exclude each other")
+    }
+    if revision ?? 1 < 1 { throw ValidationError("--revision must be positive") }
+    if let timeline, TimelineID(timeline) == nil {
+      throw ValidationError("--timeline must be 16 hexadecimal digits")
+    }
+    // Under `/`, objects could not be told from other keys.
+    if StoragePrefix(ByteString(etcdPrefix)).root.count < 2 {
+      throw ValidationError("--etcd-prefix must not be /")
+    }
+  }
+
+  /// Reads the objects, and shows its progress. It blocks.
+  func read() throws -> BackupObjects {
+    var collector = ObjectCollector(try keys())
+    let meter = ProgressMeter(logsProgress: true)
+    defer { meter.clear() }
+
+    guard let file else { return try readTarget(into: &collector, meter) }
+    do {
+      return try readSnapshot(file, into: &collector, meter)
+    } catch let error as SnapshotError {
+      let cause = ForeignFile.explanation(of: file) ?? error.description
+      // Errors of the system name the file themselves.
+      throw Failure(.error, cause.hasPrefix(file + ":") ? cause : "\(file): \(cause)")
+    }
+  }
+
+  private func keys() throws(Failure) -> EncryptionKeys {
+    let prefix = StoragePrefix(ByteString(etcdPrefix))
+    guard let path = encryptionProviderConfig.map({ ByteString($0) }) else {
+      return EncryptionKeys.none.under(prefix)
+    }
+    do throws(EncryptionError) {
+      let keys = try EncryptionKeys(EncryptionKeys.text(of: path), path: path)
+      keys.refresh()
+      return keys.under(prefix)
+    } catch { throw .badArguments("--encryption-provider-config \(error)") }
+  }
+
+  private func readSnapshot(
+    _ path: String, into collector: inout ObjectCollector, _ meter: ProgressMeter
+  ) throws -> BackupObjects {
+    let access = try FileAccess(path: path)
+    let reader = try SnapshotReader(access, integrity: .present)
+    // A compaction can remove the last deletions.
+    var revision = try reader.state().compacted
+    var bytesRead: Int64 = 0
+    try reader.forEachRecord { record in
+      try collector.add(record)
+      revision = max(revision, record.revision.main)
+      bytesRead += Int64(record.stored.count)
+      meter.show(bytesRead, of: access.byteCount)
+      return true
+    }
+    return try collector.finish(at: revision, seconds: nil)
+  }
+
+  private func readTarget(
+    into collector: inout ObjectCollector, _ meter: ProgressMeter
+  ) throws -> BackupObjects {
+    let moment = try revision.map { .revision(Revision($0)) } ?? at.map { try PastMoment(at: $0) }
+    let environment = Subprocess.environment.filter { !$0.value.isEmpty }
+    var keys = try ArchiveKeys(path: keyFile ?? environment["KEELSON_BACKUP_KEY_FILE"])
+    keys.allowsUnencrypted = allowUnencrypted
+    let archive = Archive(try TargetURL(target ?? "").open(environment: environment), keys: keys)
+    let plan = try archive.plan(
+      to: RestorePoint(moment), in: timeline.flatMap { TimelineID($0) }, from: nil)
+
+    let reader = ArchiveReader(plan, in: archive)
+    reader.progress = { meter.show($0, of: plan.storedBytes) }
+    while let record = try reader.next() { try collector.add(record) }
+
+    // The last change before the requested time may be much older than it.
+    guard case .time(let requested, _) = moment else {
+      return try collector.finish(at: reader.revision, seconds: reader.time.seconds)
+    }
+    return try collector.finish(at: reader.revision, seconds: requested.components.seconds)
+  }
+}

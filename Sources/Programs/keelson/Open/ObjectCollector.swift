@@ -1,0 +1,151 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonCommandRuntime
+internal import KeelsonDocuments
+internal import KeelsonEncryption
+internal import KeelsonKubernetesRuntime
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
+internal import KeelsonMember
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonRequests
+internal import KeelsonSerialization
+internal import KeelsonSnapshotFile
+internal import Synchronization
+
+/// The objects that `keelson open` serves.
+final class BackupObjects: Sendable {
+  /// The moment from which ages count, in seconds since 1970.
+  let seconds: Int64
+  /// The lines that tell the user what is served, and what is not.
+  let summary: String
+  private let revision: Revision
+  /// The newest first, so that each is freed when the store has taken it.
+  private let records: Mutex<[Record]>
+
+  fileprivate init(_ records: [Record], at revision: Revision, seconds: Int64, summary: String) {
+    self.records = Mutex(records)
+    self.revision = revision
+    self.seconds = seconds
+    self.summary = summary
+  }
+
+  /// The records as the initial data of a member. They can be read once.
+  var source: RestoreSource {
+    RestoreSource(leases: [], compactedRevision: revision) { [self] body in
+      while let record = records.withLock({ $0.popLast() }) {
+        let copy = SnapshotRecord(
+          revision: record.revision, isTombstone: false, stored: record.stored)
+        guard try body(copy) else { return }
+      }
+    }
+  }
+}
+
+/// Keeps the last version of each object in a backup.
+///
+/// It leaves out all that would let the copy act like the original: leases, which would expire,
+/// and the cluster's own keys, with its CA and its token keys.
+struct ObjectCollector {
+  private let keys: EncryptionKeys
+  private var live: [Bytes: Record] = [:]
+  private var liveBytes = 0
+  /// The prefix of another cluster in the same store, for the error if this one has no objects.
+  private var otherPrefix: ByteString?
+  /// Each failing call of a KMS plugin may take seconds, so the first ends the calls.
+  private var callsKMS = true
+  private var unreadableCount = 0
+  private var firstFailure: ByteString?
+
+  /// The store has each value twice, and responses need room too.
+  private static let bytesMax = ResourceLimits.present.budgetBytes / 3
+  /// How many of the last changes are searched for the time of a snapshot.
+  private static let datedRecords = 20
+  private static let landmark = Bytes("/namespaces/default".utf8)
+
+  init(_ keys: EncryptionKeys) { self.keys = keys }
+
+  /// Adds the next record, in revision order.
+  mutating func add(_ stored: SnapshotRecord) throws {
+    guard let record = try? Record.decode(revision: stored.revision, stored: stored.stored) else {
+      throw SnapshotError.corrupt(detail: "the record at revision \(stored.revision.main)")
+    }
+    let key = record.key
+    guard key.starts(with: keys.prefix.root) || key.starts(with: ApplySetKeys.prefix) else {
+      if key.suffix(Self.landmark.count).elementsEqual(Self.landmark) {
+        otherPrefix = ByteString(decoding: key.dropLast(Self.landmark.count))
+      }
+      return
+    }
+
+    liveBytes -= live.removeValue(forKey: key)?.byteCount ?? 0
+    if stored.isTombstone { return }
+    live[key] = record
+    liveBytes += record.byteCount
+    guard liveBytes <= Self.bytesMax else {
+      throw Failure(
+        .error,
+        "the objects take more than \(ByteCount.text(Int64(Self.bytesMax))), a third of the"
+          + " memory; `keelsonctl kube get` reads one kind from a snapshot or a target")
+    }
+  }
+
+  /// - Parameter seconds: the time of the state, if the source tells it.
+  mutating func finish(at revision: Revision, seconds: Int64?) throws(Failure) -> BackupObjects {
+    let count = live.keys.count { $0.starts(with: keys.prefix.root) }
+    guard count > 0 else {
+      let hint = otherPrefix.map { "use --etcd-prefix \(TerminalText.printable($0))" }
+      let root = String(decoding: keys.prefix.root, as: UTF8.self)
+      throw Failure(.error, "there are no objects under \(root): \(hint ?? "check --etcd-prefix")")
+    }
+
+    var records = live.values.sorted { $0.revision > $1.revision }
+    live = [:]
+    for index in records.indices { records[index] = served(records[index]) }
+
+    let moment = seconds ?? Self.lastChange(in: records)
+    var summary = "Serving \(counted(count, "key")) at revision \(revision), read-only."
+    if let moment {
+      let origin = seconds == nil ? ", the time of the last change" : ""
+      summary += " Ages count from \(Timestamp.text(moment))\(origin)."
+    }
+    return BackupObjects(
+      records, at: revision, seconds: moment ?? RequestStamp.currentSeconds,
+      summary: summary + "\n" + warning)
+  }
+
+  private var warning: String {
+    guard let firstFailure else { return "" }
+    return "warning: \(counted(unreadableCount, "value")) cannot be decrypted, so requests for them"
+      + " fail. --encryption-provider-config gives the keys.\n"
+      + "  \(TerminalText.printable(firstFailure))\n"
+  }
+
+  /// Returns a record under `/registry/`, in clear text and without a lease.
+  private mutating func served(_ record: Record) -> Record {
+    var value = record.value
+    if EncryptionKeys.isEncrypted(value.span) {
+      do throws(EncryptionError) {
+        value = try keys.decrypt(value, at: record.key, mayBlock: callsKMS).value
+      } catch {
+        // The ciphertext stays, so that a list fails and does not look complete.
+        unreadableCount += 1
+        firstFailure = firstFailure ?? "\(ByteString(decoding: record.key)): \(error.description)"
+        if error.kind == .kmsUnavailable { callsKMS = false }
+      }
+    }
+    return Record.make(
+      revision: record.revision, createRevision: record.createRevision, version: record.version,
+      lease: .none, key: keys.prefix.canonical(record.key), value: value, previous: nil)
+  }
+
+  /// A snapshot has no time, but a running cluster renews its Leases every few seconds.
+  private static func lastChange(in newestFirst: [Record]) -> Int64? {
+    let objects = newestFirst.lazy.compactMap { StoredValue($0.value).object }
+    let times = Array(objects.prefix(datedRecords)).flatMap { object in
+      object.list("metadata", "managedFields").map { $0.string("time") }
+        + [object.string("metadata", "creationTimestamp")]
+    }
+    return times.compactMap { Timestamp.seconds($0) }.max()
+  }
+}

@@ -1,0 +1,64 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonEncoding
+package import KeelsonHTTPServer
+internal import KeelsonHTTPTransport
+package import KeelsonKubernetesAuthentication
+internal import KeelsonKubernetesRuntime
+package import KeelsonMember
+package import KeelsonPrimitives
+internal import KeelsonProxy
+internal import KeelsonRequests
+
+/// The Kubernetes API of a backup. It changes nothing, and contacts nothing.
+///
+/// Controllers and the probes of extensions do not run, because nothing starts them.
+package struct ReadOnlyAPI: HTTPHandler {
+  private let api: KubernetesAPI
+
+  private static let proxiedSubresources: [ByteString] = [
+    "attach", "exec", "log", "portforward", "proxy",
+  ]
+
+  /// - Parameter clients: it needs a token key, or the first use of one would store a new key.
+  /// - Parameter seconds: the moment of the backup.
+  package init(
+    member: Member, clients: AuthenticationOptions, serverAddress: ByteString, at seconds: Int64
+  ) {
+    var options = KubernetesOptions()
+    // Reviews pass admission too, and would reach the backup's webhooks.
+    options.admission.disabledPlugins = Set(AdmissionPluginName.allCases)
+    options.callsConversionWebhooks = false
+    options.proxy.isEnabled = false
+    options.health = { .object(["problems": .array([])]) }
+
+    RequestStamp.stopClock(at: seconds)
+    api = KubernetesAPI(
+      member: member, clients: clients, serverAddress: serverAddress, options: options,
+      revisionWindow: nil)
+  }
+
+  package func handle(_ request: HTTPRequest, responder: HTTPResponder) {
+    guard let reason = refusal(of: request) else {
+      return api.handle(request, responder: responder)
+    }
+    let form = ResponseFormat(.json)
+    let error = APIError(405, "MethodNotAllowed", "`keelson open` shows a backup, \(reason)")
+    responder.respond(
+      status: 405, headers: [("content-type", form.contentType)], body: error.responseBody(form))
+  }
+
+  private func refusal(of request: HTTPRequest) -> ByteString? {
+    // Only built-in resources are reviews or proxies, so the CRDs do not matter.
+    if case .objects(let path)? = try? RequestPath(request.path, in: .kubernetes) {
+      // Reviews are created, but never stored.
+      let isReview = path.resource.type == nil && path.resource.name.hasSuffix("reviews")
+      if isReview { return nil }
+      if let subresource = path.subresource, Self.proxiedSubresources.contains(subresource) {
+        return "and does not contact its nodes, pods or services"
+      }
+    }
+    return request.method == "GET" || request.method == "HEAD" ? nil : "which cannot be changed"
+  }
+}

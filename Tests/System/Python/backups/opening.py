@@ -1,0 +1,180 @@
+"""`keelson open` shows a backup as it was, and neither changes nor contacts anything."""
+
+import gzip
+import json
+import os
+import re
+import select
+import shlex
+import socket
+import time
+import unittest
+from pathlib import Path
+
+from harness import (
+    CRDS,
+    MAPS,
+    PEERS,
+    PODS,
+    PORTS,
+    PROGRAMS,
+    RBAC,
+    Case,
+    Client,
+    EnvtestFiles,
+    Member,
+    encryption,
+    must_run,
+    named,
+    pod,
+    run,
+)
+
+OPEN = [PROGRAMS / "keelson", "open"]
+KUBECTL = PEERS / "bin/kubectl"
+SECRETS = "/api/v1/namespaces/default/secrets"
+
+
+class Opening(Case):
+    def open(self, *arguments):
+        self.process = self.start(*OPEN, *arguments, environment=os.environ)
+        self.process.wait_until(lambda: "Ctrl-C" in self.process.log.read_text())
+        [path] = re.findall("export KUBECONFIG=(.*)", self.process.log.read_text())
+        self.config = Path(shlex.split(path)[0])
+        port, token = re.findall(r'(?s)https://127\.0\.0\.1:(\d+).*token: "(\w+)"', self.config.read_text())[0]
+        return Client(int(port), token)
+
+    def control(self, *words):
+        return must_run(PROGRAMS / "keelsonctl", "--endpoints", self.endpoint, *words)
+
+    def save(self):
+        self.control("snapshot", "save", self.folder / "state.db")
+        return self.folder / "state.db"
+
+    def start_member(self, *flags):
+        member = Member(self, "--unsafe-no-fsync", *flags).start()
+        self.endpoint = member.endpoint
+        return member
+
+
+class OwnBackups(Opening):
+    def test_nothing_runs(self):
+        keys = encryption(self.folder / "keys", ["secrets"], "a")
+        member = self.start_member(keys, "--kube-controllers=*,-garbagecollector")
+        member.create(SECRETS, named("prices", data={"tea": "c2V2ZW50ZWVu"}))
+        member.create(PODS, pod("web"))
+        orphan = named("orphan")
+        orphan["metadata"]["ownerReferences"] = [{"apiVersion": "v1", "kind": "Pod", "name": "gone", "uid": "1"}]
+        member.create(MAPS, orphan)
+        member.create("/api/v1/namespaces/default/serviceaccounts", named("shop"))
+        token = member.token_of("shop")
+        role = {"kind": "ClusterRole", "name": "cluster-admin"}
+        member.create(f"{RBAC}/namespaces/default/rolebindings", named("jane", roleRef=role, subjects=[{"kind": "User", "name": "jane"}]))
+
+        listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        address = {"url": f"https://127.0.0.1:{listener.getsockname()[1]}"}
+        widgets = member.define("widgets", "Widget")
+        widget = member.create(widgets, named("old", apiVersion="/".join(widgets.split("/")[2:4]), kind="Widget"))
+        [crd] = [each for each in member.get(CRDS)["items"] if each["spec"]["names"]["kind"] == "Widget"]
+        crd["spec"]["versions"].append(crd["spec"]["versions"][0] | {"name": "v2", "storage": False})
+        crd["spec"]["conversion"] = {"strategy": "Webhook", "webhook": {"clientConfig": address, "conversionReviewVersions": ["v1"]}}
+        patch = {"Content-Type": "application/merge-patch+json"}
+        self.assertEqual(member.call("PATCH", f"{CRDS}/{crd['metadata']['name']}", {"spec": crd["spec"]}, patch)[0], 200)
+        everything = {"apiGroups": ["*"], "apiVersions": ["*"], "operations": ["*"], "resources": ["*/*"]}
+        hook = {"name": "all.example.org", "clientConfig": address, "rules": [everything], "sideEffects": "None"}
+        hooks = named("all", webhooks=[hook | {"admissionReviewVersions": ["v1"]}])
+        member.create("/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", hooks)
+        snapshot = self.save()
+        member.process.kill()
+        while select.select([listener], [], [], 0)[0]:
+            listener.accept()[0].close()
+        saved = snapshot.read_bytes()
+
+        api = self.open(snapshot, keys)
+        maps = api.get(MAPS)
+        status = json.loads(self.control("snapshot", "status", snapshot, "-w", "json"))
+        self.assertEqual(int(maps["metadata"]["resourceVersion"]), status["revision"])
+        table = {"Accept": "application/json;as=Table;v=v1;g=meta.k8s.io"}
+        rows = api.call("GET", PODS, None, table)[1]["rows"]
+        self.assertEqual(api.get(f"{SECRETS}/prices")["data"], {"tea": "c2V2ZW50ZWVu"})
+        self.assertEqual(api.get(widgets.replace("/v1/", "/v2/"))["items"], [widget])
+        self.assertEqual(api.get(widgets.replace("/v1/", "/v2/") + "/old"), widget)
+
+        can_i = [KUBECTL, "--kubeconfig", self.config, "auth", "can-i", "delete", "pods", "--as=jane"]
+        self.assertEqual([run(*can_i, "-n", name).stdout for name in ("default", "kube-system")], ["yes\n", "no\n"])
+        self.assertEqual([Client(api.port, each).status(PODS) for each in (token, member.token, "")], [401] * 3)
+        api.get("/openid/v1/jwks")
+        requests = [("POST", MAPS), ("DELETE", MAPS), ("PUT", f"{MAPS}/orphan"), ("GET", f"{PODS}/web/log"), ("GET", f"{PODS}/web/exec")]
+        for method, path in [*requests, ("POST", "/apis/keelson.dev/v1/apply"), ("POST", widgets)]:
+            self.assertIn("shows a backup", api.call(method, path, named("new"))[1]["message"])
+
+        # Ages have a resolution of one second.
+        time.sleep(1.1)
+        self.assertEqual(api.call("GET", PODS, None, table)[1]["rows"], rows)
+        self.assertEqual(api.get(MAPS), maps)
+        self.assertEqual(select.select([listener], [], [], 0)[0], [])
+        self.assertEqual(snapshot.read_bytes(), saved)
+
+        folder = self.config.parents[1]
+        self.assertEqual(folder.stat().st_mode & 0o777, 0o700)
+        self.assertEqual([file for file in folder.rglob("*") if file.is_file() and b"seventeen" in file.read_bytes()], [])
+        self.process.kill()
+        without_keys = self.open(snapshot)
+        self.assertFalse(folder.exists())
+        self.assertIn("1 value cannot be decrypted", self.process.log.read_text())
+        self.assertEqual([without_keys.status(path) for path in (PODS, SECRETS)], [200, 500])
+        self.assertEqual(self.process.stop(), 0)
+        self.assertFalse(self.config.parents[1].exists())
+
+    def test_target_and_wrong_files(self):
+        (self.folder / "target").mkdir()
+        target = f"file://{self.folder}/target"
+        member = self.start_member(f"--backup-target={target}", "--backup-upload-interval=20ms", "--backup-drill=false")
+        self.control("cluster", "check", "--voters=1")
+        revision = member.create(MAPS, named("settings"))["metadata"]["resourceVersion"]
+        member.must("DELETE", f"{MAPS}/settings")
+        self.control("cluster", "check", "--voters=1")
+        saved = self.save().read_bytes()
+        member.process.stop()
+
+        command = ["--", KUBECTL, "get", "configmap", "settings", "-o", "name"]
+        self.assertEqual(must_run(*OPEN, "--target", target, "--revision", revision, *command), "configmap/settings\n")
+        self.assertIn("NotFound", run(*OPEN, "--target", target, *command).stderr)
+        self.assertEqual(run(*OPEN, "--target", target, "--", "/bin/sh", "-c", "exit 7").returncode, 7)
+        self.assertEqual(run(*OPEN, "--target", target, "--at=2001-01-01T00:00:00Z", "--", "/bin/true").returncode, 1)
+
+        damaged = saved[:-40] + b"12345678" + saved[-32:]
+        files = {"gunzip": gzip.compress(saved), "empty": b"", "not a snapshot": b"kind: List\n" * 999}
+        files |= {"SHA-256": damaged, "damaged": saved[:16384]}
+        for cause, content in files.items():
+            (self.folder / "file").write_bytes(content)
+            done = run(*OPEN, self.folder / "file", "--", "/bin/true")
+            self.assertIn(cause, done.stderr)
+            self.assertEqual(done.returncode, 1)
+
+
+class OtherCluster(Opening):
+    def test_same_objects_as_kube_apiserver(self):
+        _, self.endpoint = self.start_etcd(PEERS / "bin/etcd")
+        files = EnvtestFiles(self.folder)
+        peer = files.client(next(PORTS))
+        flags = [encryption(self.folder / "keys", ["secrets"], "a"), "--etcd-prefix=/tenant"]
+        server = self.start(
+            PEERS / "kubernetes/bin/kube-apiserver", *files.flags(peer.port, self.endpoint), *flags, "--advertise-address=127.0.0.1",
+            "--endpoint-reconciler-type=none")
+        server.wait_until(lambda: peer.status("/api/v1/namespaces/default") == 200 and peer.status("/readyz") == 200)
+        peer.create(SECRETS, named("prices", data={"tea": "b25l"}))
+        # An Event has a lease.
+        peer.create("/api/v1/namespaces/default/events", named("started", involvedObject={"namespace": "default"}))
+        snapshot = self.save()
+
+        self.assertIn("use --etcd-prefix /tenant", run(*OPEN, snapshot, "--", "/bin/true").stderr)
+        api = self.open(snapshot, *flags)
+        for path in (SECRETS, "/api/v1/events", "/api/v1/namespaces", "/api/v1/services", "/api/v1/configmaps", f"{RBAC}/clusterroles"):
+            shown = api.get(path)
+            moment = f"?resourceVersion={shown['metadata']['resourceVersion']}&resourceVersionMatch=Exact"
+            self.assertEqual(shown["items"], peer.get(path + moment)["items"])
+
+
+if __name__ == "__main__":
+    unittest.main()
