@@ -9,7 +9,8 @@ struct CommonSubsequence {
   private typealias Symbols = ArraySlice<Int>
 
   /// A larger problem is divided at an estimated point, which keeps the cost nearly linear.
-  private static let cellsMax = 1 << 31
+  /// Very long inputs have many such parts, so theirs are smaller.
+  private var cellsMax: Int { masks.count > 100_000 ? 1 << 24 : 1 << 31 }
 
   /// For each symbol, its positions among the 64 columns that are being computed.
   private var masks: [UInt64]
@@ -45,7 +46,7 @@ struct CommonSubsequence {
     if rows.count == 1, let column = columns.firstIndex(of: rows[rows.startIndex]) {
       found.append((rows.startIndex, column))
     } else if rows.count > 1, !columns.isEmpty {
-      let isLarge = rows.count * columns.count > Self.cellsMax
+      let isLarge = rows.count * columns.count > cellsMax
       let point = isLarge ? Self.estimatedSplit(rows, columns) : split(rows, columns)
       match(rows[..<point.left], columns[..<point.right])
       match(rows[point.left...], columns[point.right...])

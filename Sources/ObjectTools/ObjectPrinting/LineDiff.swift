@@ -10,7 +10,7 @@ public enum LineDiff {
 
   /// Returns the diff with its `---` and `+++` header, or an empty string if the inputs are equal.
   ///
-  /// The diff is minimal unless both inputs differ over more than about 46,000 lines.
+  /// The diff is minimal unless the inputs differ over more than about 46,000 lines.
   public static func unified(
     _ old: ByteString, _ new: ByteString, oldName: ByteString, newName: ByteString
   ) -> ByteString {
