@@ -97,7 +97,8 @@ struct HarmlessImportTests {
     try await target.apply(manifest("Order", "one, namespace: team", in: "example.test/v1"))
     let kept =
       "not pruned, because it holds other orders.example.test"
-    #expect(try await target.lines(map, prune) == ["configmap/a unchanged", kept, kept])
+    let advised = kept + "; --prune-contents deletes them too"
+    #expect(try await target.lines(map, prune) == ["configmap/a unchanged", kept, advised])
     #expect(try await target.apply(map, prune + "&pruneContents=true").summary.pruned == 2)
   }
 

@@ -429,7 +429,7 @@ struct ImportTests {
       lines == [
         "configmap/settings created",
         "test.yaml:11:32: the object belongs to the namespace \"other\", not to \"shop\", which was "
-          + "requested",
+          + "requested; --allow-other-namespaces allows that",
         "node/a created",
       ])
     #expect(store.keys == ["/registry/configmaps/shop/settings", "/registry/minions/a"])
