@@ -3,12 +3,15 @@ struct Checkout: Hashable {
   let root: String
   /// Whether Git marks the root. Otherwise it is the working directory, or the folder of the input.
   let isGit: Bool
+  /// Whether a base may lie outside the root, as kustomize allows. Without Git the root is a guess.
+  var allowsOutsideBases: Bool
 
   /// - Parameter folder: a canonical path.
   init(around folder: String) {
     let marked = Paths.ancestry(of: folder).first { Paths.canonical($0 + "/.git") != nil }
     let working = Paths.canonical(".") ?? "/"
     isGit = marked != nil
+    allowsOutsideBases = marked == nil
     root = marked ?? (working != "/" && Paths.isWithin(folder, working) ? working : folder)
   }
 
@@ -20,7 +23,6 @@ struct Checkout: Hashable {
   /// Whether the kustomization in `folder` may name a path.
   func allows(_ path: String, from folder: String) -> Bool {
     if contains(path) { return true }
-    // Without Git the root is a guess, so what kustomize allows by itself stays allowed.
-    return !isGit && (Paths.isFolder(path) || Paths.isWithin(path, folder))
+    return allowsOutsideBases && (Paths.isFolder(path) || Paths.isWithin(path, folder))
   }
 }

@@ -40,8 +40,8 @@ struct Kustomization {
 
   /// Returns nil if the folder has no kustomization.
   static func read(in folder: String) -> Kustomization? {
-    let paths = ManifestSearch.kustomizations.map { "\(folder)/\($0)" }
-    guard let path = paths.first(where: Paths.isFile) else { return nil }
+    let paths = ManifestSearch.kustomizations.map { "\(folder)/\($0)" }.filter(Paths.isFile)
+    guard let path = paths.first else { return nil }
     var result = Kustomization(path: path, folder: folder, content: .emptyObject)
     do throws(SyntaxError) {
       guard let bytes = PathFile(path: path).contents else {
@@ -51,6 +51,10 @@ struct Kustomization {
       var duplicates: [ByteString] = []
       result.content = try OrderedValue(yaml: bytes, limits: .init(), duplicates: &duplicates).value
     } catch { result.syntaxError = error }
+    // kustomize would refuse the folder, but it sees only the copy of one file.
+    if paths.count > 1 {
+      result.syntaxError = SyntaxError(.start, "the folder has more than one kustomization file")
+    }
     // Flux has a kind of the same name.
     return result.content.string("apiVersion").contains(".fluxcd.io/") ? nil : result
   }

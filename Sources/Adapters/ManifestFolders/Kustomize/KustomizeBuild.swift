@@ -44,15 +44,20 @@ final class KustomizeBuild {
 
   private static let stem = "keelson-copy-"
 
-  init(in checkout: Checkout, fetchesRemotes: Bool) throws(ManifestSearch.Failure) {
-    let environment = Subprocess.environment
-    let folders = (environment["PATH"] ?? "").split(separator: ":")
-    let command = [["kustomize", "build"], ["kubectl", "kustomize"]].first { command in
+  /// The command that renders a folder; nil if none is installed.
+  static var installedCommand: [String]? {
+    let folders = (Subprocess.environment["PATH"] ?? "").split(separator: ":")
+    return [["kustomize", "build"], ["kubectl", "kustomize"]].first { command in
       folders.contains { unsafe access("\($0)/\(command[0])", X_OK) == 0 }
     }
-    guard let command else { throw .init("a kustomization needs kustomize or kubectl in PATH") }
+  }
 
-    let parent = environment["TMPDIR"].flatMap(Paths.canonical) ?? "/tmp"
+  init(in checkout: Checkout, fetchesRemotes: Bool) throws(ManifestSearch.Failure) {
+    guard let command = Self.installedCommand else {
+      throw .init("a kustomization needs kustomize or kubectl in PATH")
+    }
+
+    let parent = Subprocess.environment["TMPDIR"].flatMap(Paths.canonical) ?? "/tmp"
     var template = Array("\(parent)/keelson-XXXXXX".utf8CString)
     guard let workspace = unsafe mkdtemp(&template).map({ unsafe String(cString: $0) }) else {
       throw .init(reading: parent)

@@ -172,7 +172,10 @@ final class FileIndex {
   }
 
   /// Returns why a file is no manifest, if so. One with a mistake still has a field of an object.
-  func omission(of path: String) -> Omission? {
+  /// - Parameter isNamed: whether the user has named the file, which settles doubtful cases.
+  func omission(of path: String, isNamed: Bool = false) -> Omission? {
+    // Opening a pipe or a device could block.
+    guard Paths.isFile(path) else { return nil }
     guard let start = try? PathFile(path: path).open().read(upTo: 1 << 20), !start.isEmpty else {
       return nil
     }
@@ -180,25 +183,37 @@ final class FileIndex {
     var holdsOther = false
     let error = LoadedFile(name: "", bytes: start).forEachObject { document in
       let isObject = ["apiVersion", "kind", "metadata"].contains { document[$0] != nil }
-      if isObject, !Self.configuresTool(document) {
+      if isObject || isNamed && Self.resemblesObject(document), !Self.configuresTool(document) {
         holdsObject = true
       } else {
         holdsOther = true
       }
     }
 
+    let text = "\n" + ByteString(decoding: start)
     if let chart = chart(of: path) {
       // A manifest beside Chart.yaml, such as the output of the chart, is no part of it.
       let isBeside = Paths.parent(of: path) == chart && error == nil
+      let needsNoHelm = isNamed && !text.contains("{{")
       let hasKind =
-        isBeside
+        (isBeside || needsNoHelm)
         && PathFile(path: path).objects.contains { $0["kind"] != nil && $0["apiVersion"] != nil }
       if !hasKind { return Omission(.chart, ByteString(Paths.relative(chart, to: checkout.root))) }
     }
-    let text = "\n" + ByteString(decoding: start)
-    let isBroken = error != nil && text.contains(holdsOther ? "\napiVersion:" : "apiVersion")
+    let hasObjectFields =
+      text.contains(holdsOther ? "\napiVersion:" : "apiVersion")
+      || text.contains("\nkind:") && text.contains("\nmetadata:")
+    let isBroken = error != nil && hasObjectFields
     if holdsObject || isBroken { return nil }
     return Omission(.otherTool, ByteString(Paths.relative(path, to: checkout.root)))
+  }
+
+  /// Whether it is an object with its fields in the wrong case, or a bare list of objects.
+  private static func resemblesObject(_ document: SourceNode) -> Bool {
+    (document.elements ?? [document]).contains { node in
+      let names = Set((node.members ?? []).map { $0.name.lowercased() })
+      return names.isSuperset(of: ["kind", "metadata"])
+    }
   }
 
   private static func configuresTool(_ document: SourceNode) -> Bool {
@@ -206,6 +221,8 @@ final class FileIndex {
     let group = ByteString(apiVersion.prefix { $0 != "/" })
     // The documents of Talos have neither a group nor metadata.
     if group == "v1alpha1" { return document["metadata"] == nil }
+    // With a spec, it is a Flux Kustomization that has the wrong apiVersion.
+    if document["kind"]?.string == "Kustomization", document["spec"] != nil { return false }
     let annotations = document["metadata"]?["annotations"]
     let isKubeconfig = apiVersion == "v1" && document["kind"]?.string == "Config"
     // Grafana numbers the versions of its files.

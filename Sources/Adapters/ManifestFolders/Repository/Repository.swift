@@ -27,12 +27,13 @@ package final class Repository {
 
   let options: Options
   let markers = VariableMarkers()
-  /// The manifests that no kustomization and no cluster uses.
+  /// The manifests of no cluster that are checked together.
   var looseFiles: [any ManifestFile] = []
   /// The paths as the user knows them, by canonical path.
   private var names: [String: String] = [:]
   /// The objects that are not files on the disk, by the names of their files in `clusters`.
   private var rendered: [ByteString: RenderedObject] = [:]
+  private var warnings: [ManifestError] = []
   private var reported: Set<ManifestError> = []
   private var unknownVariables: Set<ByteString> = []
   private var parsed: [String: [SourceNode]] = [:]
@@ -74,11 +75,24 @@ package final class Repository {
 
     for selection in selections { try RepositoryReader(selection, into: self).read() }
     looseFiles += others
-    expectsObjects =
-      selections.contains { !$0.folders.isEmpty }
-      || looseFiles.contains { !contextFiles.contains($0.name) }
+    let hasFolders = selections.contains { !$0.folders.isEmpty }
+    let hasLooseInput = looseFiles.contains { !contextFiles.contains($0.name) }
+    expectsObjects = hasFolders || hasLooseInput
+    if hasLooseInput, !hasFolders || !others.isEmpty { warnOfSeparateClusters() }
     if !looseFiles.isEmpty {
-      clusters.insert(ClusterManifests(looseFiles, name: "files outside kustomizations"), at: 0)
+      let name: ByteString = hasFolders ? "files outside kustomizations" : "named files"
+      clusters.insert(ClusterManifests(looseFiles, name: name), at: 0)
+    }
+  }
+
+  /// Whoever names a policy and a workload expects that the one applies to the other.
+  private func warnOfSeparateClusters() {
+    let message: ByteString = """
+      this cluster was checked apart from the input that it does not apply; name policies and \
+      Namespaces with --with to apply them to all
+      """
+    for cluster in clusters where cluster.isDeclared && !input(of: cluster).isEmpty {
+      warnings.append(ManifestError(file: cluster.name, position: nil, message: message))
     }
   }
 
@@ -91,7 +105,10 @@ package final class Repository {
     }
     guard let root else { throw .init("\(folder): it is no folder with a kustomization.yaml") }
 
-    let build = try KustomizeBuild(in: Checkout(around: root.folder), fetchesRemotes: true)
+    // As with kubectl, a base may be in another clone, or in the parent of a submodule.
+    var checkout = Checkout(around: root.folder)
+    checkout.allowsOutsideBases = true
+    let build = try KustomizeBuild(in: checkout, fetchesRemotes: true)
     let result = Result { () throws(KustomizeBuild.Problem) in try build.objects(of: root) }
     if let omitted = build.omissions.first?.omission.subject {
       throw .init("\(omitted) needs Helm or a plugin; render the folder yourself, and use -f -")
@@ -178,7 +195,7 @@ package final class Repository {
   /// Adds what was skipped or could not be rendered, and points messages to the source files.
   package func complete(_ findings: inout ManifestValidation.Findings) {
     findings.errors = findings.errors.map(traced) + errors
-    findings.warnings = findings.warnings.map(traced)
+    findings.warnings = findings.warnings.map(traced) + warnings
     findings.skipped = findings.skipped.map(traced) + skipped
     for (index, valid) in findings.valid.enumerated() {
       guard let object = rendered[valid.file] else { continue }

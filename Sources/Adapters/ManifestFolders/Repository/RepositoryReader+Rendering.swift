@@ -47,6 +47,12 @@ extension RepositoryReader {
       result.skip(root.path, Omission(.unusedComponent, result.name(of: root.folder)))
       return unrendered()
     }
+    // Input that consists of plain manifests can be checked without kustomize.
+    if KustomizeBuild.installedCommand == nil, selected.isDisjoint(with: parts.settings) {
+      let subject = "\(result.name(of: root.path)), which needs kustomize or kubectl in PATH"
+      if !affected.isEmpty { result.skip(root.path, Omission(.generator, ByteString(subject))) }
+      return unrendered()
+    }
 
     var build = try KustomizeBuild(in: checkout, fetchesRemotes: result.options.fetchesRemoteBases)
     var outcome = Result { () throws(KustomizeBuild.Problem) in try build.objects(of: root) }
@@ -66,7 +72,9 @@ extension RepositoryReader {
         var object = object
         object.renderer = root.path
         object.patches = parts.settings
-        return Item(object: object, isSelected: affected.contains(object.origin))
+        // A patch that replaces all annotations erases the origin, which may then be any file.
+        let mayBeAffected = object.origin == root.path && !affected.isEmpty
+        return Item(object: object, isSelected: mayBeAffected || affected.contains(object.origin))
       }
     case .failure(let problem) where problem.lacksTarget && !build.omissions.isEmpty:
       // A patch fails without the object that was left out.

@@ -29,10 +29,18 @@ final class RepositoryReader {
   func read() throws(Failure) {
     try readClusters()
     let unused = index.tops.compactMap(index.kustomization(at:))
+    var joined: Set<String> = []
     for root in unused where !consumed.contains(root.path) {
-      guard index.parts(of: root).all.contains(where: selected.contains) else { continue }
+      let parts = index.parts(of: root).all
+      guard parts.contains(where: selected.contains) else { continue }
       let files = try render(root).compactMap { file(for: $0, looseVariables) }
-      result.add(ClusterManifests(files, name: result.name(of: root.path)))
+      // Named files are checked together, but two overlays of one base are alternatives.
+      if parts.contains(where: selection.namedFiles.contains), joined.isDisjoint(with: parts) {
+        joined.formUnion(parts)
+        result.looseFiles += files
+      } else {
+        result.add(ClusterManifests(files, name: result.name(of: root.path)))
+      }
     }
     readLooseFiles()
   }
@@ -140,9 +148,10 @@ final class RepositoryReader {
 
     for path in loose where selected.contains(path) || needsAll {
       let isSelected = selected.contains(path)
+      let isNamed = selection.namedFiles.contains(path)
       // A file that is named outside any repository is meant to be a manifest.
-      let mayBeOther = hasSurroundings || !selection.namedFiles.contains(path)
-      if mayBeOther, let omission = index.omission(of: path) {
+      let mayBeOther = hasSurroundings || !isNamed
+      if mayBeOther, let omission = index.omission(of: path, isNamed: isNamed) {
         if isSelected { result.skip(path, omission) }
       } else if hasVariables, index.templates.contains(path) {
         result.looseFiles += objects(in: path).compactMap { file(for: $0, looseVariables) }

@@ -44,8 +44,16 @@ struct Variables {
     }
     guard !isDisabled, object.json.contains(UInt8(ascii: "$")) else { return object }
 
-    let text = try Substitution.apply(
-      to: object.yaml, isStrict: isStrict, lookUp: { values[$0] ?? others }, marker: markers.marker)
+    let text: Bytes
+    do {
+      text = try Substitution.apply(
+        to: object.yaml, isStrict: isStrict, lookUp: { values[$0] ?? others },
+        marker: markers.marker)
+    } catch {
+      // The message quotes the text, which may be part of a password.
+      guard object["kind"] == "Secret" else { throw error }
+      throw SourceError("a variable is malformed or too large; write $${ for a literal ${")
+    }
     var reader = DocumentReader(text)
     do { return try reader.next()?.value ?? object } catch {
       throw SourceError("the result is no YAML: \(error.message)")

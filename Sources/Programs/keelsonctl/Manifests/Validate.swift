@@ -109,8 +109,10 @@ struct Validate: AsyncParsableCommand {
     var findings = try await validation.validate(repository.clusters, schemas: lookUp)
     let objects = findings.summary.objects
     repository.complete(&findings)
-    // A renderer that has failed leaves empty input, which must not pass.
-    guard objects > 0 || findings.summary.failed > 0 || !repository.expectsObjects else {
+    // A renderer that has failed leaves empty input, which must not pass. A commit hook
+    // names its files without -f, and they may all belong to other tools.
+    let expectsObjects = repository.expectsObjects || !input.filename.isEmpty
+    guard objects > 0 || findings.summary.failed > 0 || !expectsObjects else {
       throw Failure(.error, "the files hold no objects")
     }
 

@@ -225,6 +225,46 @@ class Reading(Repository):
         (self.root / ".git").rmdir()
         self.assert_errors(["production/patch.yaml"], {"production/patch.yaml": "hostname"})
 
+    def test_a_broken_manifest_is_no_file_of_another_tool(self):
+        self.write({
+            "tab.yaml": "apiversion: v1\nkind: Pod\nmetadata:\n\tname: a\n", "list.yaml": f"- {json.dumps(pod('a'))}\n",
+            "case.yaml": "ApiVersion: v1\nKind: Pod\nMetadata: {name: a}\n", "blank.yaml": "\n",
+            "group.yaml": [flux("a", "a") | {"apiVersion": "kustomize.config.k8s.io/v1beta1"}],
+            "chart/Chart.yaml": "name: chart\n", "chart/templates/plain.yaml": [config_map("A")]})
+        for name in "tab.yaml", "list.yaml", "case.yaml", "group.yaml", "chart/templates/plain.yaml":
+            self.command("validate", name, code=1)
+        self.assertIn("hold no objects", self.command("validate", "-f", "blank.yaml", code=2))
+
+    def test_a_patch_that_erases_the_origin_hides_no_object(self):
+        operation = {"op": "add", "path": "/metadata/annotations", "value": {"a": "b"}}
+        patch = {"target": {"kind": "ConfigMap"}, "patch": json.dumps([operation])}
+        self.write({"kustomization.yaml": {"resources": ["a.yaml"], "patches": [patch]}, "a.yaml": [config_map("A")]})
+        self.assertIn("metadata.name", self.command("validate", "a.yaml", code=1))
+
+    def test_named_files_are_checked_together(self):
+        self.write({"safe.yaml": [namespace("safe", "baseline")], "shop/kustomization.yaml": {"resources": ["pod.yaml"]},
+                    "shop/pod.yaml": [pod("a", "safe", hostPID=True)]})
+        names = ["safe.yaml", "shop/pod.yaml"]
+        self.assert_errors(names, {"shop/pod.yaml": "hostPID"})
+        output = control("validate", *names, code=1, cwd=self.root, env=os.environ | {"PATH": str(self.root)})
+        self.assertIn("needs kustomize", output)
+        self.write({"cluster/all.yaml": [flux("shop", "shop")]})
+        self.assertIn("checked apart", self.command("validate", *names))
+        self.assert_errors(["--with", *names], {"shop/pod.yaml": "hostPID"})
+
+    def test_k_takes_the_folders_that_kustomize_takes(self):
+        self.write({"../base/kustomization.yaml": {"resources": ["a.yaml"]}, "../base/a.yaml": [config_map("a")],
+                    "kustomization.yaml": {"resources": ["../base"]}})
+        self.assertIn("1 valid", self.command("validate", "-k", "."))
+        self.assert_errors(["."], {"kustomization.yaml": "outside the repository"})
+        self.write({"../base/kustomization.yml": {"resources": []}})
+        self.assertIn("more than one", self.command("validate", "-k", ".", code=2))
+
+    def test_a_malformed_variable_shows_no_secret(self):
+        self.write({"cluster/all.yaml": [flux("shop", "shop", postBuild={"substitute": {"A": "a"}})],
+                    "shop/a.yaml": [manifest("Secret", "a", stringData={"k": "${swordfish!"})]})
+        self.assertNotIn("swordfish", str(self.assert_errors(["-R", "."], {"shop/a.yaml": "malformed"})))
+
     def test_cycles_and_paths(self):
         self.write({
             "../outside/a.yaml": [config_map("a")], ".git/config": "secret",
