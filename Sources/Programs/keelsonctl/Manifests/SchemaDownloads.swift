@@ -82,8 +82,17 @@ final class SchemaDownloads {
     throw SourceError("the server redirects more than \(Self.redirectsMax) times")
   }
 
+  /// Returns the CAs of `SSL_CERT_FILE`, which kubeconform reads too; empty for the system's.
+  private func authorities() throws(SourceError) -> Bytes {
+    guard let path = environment["SSL_CERT_FILE"], !path.isEmpty else { return [] }
+    guard let bytes = Descriptor.contents(of: path, bytesMax: RepositoryLimits.schemaBytes) else {
+      throw SourceError("SSL_CERT_FILE: \(SourceError.lastError.message)")
+    }
+    return bytes
+  }
+
   private func get(_ address: HTTPAddress) async throws -> HTTPResponse {
-    if address.isSecure, trust == nil { trust = try ServerTrust(authorities: []) }
+    if address.isSecure, trust == nil { trust = try ServerTrust(authorities: authorities()) }
     var request = HTTP1Request("GET", address.path)
     request.host = address.authority
     request.proxy = try address.proxy(in: environment)
