@@ -27,6 +27,9 @@ class EntryPoints(unittest.TestCase):
     def test_make_targets(self):
         targets = set(re.findall(r'(?:^|[`"]|\$ )make ([a-z][a-z-]+)', MANUAL, re.MULTILINE))
         self.assertIn("bench", targets)
+        # make accepts a name in .PHONY even if it has no rule.
+        rules = re.findall(r"^([a-z][a-z -]*):", (ROOT / "Makefile").read_text(), re.MULTILINE)
+        self.assertEqual(targets - set(" ".join(rules).split()), set())
         commands = self.start("make", "--dry-run", *targets)
         self.check_paths(commands)
 
@@ -45,6 +48,7 @@ class EntryPoints(unittest.TestCase):
                 if "python" in interpreter:
                     self.check_python_script(name, text)
                 elif interpreter.startswith("#!"):
+                    self.assertTrue(os.access(ROOT / name, os.X_OK), "the script is not executable")
                     self.start("bash", "-n", name)
                     self.check_paths(text)
                     self.check_python_tests(text)
