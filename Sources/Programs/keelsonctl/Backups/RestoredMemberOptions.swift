@@ -164,8 +164,11 @@ struct RestoredMemberOptions: ParsableArguments {
       Output.writeError(Self.uncheckedWarning)
     }
     if isDecided {
+      // With --name, the IDs derive from the token, so the same voters can be another cluster.
       Output.writeError(
-        "note: all machines must print the same revision and voters, and use the same release\n")
+        "note: all machines must print the same revision and voters, and use the same release\n"
+          + "note: all machines with this note must print the same cluster ID;"
+          + " give --name on all of them or on none\n")
     } else {
       Output.writeError(
         "note: the first start takes the members of the new cluster, and so its IDs, from the server's flags\n"

@@ -102,8 +102,8 @@ class Disasters(Site):
         for source in (["backup", "restore"], ["snapshot", "restore", str(self.folder / "state.db")]):
             for machine in self.machines:
                 machine.lose_data()
-            for machine in self.machines:
-                machine.control(*source, "--data-dir", machine.data)
+            printed = [machine.control(*source, "--data-dir", machine.data) for machine in self.machines]
+            self.assertIn("must print the same cluster ID", printed[2])
             self.start_all()
             self.check()
             self.assertEqual([self.identifier(machine) for machine in self.machines], identifiers)
