@@ -22,6 +22,8 @@ package struct ReadinessWait {
     /// Whether its last state before any deletion was ready.
     fileprivate var wasReady = false
     fileprivate var isGone = false
+    /// Whether it has gone in a way that may have hidden its success.
+    fileprivate var isUndecided = false
     fileprivate var hasStatus = false
     /// Whether it is a Job, a Pod or a hook, which may go once it has done its work.
     fileprivate var isTemporary = false
@@ -37,6 +39,8 @@ package struct ReadinessWait {
   package private(set) var absent: [ObjectReference] = []
   /// Why the wait may have missed a state.
   package private(set) var gap: ByteString?
+  /// Whether all objects that the last poll has returned may have succeeded unseen.
+  package private(set) var isUndecided = false
 
   /// - Parameter source: it must not have listed anything, because it would keep that revision.
   package init(
@@ -97,6 +101,7 @@ package struct ReadinessWait {
       }
       pending.append(entry)
     }
+    isUndecided = !failed.isEmpty && failed.allSatisfy(\.isUndecided)
     return failed
   }
 
@@ -109,6 +114,8 @@ package struct ReadinessWait {
     if let stored = states.current?.stored, stored.object == nil {
       return .failed("it is \(stored.problem)")
     }
+    // A member of an earlier release does not tell the revision of its commit.
+    let hasGap = states.gap != nil || entry.revision == nil
     entry.revision = states.revision
     gap = gap ?? states.gap
 
@@ -116,7 +123,7 @@ package struct ReadinessWait {
     for state in states.earlier + [states.current?.stored.object] {
       let uid = state?[path: "metadata", "uid"]
       guard let state, entry.uid == nil || entry.uid == uid else {
-        return disappearance(of: &entry)
+        return disappearance(of: &entry, hasGap: hasGap)
       }
       entry.uid = uid
       entry.isTemporary = Readiness.isTemporary(state, entry.object.type)
@@ -134,10 +141,13 @@ package struct ReadinessWait {
     return readiness
   }
 
-  private mutating func disappearance(of entry: inout Pending) -> Readiness {
+  private mutating func disappearance(of entry: inout Pending, hasGap: Bool) -> Readiness {
     entry.isGone = true
     if entry.hasFinished { return .ready }
     guard entry.mayBeAbsent, entry.uid == nil else {
+      let mayFinish = entry.isTemporary || Readiness.isTemporary(.emptyObject, entry.object.type)
+      entry.isUndecided = hasGap && mayFinish
+      if entry.isUndecided { return .failed("it has gone, so its outcome is unknown") }
       return .failed(
         entry.wasReady ? "it has been deleted" : "it was deleted before it was seen to be ready")
     }

@@ -266,7 +266,7 @@ struct RollbackTests {
       try await rewrite(lastLine: #"{"adopted":[],"format":2\#(field)}"#, user: "ann")
       let result = try await target.apply(map + hook, set)
       #expect(result.version == 1)
-      #expect(result.earlierHooks.isEmpty == field.isEmpty)
+      #expect(result.earlierHooks.count == 1)
     }
 
     let entries: ByteString =

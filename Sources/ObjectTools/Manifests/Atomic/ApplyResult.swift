@@ -32,7 +32,7 @@ package struct ApplyResult: Sendable {
   package var version: Int64?
   /// The revision of the last write; nil if there was none.
   package var revision: Revision?
-  /// If the version is not new, the hooks in the input that have run with it.
+  /// If the input has not changed, its hooks that ran when it was first applied.
   package var earlierHooks: [Object] = []
   /// The members that were not pruned because of `AtomicRequest.prunable`. No response has them.
   package var postponed: [ObjectReference] = []
@@ -40,8 +40,9 @@ package struct ApplyResult: Sendable {
   init() {}
 
   package init(_ response: Value) {
-    objects = response.list("objects").map(Object.init)
-    earlierHooks = response.list("earlierHooks").map(Object.init)
+    let entries = response.list("objects")
+    objects = entries.filter { $0["earlierHook"] == nil }.map(Object.init)
+    earlierHooks = entries.filter { $0["earlierHook"] != nil }.map(Object.init)
     revision = response["revision"]?.integerValue.map { Revision($0) }
     errors = response.list("errors").map(ManifestError.init)
     warnings = response.list("warnings").map(ManifestError.init)
@@ -78,8 +79,9 @@ package struct ApplyResult: Sendable {
     for (name, count) in Self.counts {
       totals = totals.with(name, .integer(Int64(summary[keyPath: count])))
     }
-    return (failure?.status ?? Self.success).with("objects", .array(objects.map(\.value)))
-      .with("earlierHooks", earlierHooks.isEmpty ? nil : .array(earlierHooks.map(\.value)))
+    // The clients of earlier releases wait only for `objects`, and must see a failed hook too.
+    let entries = objects.map(\.value) + earlierHooks.map { $0.value.with("earlierHook", true) }
+    return (failure?.status ?? Self.success).with("objects", .array(entries))
       .with("revision", revision.map { .integer($0.rawValue) })
       .with("errors", .array(errors.map(\.value))).with("warnings", .array(warnings.map(\.value)))
       .with("summary", totals).with("version", version.map(Value.integer))

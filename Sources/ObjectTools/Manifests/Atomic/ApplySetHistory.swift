@@ -175,7 +175,8 @@ package struct ApplySetHistory: Sendable {
       "adopted": .array(adopted.map(Value.string)), "format": Self.textFormat,
       "restricted": .object(restricted),
     ]
-    text += Value.object(last).with("hooks", contents.hooks.value).json + [Self.newline]
+    let hooks = contents.hooks.value(beside: contents.manifests)
+    text += Value.object(last).with("hooks", hooks).json + [Self.newline]
 
     let chunks = stride(from: 0, to: text.count, by: Self.chunkBytes).map {
       Bytes(text[$0...].prefix(Self.chunkBytes))

@@ -143,6 +143,12 @@ extension AtomicApply {
       || last.isRollback && last.restoredHooks != last.hooks.digests
     if !isNew {
       members = previous
+    }
+    // The same input must not get past its failed hook, even if it is recorded as a new version.
+    let isRepetition =
+      !last.isRollback && !planner.hooks.hasChanged && !isUpgrade(plan, after: last)
+    if !isNew || isRepetition {
+      hooks.ran.formUnion(last.hooks.ran)
       plan.result.earlierHooks = (planner.hooks.postponed + planner.hooks.skipped)
         .filter { last.hooks.ran.contains($0.key) }
         .map { .init(title: $0.title, namespace: $0.namespace, action: .unchanged, difference: "") }

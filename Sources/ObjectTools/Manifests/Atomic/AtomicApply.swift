@@ -51,7 +51,7 @@ package struct AtomicApply {
       409, "Conflict", "nothing was written, because others kept changing the objects; try again")
   }
 
-  /// A plan that only prunes must pass, but its version is data like any other.
+  /// A plan that only prunes must pass, but its version and its hooks are data like any other.
   private struct NoSpaceForVersion: Error {}
 
   /// Returns nil if the store has changed in a way that needs a new plan.
@@ -78,11 +78,16 @@ package struct AtomicApply {
     var plan = Plan()
     var planner = ManifestImport(
       into: staged, options: options, admission: admission, now: now, random: random)
-    _ = try await planner.run(files) { plan.add($0) }
+    plan.result.summary = try await planner.run(files) { plan.add($0) }
+    if !planner.hooks.hasChanged {
+      plan.noteWhetherDeletion(after: options.membership?.previous)
+    }
     if let history, let membership = options.membership, planner.summary.failed == 0 {
       if membership.isRemoval {
         try await planner.removeParent(membership.parent) { plan.add($0) }
         try await history.removeAll()
+      } else if lacksSpace, plan.isDeletion {
+        planner.skipHooks(because: "no space is left") { plan.add($0) }
       } else if !planner.hooks.postponed.isEmpty {
         try await planner.finishHooks(isUpgrade: isUpgrade(plan, after: membership)) {
           plan.add($0)
@@ -101,7 +106,6 @@ package struct AtomicApply {
       throw APIError.badRequest("the files hold no objects")
     }
     (plan.result.summary, plan.result.postponed) = (summary, planner.postponed)
-    plan.noteWhetherDeletion(after: options.membership?.previous)
     if let history, let membership = options.membership, summary.failed == 0, planner.hasInput,
       !membership.isRemoval
     {

@@ -17,8 +17,9 @@ struct HookRecord: Equatable {
     ByteString(decoding: Base64.urlEncoded(sha256(manifest.json)))
   }
 
-  var value: Value? {
-    if self == HookRecord() { return nil }
+  /// Returns the stored form; nil if neither the input nor the version's members have a hook.
+  func value(beside manifests: [Bytes: Value]) -> Value? {
+    if self == HookRecord(), self == HookRecord(nil, manifests: manifests) { return nil }
     var listed = Value.Object()
     for (key, digest) in digests {
       listed[ByteString(decoding: key)] = .string(digest)
@@ -35,6 +36,7 @@ extension HookRecord {
     guard let value else {
       digests = manifests.filter { ReleaseHook($0.value)?.runsAtUpgrade == true }
         .mapValues(Self.digest)
+      ran = Set(manifests.filter { ReleaseHook($0.value) != nil }.keys)
       return
     }
     for member in value["digests"]?.object?.members ?? [] {

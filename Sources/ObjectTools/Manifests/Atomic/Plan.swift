@@ -22,6 +22,7 @@ struct Plan {
   var rejected: ApplyResult {
     var rejected = result
     (rejected.objects, rejected.accessChanges, rejected.version) = ([], [], nil)
+    rejected.earlierHooks = []
     rejected.summary = ImportSummary(failed: result.summary.failed)
     return rejected
   }
@@ -42,7 +43,7 @@ struct Plan {
     return rejected
   }
 
-  /// Call it when the input is planned, and before the set's parent is.
+  /// Call it when the input is planned, and before its upgrade hooks and the set's parent are.
   /// - Parameter previous: the manifests of the set's last version. The new one must add nothing.
   mutating func noteWhetherDeletion(after previous: [Bytes: Value]?) {
     let onlyPrunes = result.objects.allSatisfy { $0.action == .pruned || $0.action == .unchanged }

@@ -7,7 +7,9 @@ internal import KeelsonSerialization
 extension ManifestImport {
   /// Plans the upgrade hooks, once it is known whether the rest of the input changes the set.
   mutating func finishHooks(isUpgrade: Bool, _ report: Report) async throws(StoreFailure) {
-    guard isUpgrade || hooks.hasChanged else { return reportIdleHooks(report) }
+    guard isUpgrade || hooks.hasChanged else {
+      return skipHooks(because: "the input has not changed", report)
+    }
     for pass in ImportPass.initial {
       var manifests: [Manifest] = []
       for var manifest in hooks.postponed where ImportPass(of: manifest) == pass {
@@ -28,7 +30,8 @@ extension ManifestImport {
     }
   }
 
-  private mutating func reportIdleHooks(_ report: Report) {
+  /// Reports that the upgrade hooks do not run.
+  mutating func skipHooks(because reason: ByteString, _ report: Report) {
     for manifest in hooks.postponed {
       // That a hook is idle tells what its last manifest holds.
       do throws(APIError) { try objects.admission.authorize("get", manifest.reference) } catch {
@@ -36,9 +39,7 @@ extension ManifestImport {
         continue
       }
       summary.skipped += 1
-      report(
-        .skipped(
-          manifest.errorMessage("skipped, because it is a hook, and the input has not changed")))
+      report(.skipped(manifest.errorMessage("skipped, because it is a hook, and \(reason)")))
     }
   }
 }

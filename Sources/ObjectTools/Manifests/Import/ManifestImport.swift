@@ -431,6 +431,13 @@ package struct ManifestImport {
     summary.add(1, to: result.action)
     noteOrigin(of: manifest, result, report)
     noteRestriction(of: manifest, result, report)
+    // Leaving it out would drop objects from an export that is applied to another store.
+    if result.action == .created, !options.isOffline,
+      let mark = ApplyRule.suspend.mark(on: manifest.object)
+    {
+      let text = "\(mark) is not honored for a missing object, which Flux would not create"
+      report(.warned(manifest.errorMessage(text)))
+    }
     if !result.isTracked, options.membership == nil, !options.isOffline {
       report(.warned(manifest.untracked))
     }

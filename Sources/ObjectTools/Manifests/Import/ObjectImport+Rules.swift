@@ -67,10 +67,30 @@ extension ObjectImport {
     if !hook.isTask {
       if ReleaseHook(live) == nil { return "the stored object is no hook" }
       if !live.list("metadata", "finalizers").isEmpty { return "it has finalizers" }
+      if let reason = dataOfOthers(in: live, write) { return reason }
     }
     do throws(APIError) {
       return try admission.allows("delete", write.object) ? nil : "you may not delete it"
     } catch { throw .rejected(error) }
+  }
+
+  /// Returns why a stored hook may hold data that its manifest would not bring back, if it may.
+  private func dataOfOthers(in live: Value, _ write: ObjectWrite) -> ByteString? {
+    guard let membership = options.membership, let manifest = write.body else { return nil }
+    let key = write.request.key
+    if membership.adopts(live, at: key) { return "it existed before it joined the apply set" }
+    if let reason = membership.reasonToKeep(live, at: key) { return reason }
+    if let mark = ApplyRule.ignoreFields.mark(on: manifest) {
+      return "\(mark) leaves fields to another writer"
+    }
+
+    guard write.object.type.isA(.secrets) || write.object.type.isA(.configMaps) else { return nil }
+    func dataKeys(_ object: Value?) -> Set<ByteString> {
+      let fields: [ByteString] = ["data", "stringData", "binaryData"]
+      return Set(fields.flatMap { object?[$0]?.object?.members.map(\.name) ?? [] })
+    }
+    let applied = dataKeys(manifest).union(dataKeys(membership.lastApplied(at: key)))
+    return dataKeys(live).isSubset(of: applied) ? nil : "it holds keys of another writer"
   }
 
   /// Creates or updates an object, and replaces it if that is needed and allowed.

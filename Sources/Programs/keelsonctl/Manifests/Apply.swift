@@ -101,6 +101,10 @@ struct Apply: AsyncParsableCommand {
       }
       return
     }
+    // A migration that has succeeded must not get the old version back.
+    if wait.isUndecided {
+      throw Failure(.error, waiting.rollbackOnFailure ? "\(failure); not rolled back" : failure)
+    }
     await version?.record(.failed)
     guard waiting.rollbackOnFailure, let version else { throw Failure(.error, failure) }
     guard repeated == nil else {

@@ -83,10 +83,10 @@ struct Rollback: AsyncParsableCommand {
   }
 
   private static func table(_ versions: [ApplySetHistory.Version]) -> String {
-    var table = TableText(["VERSION", "TIME", "USER", "OBJECTS", "OUTCOME", "CHANGE"])
+    var table = TableText(["VERSION", "TIME", "USER", "OBJECTS", "CHANGE"])
     let rows = versions.map { version in
       [
-        "\(version.number)", version.time, version.user, "\(version.objects)", version.outcome.text,
+        "\(version.number)", version.time, version.user, "\(version.objects)",
         version.restores.map { "rollback to \($0)" } ?? "apply",
       ].map(TerminalText.printable)
     }

@@ -68,6 +68,9 @@ struct WaitOptions: ParsableArguments {
         for entry in failed.isEmpty ? wait.pending : failed {
           Output.writeError(Self.line(entry.object, entry.reason) + "\n")
         }
+        if wait.isUndecided {
+          return "the outcome of \(counted(failed.count, "object")) is unknown"
+        }
         if !failed.isEmpty { return "\(counted(failed.count, "object")) failed" }
         return "\(counted(wait.pending.count, "object")) did not become ready"
       }

@@ -36,7 +36,7 @@ def messages(response):
 
 
 def actions(response):
-    return {item["name"].split("/")[1]: item["action"] for item in response["objects"]}
+    return {item["name"].split("/")[1]: item["action"] for item in response["objects"] if "earlierHook" not in item}
 
 
 class Releases(Case):
@@ -92,7 +92,39 @@ class Releases(Case):
         assert actions(response) == {"own": "configured"}
         assert "you may not delete it" in messages(response)
 
+    def test_hooks_keep_the_data_of_others(self):
+        events = "pre-install,pre-upgrade"
+        self.apply(config_map("adopted", theirs="x"), query="")
+        ignoring = annotated(config_map("ignoring", theirs=""), {"helm.sh/hook": events, "keelson.dev/ignore-fields": "data.theirs"})
+        hooks = [ignoring, hook(config_map("adopted"), events), hook(config_map("filled"), events)]
+        self.apply(*hooks)
+        names = ["adopted", "filled", "ignoring"]
+        before = [self.member.must("PATCH", f"{MAPS}/{name}", {"data": {"theirs": "x"}})["data"] for name in names]
+        self.apply(config_map("settings"), *hooks)
+        self.assertEqual([self.member.get(f"{MAPS}/{name}").get("data") for name in names], before)
+
+    def test_a_hook_counts_when_its_input_returns(self):
+        release = [config_map("settings"), hook(job("migrate", "i"), "pre-upgrade")]
+        self.apply(release[0])
+        self.apply(*release)
+        self.roll_back(1)
+        self.assertEqual(actions(self.apply(*release)), {"settings": "unchanged", "migrate": "replaced"})
+        # Clients of earlier releases wait for exactly these.
+        assert [item["name"] for item in self.apply(*release)["objects"]] == ["configmap/settings", "job.batch/migrate"]
+        assert control("rollback", "--applyset=shop", "--list", self.api).split()[:5] == ["VERSION", "TIME", "USER", "OBJECTS", "CHANGE"]
+
+    def test_a_prune_without_space_skips_hooks(self):
+        release = [config_map("settings"), hook(job("migrate", "i"), "pre-upgrade")]
+        self.apply(*release, config_map("leaving"))
+        self.apply(quota(**{"keelson.dev/storage": "1"}), query="")
+        until(lambda: self.member.status(f"{MAPS}?dryRun=All", "POST", config_map("probe")) != 201, "the budget")
+        assert apply(self.member, [release[0], hook(job("migrate", "other"), "pre-upgrade")], SET)[0] == 403
+        response = self.apply(*release)
+        assert actions(response) == {"settings": "unchanged", "leaving": "pruned"}
+        assert "it is a hook, and no space is left" in messages(response)
+
     def test_flux_marks_and_namespaces(self):
+        assert "Flux would not create" in messages(self.apply(annotated(config_map("new"), {FLUX + "ssa": "Ignore"}), query=""))
         marks = {"a": {"annotations": {FLUX + "reconcile": "disabled"}}, "b": {"labels": {FLUX + "ssa": "Ignore"}}}
         self.apply(*(config_map(name, k="1") for name in "abc"))
         for name, metadata in marks.items():
@@ -111,12 +143,12 @@ class Releases(Case):
         assert (status["namespace"], status["outcome"]) == ("kube-public", "ready")
         assert [member["namespace"] for member in status["members"]] == ["kube-public", "kube-system"]
 
-    def wait_while_stopped(self, objects, target, act):
+    def wait_while_stopped(self, objects, target, act, *flags):
         """Applies and waits. `act` runs while the command is stopped, so that no poll can see its steps."""
         file = self.folder / "input.yaml"
         file.write_text(text(objects))
         words = [PROGRAMS / "keelsonctl", "apply", "-f", file, "--applyset=shop", "--prune", "--wait", "--command-timeout=60s", target]
-        with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as command:
+        with subprocess.Popen([*words, *flags], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as command:
             try:
                 assert any("; version" in line for line in command.stdout)
                 os.kill(command.pid, signal.SIGSTOP)
@@ -151,6 +183,17 @@ class Releases(Case):
         assert self.outcomes() == ["ready", "failed", "failed"] * 2
         output = control(*words, "--timeout=1ms", "--rollback-on-failure", stdin=text([job("never", "i")]), code=1)
         assert "rolled back to version 4" in output
+
+    def test_an_unseen_ending_causes_no_rollback(self):
+        self.grant("ann", "get create patch delete", "configmaps secrets jobs")
+        config = self.folder / "kubeconfig"
+        config.write_text(self.member.kubeconfig.read_text().replace("token:", "as: ann\n    token:"))
+        self.apply(config_map("settings"))
+        code, output = self.wait_while_stopped(
+            [job("migrate", "i")], f"--kubeconfig={config}",
+            lambda: self.member.must("DELETE", f"{JOBS}/migrate?propagationPolicy=Background"), "--rollback-on-failure")
+        assert "the outcome of 1 object is unknown; not rolled back" in output, output
+        assert (code, self.outcomes()) == (1, ["unknown", "unknown"])
 
     def test_rights_and_budgets(self):
         for value in "first-value", "second-value":
