@@ -5,6 +5,7 @@ internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
+internal import Synchronization
 
 /// Applies one manifest under the `ApplyRule`s that concern its write.
 extension ObjectImport {
@@ -64,6 +65,8 @@ extension ObjectImport {
     let holdsData = ["namespaces", "persistentvolumeclaims", "persistentvolumes"]
       .contains(write.object.type.qualifiedName)
     if holdsData { return "it holds data" }
+    // The garbage collector would delete them.
+    if linkedOwners.withLock({ $0.contains(record.key) }) { return "it owns objects of the input" }
     if !hook.isTask {
       if ReleaseHook(live) == nil { return "the stored object is no hook" }
       if !live.list("metadata", "finalizers").isEmpty { return "it has finalizers" }

@@ -8,6 +8,7 @@ package import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import Synchronization
 
 package enum ImportAction: ByteString, Hashable, Sendable {
   case created
@@ -51,6 +52,8 @@ final class ObjectImport: Sendable {
   private let cache = ObjectCache()
   let writer: ObjectWriter
   let isStaged: Bool
+  /// In an apply set, the keys of the objects whose stored UIDs the input's dependents have got.
+  let linkedOwners = Mutex<Set<Bytes>>([])
 
   /// kubectl knows this field manager as its own, and migrates its fields to server-side apply.
   static let fieldManager = "kubectl-client-side-apply"

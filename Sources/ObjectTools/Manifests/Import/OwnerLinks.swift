@@ -3,6 +3,7 @@ internal import KeelsonDocuments
 internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import Synchronization
 
 /// Keeps owner references within the input valid.
 ///
@@ -66,6 +67,9 @@ struct OwnerLinks {
           throw .rejected(.badRequest("its owner \(owner.title) was not applied"))
         }
         manifest.owners[index] = reference.with("uid", uid)
+        if objects.options.membership != nil {
+          objects.linkedOwners.withLock { _ = $0.insert(owner.key) }
+        }
       } else if !objects.options.isOffline, await objects.lacks(owner, uid: reference["uid"]) {
         warnings.append(
           manifest.warning(

@@ -97,10 +97,13 @@ class Releases(Case):
         self.apply(config_map("adopted", theirs="x"), query="")
         ignoring = annotated(config_map("ignoring", theirs=""), {"helm.sh/hook": events, "keelson.dev/ignore-fields": "data.theirs"})
         hooks = [ignoring, hook(config_map("adopted"), events), hook(config_map("filled"), events)]
-        self.apply(*hooks)
+        dependent = config_map("dependent")
+        dependent["metadata"]["ownerReferences"] = [{"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": "any"}]
+        hooks.append(hook(config_map("owner"), events))
+        self.apply(dependent, *hooks)
         names = ["adopted", "filled", "ignoring"]
         before = [self.member.must("PATCH", f"{MAPS}/{name}", {"data": {"theirs": "x"}})["data"] for name in names]
-        self.apply(config_map("settings"), *hooks)
+        assert actions(self.apply(config_map("settings"), dependent, *hooks))["owner"] == "unchanged"
         self.assertEqual([self.member.get(f"{MAPS}/{name}").get("data") for name in names], before)
 
     def test_a_hook_counts_when_its_input_returns(self):
