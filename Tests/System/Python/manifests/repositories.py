@@ -2,12 +2,13 @@
 
 import json
 import os
+import ssl
 import threading
 import unittest
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import yaml
-from harness import PEERS, Case, Member
+from harness import PEERS, Case, Member, must_run
 from support import ORDERS, binding, config_map, control, manifest, text
 
 ADMISSION = {"apiVersion": "admissionregistration.k8s.io/v1"}
@@ -83,7 +84,7 @@ class Repository(Case):
     def rendered(self, *words):
         return {item["metadata"]["name"]: item for item in yaml.safe_load_all(self.command("validate", "-R", ".", "--render", *words))}
 
-    def serve(self, responses):
+    def serve(self, responses, tls=None):
         """Returns the URL of a server with a status and a body for each path, and the list of its requests."""
         requests = []
 
@@ -102,11 +103,13 @@ class Repository(Case):
                 pass
 
         server = HTTPServer(("127.0.0.1", 0), Handler)
+        if tls:
+            server.socket = tls.wrap_socket(server.socket, server_side=True)
         server.handle_error = lambda *_: None
         threading.Thread(target=server.serve_forever, args=[0.02], daemon=True).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
-        return f"http://127.0.0.1:{server.server_port}", requests
+        return f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}", requests
 
 
 class Reading(Repository):
@@ -357,6 +360,20 @@ class Schemas(Repository):
             output = self.command("validate", "a.yaml", "--ignore-missing-schemas", f"--schema-location={url}{start}", code=2)
             self.assertIn("cannot be read", output)
         self.assertEqual(other_requests, [])
+
+    def test_https(self):
+        certificate = self.folder / "server.crt"
+        key = self.folder / "server.key"
+        must_run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=schemas",
+                 "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate)
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(certificate, key)
+        url, _ = self.serve({"/example.test/order_v1.json": (302, "/moved"), "/moved": (200, json.dumps(ORDER_SCHEMA))}, tls)
+        words = ["validate", "-f", "-", f"--schema-location={url}"]
+        order = text([manifest("Order", "a", spec={"size": 6})])
+        environment = os.environ | {"XDG_CACHE_HOME": str(self.folder), "SSL_CERT_FILE": ""}
+        self.assertIn("trusted CA", control(*words, stdin=order, code=2, env=environment))
+        self.assertIn("too large", control(*words, stdin=order, code=1, env=environment | {"SSL_CERT_FILE": str(certificate)}))
 
     def test_with_a_cluster(self):
         member = Member(self).start()
