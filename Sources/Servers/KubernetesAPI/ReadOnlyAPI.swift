@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
+internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonEncoding
 package import KeelsonHTTPServer
@@ -16,22 +17,34 @@ internal import KeelsonRequests
 /// Controllers and the probes of extensions do not run, because nothing starts them.
 package struct ReadOnlyAPI: HTTPHandler {
   private let api: KubernetesAPI
+  private let lacksRoles: Bool
 
   private static let proxiedSubresources: [ByteString] = [
     "attach", "exec", "log", "portforward", "proxy",
   ]
+  private static let accessReviews: [ByteString] = [
+    "localsubjectaccessreviews", "subjectaccessreviews",
+  ]
+  private static let unknownRights: ByteString =
+    "whose roles cannot be decrypted: give --encryption-provider-config to check rights"
 
   /// - Parameter clients: it needs a token key, or the first use of one would store a new key.
   /// - Parameter seconds: the moment of the backup.
+  /// - Parameter lacksRoles: whether a role or binding is unreadable, so that a denial may be false.
   package init(
-    member: Member, clients: AuthenticationOptions, serverAddress: ByteString, at seconds: Int64
+    member: Member, clients: AuthenticationOptions, serverAddress: ByteString, at seconds: Int64,
+    lacksRoles: Bool
   ) {
+    self.lacksRoles = lacksRoles
+
     var options = KubernetesOptions()
     // Reviews pass admission too, and would reach the backup's webhooks.
     options.admission.disabledPlugins = Set(AdmissionPluginName.allCases)
     options.callsConversionWebhooks = false
     options.proxy.isEnabled = false
-    options.health = { .object(["problems": .array([])]) }
+    // Without an error, the console would say that the cluster's backups are off.
+    let archive = Value.object(["error": .string("This is `keelson open`, not the cluster.")])
+    options.health = { .object(["archive": archive, "problems": .array([])]) }
 
     RequestStamp.stopClock(at: seconds)
     api = KubernetesAPI(
@@ -50,8 +63,12 @@ package struct ReadOnlyAPI: HTTPHandler {
   }
 
   private func refusal(of request: HTTPRequest) -> ByteString? {
+    if lacksRoles, request.headers.hasName(startingWith: Impersonation.headerPrefix) {
+      return Self.unknownRights
+    }
     // Only built-in resources are reviews or proxies, so the CRDs do not matter.
     if case .objects(let path)? = try? RequestPath(request.path, in: .kubernetes) {
+      if lacksRoles, Self.accessReviews.contains(path.resource.name) { return Self.unknownRights }
       // Reviews are created, but never stored.
       let isReview = path.resource.type == nil && path.resource.name.hasSuffix("reviews")
       if isReview { return nil }

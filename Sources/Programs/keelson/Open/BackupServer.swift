@@ -43,7 +43,8 @@ struct BackupServer: Sendable {
 
     var configuration = ServerConfiguration()
     configuration.http = ReadOnlyAPI(
-      member: member, clients: clients, serverAddress: ByteString(Self.host), at: objects.seconds)
+      member: member, clients: clients, serverAddress: ByteString(Self.host), at: objects.seconds,
+      lacksRoles: objects.lacksRoles)
     configuration.tls = .server(
       certificateFile: directory + "/server.crt", privateKeyFile: directory + "/server.key")
     configuration.maxBodyBytes = KubernetesLimits.objectBodyBytes

@@ -19,15 +19,20 @@ final class BackupObjects: Sendable {
   let seconds: Int64
   /// The lines that tell the user what is served, and what is not.
   let summary: String
+  /// Whether a role or a binding cannot be decrypted.
+  let lacksRoles: Bool
   private let revision: Revision
   /// The newest first, so that each is freed when the store has taken it.
   private let records: Mutex<[Record]>
 
-  fileprivate init(_ records: [Record], at revision: Revision, seconds: Int64, summary: String) {
+  fileprivate init(
+    _ records: [Record], at revision: Revision, seconds: Int64, summary: String, lacksRoles: Bool
+  ) {
     self.records = Mutex(records)
     self.revision = revision
     self.seconds = seconds
     self.summary = summary
+    self.lacksRoles = lacksRoles
   }
 
   /// The records as the initial data of a member. They can be read once.
@@ -56,12 +61,17 @@ struct ObjectCollector {
   private var callsKMS = true
   private var unreadableCount = 0
   private var firstFailure: ByteString?
+  /// The segments after `/registry/` in the keys of unreadable values.
+  private var unreadableFolders: Set<ByteString> = []
 
   /// The store has each value twice, and responses need room too.
   private static let bytesMax = ResourceLimits.present.budgetBytes / 3
   /// How many of the last changes are searched for the time of a snapshot.
   private static let datedRecords = 20
   private static let landmark = Bytes("/namespaces/default".utf8)
+  private static let roleFolders: [ByteString] = [
+    "clusterrolebindings", "clusterroles", "rolebindings", "roles",
+  ]
 
   init(_ keys: EncryptionKeys) { self.keys = keys }
 
@@ -111,14 +121,20 @@ struct ObjectCollector {
     }
     return BackupObjects(
       records, at: revision, seconds: moment ?? RequestStamp.currentSeconds,
-      summary: summary + "\n" + warning)
+      summary: summary + "\n" + warning,
+      lacksRoles: !unreadableFolders.isDisjoint(with: Self.roleFolders))
   }
 
   private var warning: String {
     guard let firstFailure else { return "" }
-    return "warning: \(counted(unreadableCount, "value")) cannot be decrypted, so requests for them"
+    var text =
+      "warning: \(counted(unreadableCount, "value")) cannot be decrypted, so requests for them"
       + " fail. --encryption-provider-config gives the keys.\n"
       + "  \(TerminalText.printable(firstFailure))\n"
+    if unreadableFolders.contains("apiextensions.k8s.io") {
+      text += "warning: CRDs are among them, so their custom resources seem not to exist.\n"
+    }
+    return text
   }
 
   /// Returns a record under `/registry/`, in clear text and without a lease.
@@ -130,6 +146,8 @@ struct ObjectCollector {
       } catch {
         // The ciphertext stays, so that a list fails and does not look complete.
         unreadableCount += 1
+        let folder = record.key.dropFirst(keys.prefix.root.count).prefix { $0 != UInt8(ascii: "/") }
+        unreadableFolders.insert(ByteString(decoding: folder))
         firstFailure = firstFailure ?? "\(ByteString(decoding: record.key)): \(error.description)"
         if error.kind == .kmsUnavailable { callsKMS = false }
       }

@@ -59,7 +59,8 @@ class Opening(Case):
 
 class OwnBackups(Opening):
     def test_nothing_runs(self):
-        keys = encryption(self.folder / "keys", ["secrets"], "a")
+        encrypted = ["secrets", "rolebindings.rbac.authorization.k8s.io", "customresourcedefinitions.apiextensions.k8s.io"]
+        keys = encryption(self.folder / "keys", encrypted, "a")
         member = self.start_member(keys, "--kube-controllers=*,-garbagecollector")
         member.create(SECRETS, named("prices", data={"tea": "c2V2ZW50ZWVu"}))
         member.create(PODS, pod("web"))
@@ -121,7 +122,11 @@ class OwnBackups(Opening):
         self.process.kill()
         without_keys = self.open(snapshot)
         self.assertFalse(folder.exists())
-        self.assertIn("1 value cannot be decrypted", self.process.log.read_text())
+        self.assertRegex(self.process.log.read_text(), "(?s)values cannot be decrypted.*CRDs are among them")
+        as_jane = without_keys.call("GET", PODS, None, {"Impersonate-User": "jane"})
+        review = without_keys.call("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", {"spec": {"user": "jane"}})
+        for _, refusal in (as_jane, review):
+            self.assertIn("roles cannot be decrypted", refusal["message"])
         self.assertEqual([without_keys.status(path) for path in (PODS, SECRETS)], [200, 500])
         self.assertEqual(self.process.stop(), 0)
         self.assertFalse(self.config.parents[1].exists())
