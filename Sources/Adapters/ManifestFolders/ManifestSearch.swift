@@ -26,6 +26,8 @@ package struct ManifestSearch: Sendable {
   package var excluded: [String] = []
   /// Whether broken links and folders that cannot be read are skipped. Otherwise they are errors.
   var skipsUnreadable = false
+  var allowsNoFiles = false
+  var foldersMax = Int.max
 
   private static let depthMax = 64
   private static let endings = [".yaml", ".yml", ".json"]
@@ -37,7 +39,7 @@ package struct ManifestSearch: Sendable {
   package func files(in folder: String) throws(Failure) -> [PathFile] {
     var visited: Set<[UInt]> = []
     let found = try list(folder, depth: 1, &visited)
-    if !found.isEmpty { return found }
+    if !found.isEmpty || allowsNoFiles { return found }
     throw Failure(
       "\(folder): no file in the folder ends in \(Self.endings.joined(separator: ", "))")
   }
@@ -64,6 +66,9 @@ package struct ManifestSearch: Sendable {
     }
     let identity = try Self.status(of: folder)
     guard visited.insert([identity.st_dev, identity.st_ino]).inserted else { return [] }
+    guard visited.count <= foldersMax else {
+      throw Failure("there are more than \(foldersMax) folders")
+    }
     let names = try Self.names(in: folder)
     if !takesKustomizations, let name = names.first(where: Self.kustomizations.contains) {
       throw Failure(

@@ -7,6 +7,14 @@ package enum RepositoryLimits {
   static let followedSources = 20_000
   /// How much the substitution of variables may add to one object.
   static let substitutedBytes = 4 << 20
+  /// How long one run of kustomize may take.
+  static let renderSeconds = 300
+  /// The number of folders that are searched for the files around the input.
+  static let surroundingFolders = 50_000
+  /// The total size of those files.
+  static let surroundingBytes = 512 << 20
+  /// The number of groups in which the access of a repository's parts is reviewed.
+  static let combinations = 32
   package static let schemaBytes = 16 << 20
   package static let schemaSeconds = 30
   /// The number of schemas that one run downloads.

@@ -69,6 +69,11 @@ package struct Findings {
     open.contains { Finding.Severity.allCases.drop { $0 != threshold }.contains($0.severity) }
   }
 
+  /// Drops the findings about missing roles and accounts, for input that is only part of a cluster.
+  package mutating func dropMissingReferences() {
+    open.removeAll { $0.check == .missingRole || $0.check == .missingAccount }
+  }
+
   /// Sets aside the findings that a file lists. An entry that matches none is a finding itself.
   package mutating func accept(_ file: Value) throws {
     guard let entries = file["accepted"]?.elements else {

@@ -1,3 +1,4 @@
+internal import Dispatch
 internal import Glibc
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
@@ -104,11 +105,19 @@ final class KustomizeBuild {
     defer { for file in files { close(file) } }
     guard !files.contains(-1) else { throw Self.systemProblem(workspace) }
 
+    let program = RunningProgram()
+    let deadline = DispatchTime.now() + .seconds(RepositoryLimits.renderSeconds)
+    DispatchQueue.global().asyncAfter(deadline: deadline) { program.signal(SIGKILL) }
+
     // A kuberc file could add flags that enable plugins.
     let outcome = Subprocess.run(
       (command + [folder]).map { Bytes($0.utf8) },
-      adding: ["GIT_TERMINAL_PROMPT": "0", "KUBERC": "off"],
+      adding: ["GIT_TERMINAL_PROMPT": "0", "KUBERC": "off"], as: program,
       redirecting: [(STDOUT_FILENO, files[0]), (STDERR_FILENO, files[1])])
+    if outcome == .signalled(SIGKILL), DispatchTime.now() >= deadline {
+      let message = "\(command[0]) took more than \(RepositoryLimits.renderSeconds) seconds"
+      throw Problem(file: root.path, message: message)
+    }
     let output = try Self.contents(of: names[outcome == .exited(0) ? 0 : 1])
     if outcome == .exited(0) { return output }
 

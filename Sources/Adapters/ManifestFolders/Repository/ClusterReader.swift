@@ -16,7 +16,9 @@ final class ClusterReader {
     var ancestors: [Sync] = []
 
     var identity: ByteString {
-      "\(cluster) \(sync.title) \(sync.spec.string("path")) \(sync.source)"
+      // The sources of one Application may take different objects from the same folder.
+      let choice = Value.array([sync.spec["directory"] ?? .null, sync.spec["kustomize"] ?? .null])
+      return "\(cluster) \(sync.title) \(sync.spec.string("path")) \(sync.source) \(choice.yaml)"
     }
   }
 
@@ -86,7 +88,11 @@ final class ClusterReader {
   }
 
   private func fail(_ step: Step, _ message: ByteString) {
-    if step.isSelected { reader.result.fail(step.sync.object, message) }
+    if step.isSelected {
+      reader.result.fail(step.sync.object, message)
+    } else if !reader.isExcluded(step.sync.object.origin) {
+      reader.result.noteUnread(step.sync.object.origin, message)
+    }
   }
 
   private func followAll() throws(Failure) {

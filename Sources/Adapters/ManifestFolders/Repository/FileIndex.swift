@@ -20,6 +20,7 @@ final class FileIndex {
   private(set) var tops: [String] = []
   /// The Kustomizations and Applications as they are written, by file.
   private(set) var syncs: [String: [Sync]] = [:]
+  private(set) var applicationSets: [(file: String, name: ByteString)] = []
   /// The files that may hold a CRD.
   private(set) var crdFiles: Set<String> = []
   /// The files that may hold rules of admission.
@@ -70,6 +71,9 @@ final class FileIndex {
     else { return }
     usesPostBuild = usesPostBuild || text.contains("postBuild")
     PathFile(path: file).forEachObject(mentioning: Sync.keywords) { node in
+      if node["kind"]?.string == "ApplicationSet" {
+        applicationSets.append((file, node.value.string("metadata", "name")))
+      }
       for sync in Sync.all(in: RenderedObject(node.value, from: file)) {
         syncs[file, default: []].append(sync)
       }

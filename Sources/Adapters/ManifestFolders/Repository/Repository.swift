@@ -22,6 +22,8 @@ package final class Repository {
   /// What could not be rendered.
   package private(set) var errors: [ManifestError] = []
   package private(set) var skipped: [ManifestError] = []
+  /// What could not be read around the input. It may hold rules and variables for the input.
+  package private(set) var unread: [ManifestError] = []
   /// Whether input without objects is a mistake. Named files may all belong to other tools.
   package private(set) var expectsObjects = false
 
@@ -35,7 +37,7 @@ package final class Repository {
   private var rendered: [ByteString: RenderedObject] = [:]
   private var warnings: [ManifestError] = []
   private var reported: Set<ManifestError> = []
-  private var unknownVariables: Set<ByteString> = []
+  package private(set) var unknownVariables: Set<ByteString> = []
   private var parsed: [String: [SourceNode]] = [:]
   private let workingFolder = Paths.canonical(".") ?? "/"
 
@@ -154,6 +156,12 @@ package final class Repository {
     fail(source.file, at: source.position, message)
   }
 
+  func noteUnread(_ path: String, _ reason: ByteString) {
+    let message = revealed("the input was checked without its rules and variables: \(reason)")
+    let warning = ManifestError(file: name(of: path), position: nil, message: message)
+    if reported.insert(warning).inserted { unread.append(warning) }
+  }
+
   func skip(_ path: String, _ omission: Omission) {
     let subject = revealed(omission.subject)
     var notice = ManifestError(
@@ -195,7 +203,7 @@ package final class Repository {
   /// Adds what was skipped or could not be rendered, and points messages to the source files.
   package func complete(_ findings: inout ManifestValidation.Findings) {
     findings.errors = findings.errors.map(traced) + errors
-    findings.warnings = findings.warnings.map(traced) + warnings
+    findings.warnings = findings.warnings.map(traced) + warnings + unread + unappliedPodSecurity()
     findings.skipped = findings.skipped.map(traced) + skipped
     for (index, valid) in findings.valid.enumerated() {
       guard let object = rendered[valid.file] else { continue }

@@ -22,6 +22,7 @@ extension RepositoryReader {
       items.append(Item(object: RenderedObject($0.value, from: path), isSelected: isSelected))
     }
     if let error, isSelected { result.fail(path, at: error.position, error.message) }
+    if let error, !isSelected, !isExcluded(path) { result.noteUnread(path, error.message) }
     return items
   }
 
@@ -82,6 +83,8 @@ extension RepositoryReader {
     case .failure(let problem):
       if !affected.isEmpty {
         result.fail(problem.file, at: problem.position, ByteString(problem.message))
+      } else if !isExcluded(problem.file) {
+        result.noteUnread(problem.file, ByteString(problem.message))
       }
       return []
     }
@@ -119,6 +122,8 @@ extension RepositoryReader {
     } catch {
       if item.isSelected {
         result.fail(item.object, "its variables cannot be substituted: \(error.message)")
+      } else if !isExcluded(item.object.origin) {
+        result.noteUnread(item.object.origin, error.message)
       }
       return nil
     }

@@ -22,11 +22,19 @@ final class RepositoryReader {
     self.result = result
     self.selection = selection
     selected = Set(selection.files)
-    let others = selection.surroundings(excluding: result.options.search.excluded)
+    var others: [String] = []
+    do {
+      others = try selection.surroundings(excluding: result.options.search.excluded)
+    } catch {
+      result.noteUnread(selection.checkout.root, "\(error.message); --exclude skips folders")
+    }
     index = FileIndex(others + selection.files, in: selection.checkout)
   }
 
   func read() throws(Failure) {
+    for (file, name) in index.applicationSets where selected.contains(file) {
+      result.skip(file, Omission(.otherSource, "those of ApplicationSet \(name)"))
+    }
     try readClusters()
     let unused = index.tops.compactMap(index.kustomization(at:))
     var joined: Set<String> = []

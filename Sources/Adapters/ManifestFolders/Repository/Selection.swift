@@ -18,16 +18,22 @@ struct Selection {
   }
 
   /// Returns the other files of the checkout.
-  func surroundings(excluding patterns: [String]) -> [String] {
+  func surroundings(excluding patterns: [String]) throws(ManifestSearch.Failure) -> [String] {
     guard hasSurroundings else { return [] }
     var search = ManifestSearch()
     search.isRecursive = true
     search.takesKustomizations = true
     search.skipsUnreadable = true
+    search.allowsNoFiles = true
+    search.foldersMax = RepositoryLimits.surroundingFolders
     search.excluded = patterns + ["node_modules"]
     var seen = Set(files)
-    let found = (try? search.files(in: checkout.root)) ?? []
-    return found.compactMap { Paths.canonical(String($0.name)) }
+    let found = try search.files(in: checkout.root).compactMap { Paths.canonical(String($0.name)) }
       .filter { checkout.contains($0) && seen.insert($0).inserted }
+    let size = found.reduce(0) { $0 + (PathFile(path: $1).byteCount ?? 0) }
+    guard size <= RepositoryLimits.surroundingBytes else {
+      throw .init("its YAML and JSON files exceed \(RepositoryLimits.surroundingBytes >> 20) MiB")
+    }
+    return found
   }
 }

@@ -121,7 +121,7 @@ struct Validate: AsyncParsableCommand {
       throw Failure(.inputOutput, "a file cannot be read")
     }
     if findings.summary.failed > 0 { throw CheckFailed() }
-    if failOnUnchecked, Coverage(findings).hasGaps {
+    if failOnUnchecked, Coverage(findings).hasGaps || !repository.unread.isEmpty {
       Output.writeError("Error: some objects were not checked, and --fail-on-unchecked is set\n")
       throw CheckFailed()
     }

@@ -102,16 +102,60 @@ struct KubeCheckAccess: AsyncParsableCommand {
     guard repository.errors.isEmpty else { throw Failure(repository.errors) }
     let clusters = repository.clusters.filter { !repository.input(of: $0).isEmpty }
     try manifests.checkInput(clusters.flatMap(repository.input))
+    return try await check(clusters, of: repository)
+  }
+
+  /// Reviews each part alone, because another may restrict it, and then those that may be combined.
+  private func check(_ clusters: [ClusterManifests], of repository: Repository) async throws
+    -> Findings
+  {
+    func findings(in group: [Int]) async throws -> Findings {
+      let files = group.flatMap { repository.input(of: clusters[$0]) }
+      let source = try await ManifestOptions.source(holding: files, of: repository, in: namespace)
+      return try await ReviewTarget(source).findings()
+    }
 
     var parts: [(cluster: ByteString, findings: Findings)] = []
-    for cluster in clusters {
-      let source = try await ManifestOptions.source(
-        holding: repository.input(of: cluster), of: repository, in: namespace)
-      parts.append((cluster.name, try await ReviewTarget(source).findings()))
+    for (index, cluster) in clusters.enumerated() {
+      parts.append((cluster.name, try await findings(in: [index])))
     }
-    let unread = repository.skipped.compactMap(\.omission).filter { $0.cause != .otherTool }
-    return Findings(
-      merging: parts, unseen: unread.map { "\($0.cause.title): \($0.subject)" },
-      rewording: repository.revealed)
+
+    var unseen = unseen(in: repository)
+    var sawAllTogether = clusters.count == 1
+    for group in repository.combinations(of: clusters) {
+      let name: ByteString = "\(clusters[group[0]].name) with other manifests of no cluster"
+      do {
+        parts.append((name, try await findings(in: group)))
+      } catch {
+        unseen.append("\(name), which are invalid together: \(Failure(error).message)")
+        continue
+      }
+      for index in group where !clusters[index].isDeclared {
+        parts[index].findings.dropMissingReferences()
+      }
+      if group.count == clusters.count { sawAllTogether = true }
+    }
+    if !sawAllTogether {
+      unseen.append(
+        "paths between separate clusters or overlays; if they are one cluster, pipe the output "
+          + "of validate --render into check-access -f -")
+    }
+    return Findings(merging: parts, unseen: unseen, rewording: repository.revealed)
+  }
+
+  private func unseen(in repository: Repository) -> [ByteString] {
+    var omissions = repository.skipped.compactMap(\.omission).filter { $0.cause != .otherTool }
+    for cluster in repository.clusters {
+      _ = repository.forEachObject(in: cluster) { object, source, _ in
+        guard object["sops"] != nil, object["kind"] != "Secret" else { return }
+        omissions.append(Omission(.encrypted, source))
+      }
+    }
+
+    var unseen: [ByteString] = omissions.map { "\($0.cause.title): \($0.subject)" }
+    unseen += repository.unread.map { "\($0.file): \($0.message)" }
+    let variables = repository.unknownVariables.sorted().joined(separator: ", ")
+    if !variables.isEmpty { unseen.append("the values of \(variables): give --var NAME=VALUE") }
+    return unseen
   }
 }

@@ -325,6 +325,54 @@ class Reading(Repository):
                          [("escalation", ["clusters/one"]), ("missing-role", ["clusters/two"])])
         self.assertIn("accepted.yaml:3:1: ", self.command("kube", "check-access", "-k", "roles", "--accepted=../accepted.yaml", code=2))
 
+    def access(self, code):
+        return json.loads(self.command("kube", "check-access", "-R", "-f", ".", "-o", "json", code=code))
+
+    def test_access_is_reviewed_across_the_parts_of_no_cluster(self):
+        def role(verb):
+            return manifest("Role", "deployer", "shop", rules=[{"apiGroups": [""], "resources": ["pods"], "verbs": [verb]}])
+
+        self.write({f"{name}/kustomization.yaml": {"resources": ["all.yaml"]} for name in ("risky", "safe")})
+        self.write({"risky/all.yaml": [role("create")], "safe/all.yaml": [role("get")],
+                    "users.yaml": [namespace("shop", "privileged"), binding("ann", "shop", "deployer", "ann")]})
+        self.assertEqual([item["check"] for item in self.access(1)["items"]], ["escalation"])
+        self.write({"cluster/all.yaml": [flux("roles", "risky")]})
+        self.assertEqual([item["check"] for item in self.access(1)["items"]], ["escalation"])
+
+    def test_access_names_what_it_has_not_seen(self):
+        secret = binding("ann", "shop", "view", "ENC[AES256_GCM,data:YQ==,type:str]", "ClusterRole") | {"sops": {"mac": "ENC[a]"}}
+        self.write({"one/app.yaml": [application("a", "a")], "two/app.yaml": [application("b", "b")],
+                    "a/all.yaml": [secret], "b/all.yaml": [config_map("b")]})
+        report = str(self.access(0))
+        self.assertIn("SOPS", report)
+        self.assertIn("paths between", report)
+
+    def test_an_application_set_is_reported(self):
+        self.write({"all.yaml": [manifest("ApplicationSet", "apps", apiVersion="argoproj.io/v1alpha1", spec={})]})
+        self.assertIn("ApplicationSet apps", self.command("validate", "-R", ".", "--ignore-missing-schemas"))
+
+    def test_two_sources_with_one_path_both_count(self):
+        both = application("shop", "shop")
+        source = both["spec"].pop("source")
+        both["spec"]["sources"] = [source | {"directory": {"include": name}} for name in ("a.yaml", "b.yaml")]
+        self.write({"cluster/app.yaml": [both], "shop/a.yaml": [namespace("shop", "restricted")], "shop/b.yaml": [pod("a")]})
+        self.assert_errors(["-R", "."], {"shop/b.yaml": "PodSecurity"})
+
+    def test_rules_that_cannot_be_read_are_reported(self):
+        self.write({"cluster/all.yaml": [flux("rules", "rules"), flux("apps", "apps")], "apps/pod.yaml": [pod("a")],
+                    "rules/all.yaml": policy("false"), "rules/kustomization.yaml": {"resources": ["all.yaml", "gone.yaml"]}})
+        self.assertIn("gone.yaml", str(self.report("-R", "apps")["warnings"]))
+        self.command("validate", "-R", "apps", "--fail-on-unchecked", code=1)
+
+    def test_a_checkout_that_cannot_be_searched_is_reported(self):
+        self.write({"pod.yaml": [pod("a")], "d/" * 70 + "file": ""})
+        self.assertIn("nested deeper", str(self.report("pod.yaml")["warnings"]))
+
+    def test_pod_security_of_another_part_is_reported(self):
+        self.write({"one/app.yaml": [application("base", "base")], "two/app.yaml": [application("shop", "shop")],
+                    "base/all.yaml": [namespace("shop", "restricted")], "shop/pod.yaml": [pod("a")]})
+        self.assertIn("namespace shop", str(self.report("-R", ".")["warnings"]))
+
 
 class Schemas(Repository):
     def test_folders_and_templates(self):
