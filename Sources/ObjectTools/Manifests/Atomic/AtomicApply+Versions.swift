@@ -149,9 +149,7 @@ extension AtomicApply {
       !last.isRollback && !planner.hooks.hasChanged && !isUpgrade(plan, after: last)
     if !isNew || isRepetition {
       hooks.ran.formUnion(last.hooks.ran)
-      plan.result.earlierHooks = (planner.hooks.postponed + planner.hooks.skipped)
-        .filter { last.hooks.ran.contains($0.key) }
-        .map { .init(title: $0.title, namespace: $0.namespace, action: .unchanged, difference: "") }
+      plan.result.earlierHooks = Self.earlierHooks(in: planner.hooks, after: last)
     }
 
     let number = history.nextNumber - (isNew ? 0 : 1)
@@ -164,6 +162,13 @@ extension AtomicApply {
         by: author, at: now(),
         restoring: request.rollbackTo)
     }
+  }
+
+  /// Returns the hooks of the input that ran with the last version, and so count for its outcome.
+  static func earlierHooks(in hooks: HookSchedule, after last: Membership) -> [ApplyResult.Object] {
+    (hooks.postponed + hooks.skipped)
+      .filter { last.hooks.ran.contains($0.key) }
+      .map { .init(title: $0.title, namespace: $0.namespace, action: .unchanged, difference: "") }
   }
 
   /// Whether a plan changes what the set should hold. Undoing drift does not.
@@ -201,6 +206,12 @@ extension AtomicApply {
     result.version = history.nextNumber - 1
     // A later outage does not make a version bad that has worked.
     if version.outcome == .ready || version.outcome == outcome || request.options.isDryRun {
+      return result
+    }
+    // The wait may have succeeded only because a later change has repaired or removed a member.
+    if outcome == .ready, version.isPruned || number != result.version {
+      let text = "version \(number) is not recorded as ready, because the set has changed since"
+      result.warnings.append(ManifestError(set.parent, text))
       return result
     }
     try await history.record(outcome, of: version)

@@ -3,9 +3,16 @@ internal import KeelsonDocuments
 internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import Synchronization
 
 /// Checks the change of a CRD against its stored objects, which may be those of other users.
 extension ObjectImport {
+  /// Each has its own budget, so that the work for warnings cannot keep a CRD from its rollback.
+  enum CRDCheck {
+    case rollback
+    case warnings
+  }
+
   private static let namedObjectsMax = 20
   private static let namedFieldsMax = 5
 
@@ -25,7 +32,7 @@ extension ObjectImport {
     guard try allows("patch", write.object) else { return nil }
 
     var reason: ByteString?
-    let isComplete = try await forEachObject(of: live, write) {
+    let isComplete = try await forEachObject(of: live, write, for: .rollback) {
       reference, object, change throws(WriteFailure) in
       guard let object else {
         reason = "one of its objects cannot be read"
@@ -69,7 +76,7 @@ extension ObjectImport {
     let checksFields = options.membership?.isRollback != true
     var isComplete = false
     do throws(WriteFailure) {
-      isComplete = try await forEachObject(of: live, write) {
+      isComplete = try await forEachObject(of: live, write, for: .warnings) {
         reference, object, change throws(WriteFailure) in
         guard try isVisible(reference) else { return true }
         if let object {
@@ -118,13 +125,12 @@ extension ObjectImport {
   /// Passes the objects of a CRD to `body` while it returns true, and the work is within its budget.
   /// - Returns: whether all were passed.
   private func forEachObject(
-    of crd: Value, _ write: ObjectWrite,
+    of crd: Value, _ write: ObjectWrite, for check: CRDCheck,
     _ body: (ObjectReference, Value?, CRDChange) throws(WriteFailure) -> Bool
   ) async throws(WriteFailure) -> Bool {
     let type = Self.collection(of: crd).type
     let prefix: ByteString = "\(ResourceType.root)\(type.group)/\(type.plural)/"
     var pages = RecordPages(StagedStore(over: store), prefix: Bytes(prefix.utf8))
-    var budget = WorkBudget(.init(steps: ApplyLimits.applyParsingSteps, bytes: .max))
     // Most CRDs of a chart have no objects, and need not be compiled.
     lazy var change = CRDChange(from: crd, to: write.body ?? .emptyObject)
 
@@ -133,16 +139,19 @@ extension ObjectImport {
       do throws(StoreFailure) { page = try await pages.next() } catch { throw .store(error) }
       guard let page else { return true }
       for record in page {
-        guard let change, let identity = change.new.identity(ofKey: record.key) else {
+        let steps = ApplyLimits.applyParsingSteps - crdCheckSteps.withLock { $0[check] ?? 0 }
+        guard steps > 0, let change, let identity = change.new.identity(ofKey: record.key) else {
           return false
         }
         let reference = ObjectReference(
           change.new, namespace: identity.namespace, name: identity.name)
+        var budget = WorkBudget(.init(steps: steps, bytes: .max))
         let outcome = try? budget.run(or: \.self) { () throws(WorkBudget.Limit) in
           Result { () throws(WriteFailure) in
             try body(reference, StoredValue(record.value).object, change)
           }
         }
+        crdCheckSteps.withLock { $0[check, default: 0] += budget.steps }
         guard try outcome?.get() == true else { return false }
       }
     }

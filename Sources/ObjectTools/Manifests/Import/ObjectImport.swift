@@ -54,6 +54,8 @@ final class ObjectImport: Sendable {
   let isStaged: Bool
   /// In an apply set, the keys of the objects whose stored UIDs the input's dependents have got.
   let linkedOwners = Mutex<Set<Bytes>>([])
+  /// The steps that the checks of all CRDs have used.
+  let crdCheckSteps = Mutex<[CRDCheck: Int]>([:])
 
   /// kubectl knows this field manager as its own, and migrates its fields to server-side apply.
   static let fieldManager = "kubectl-client-side-apply"

@@ -65,8 +65,10 @@ struct ObjectPruning {
 
     let (all, uids) = (candidates.map(\.object), Set(candidates.map(\.uid)))
     found.objects = all.filter { !holdsObjects($0) }
-    for object in all.filter(holdsObjects) {
-      guard let reason = try await reasonToKeep(object, pruning: uids) else {
+    let containers = all.filter(holdsObjects)
+    let unserved = containers.isEmpty ? [] : try await unservedCRDs()
+    for object in containers {
+      guard let reason = try await reasonToKeep(object, pruning: uids, unserved) else {
         found.objects.append(object)
         continue
       }
@@ -113,7 +115,11 @@ struct ObjectPruning {
 
   private func add(_ record: StoredRecord, to found: inout Findings) {
     guard let type = table.type(ofKey: record.key), let identity = type.identity(ofKey: record.key)
-    else { return }
+    else {
+      let place = TerminalText.printable(ByteString(decoding: record.key))
+      let text: ByteString = "not pruned, because its kind is not served"
+      return found.warnings.append(ManifestError(file: place, position: nil, message: text))
+    }
     let reference = ObjectReference(type, namespace: identity.namespace, name: identity.name)
     let stored = StoredValue(record.value)
     guard let object = stored.object else {
@@ -156,14 +162,46 @@ struct ObjectPruning {
       && (!hasController(object) || hasController(manifest))
   }
 
+  /// A CRD that `table` lacks, as when it serves no version. Its objects are still stored.
+  private struct UnservedCRD {
+    var name: ByteString
+    var prefix: Bytes
+  }
+
+  private func unservedCRDs() async throws(StoreFailure) -> [UnservedCRD] {
+    let root = ResourceType.customResourceDefinitions.prefix()
+    var unserved: [UnservedCRD] = []
+    try await store.forEach(below: root) { record in
+      let name = ByteString(decoding: record.key.dropFirst(root.count))
+      let plural = ByteString(name.prefix { $0 != "." })
+      let group = ByteString(name.drop { $0 != "." }.dropFirst())
+      let prefix = Bytes("\(ResourceType.root)\(group)/\(plural)/".utf8)
+      if table.type(ofKey: prefix) == nil {
+        unserved.append(UnservedCRD(name: name, prefix: prefix))
+      }
+    }
+    return unserved
+  }
+
   /// Returns why deleting a Namespace or a CRD would delete more than was asked for, if it would.
   private func reasonToKeep(
-    _ container: ObjectReference, pruning pruned: Set<ByteString>
+    _ container: ObjectReference, pruning pruned: Set<ByteString>, _ unserved: [UnservedCRD]
   ) async throws(StoreFailure) -> ByteString? {
     let namespace = container.type.isA(.namespaces) ? container.name : nil
     if namespace != nil, namespace == options.membership?.parent.namespace {
       return "it holds the apply set"
     }
+    for crd in unserved where namespace != nil || crd.name == container.name {
+      let folder: Bytes = namespace.map { Bytes("\($0)/".utf8) } ?? []
+      var isNeeded = false
+      try await store.forEach(below: crd.prefix + folder) { record in
+        isNeeded =
+          isNeeded || !options.prunesContents
+          || StoredValue(record.value).object.flatMap(ApplyRule.keep.mark) != nil
+      }
+      if isNeeded { return "it holds \(crd.name), which are not served" }
+    }
+
     var holdsInput = false
     var keptType: ResourceType?
     var contents = pruned

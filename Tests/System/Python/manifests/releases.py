@@ -126,6 +126,43 @@ class Releases(Case):
         assert actions(response) == {"settings": "unchanged", "leaving": "pruned"}
         assert "it is a hook, and no space is left" in messages(response)
 
+    def test_a_prune_without_space_hides_no_failure(self):
+        release = [config_map("settings"), hook(job("migrate", "i"), "post-install")]
+        self.apply(*release, job("broken", "i"))
+        self.apply(query="applySet=shop&version=1&outcome=failed")
+        self.apply(quota(**{"keelson.dev/storage": "1"}), query="")
+        until(lambda: self.member.status(f"{MAPS}?dryRun=All", "POST", config_map("probe")) != 201, "the budget")
+        words = ["apply", "-f", "-", "--applyset=shop", "--prune", "--wait", "--timeout=1ms", self.api]
+        for _ in range(2):
+            assert "job.batch/migrate in default: not complete" in control(*words, stdin=text(release), code=1)
+        # A rollback to this version would bring the pruned Job back.
+        control(*words, stdin=text(release[:1]))
+        assert self.outcomes() == ["failed"]
+
+    def test_a_wait_takes_no_credit_for_a_newer_version(self):
+        def order(ready):
+            return manifest("Order", "own", status={"conditions": [{"type": "Ready", "status": ready}]})
+
+        self.apply(orders_with({"status": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}), query="")
+        code, output = self.wait_while_stopped([order("False")], self.api, lambda: self.apply(order("True")))
+        self.assertEqual((code, self.outcomes()), (0, ["unknown", "unknown"]))
+        assert "version 1 is not recorded as ready" in output
+
+    def test_a_crd_that_is_not_served_keeps_its_objects(self):
+        others = [manifest("Namespace", "team"), manifest("Order", "own")]
+        self.apply(orders_with({}), others[0], manifest("Namespace", "empty"))
+        wide = orders_with({"note": {"type": "string"}})
+        self.apply(wide, *others, query="applySet=shop")
+        self.apply(manifest("Order", "theirs", "team", note="n"), query="")
+        wide["spec"]["versions"][0]["served"] = False
+        self.apply(wide, query="applySet=shop")
+        assert "orders.example.test" not in actions(self.roll_back(1))
+        deletion = "applySet=shop&delete=true"
+        assert self.apply(query=deletion + "&pruneContents=true&dryRun=All")["summary"]["pruned"] == 3
+        response = self.apply(query=deletion)
+        self.assertEqual(actions(response), {"empty": "pruned"})
+        assert "not pruned, because its kind is not served" in messages(response)
+
     def test_flux_marks_and_namespaces(self):
         assert "Flux would not create" in messages(self.apply(annotated(config_map("new"), {FLUX + "ssa": "Ignore"}), query=""))
         marks = {"a": {"annotations": {FLUX + "reconcile": "disabled"}}, "b": {"labels": {FLUX + "ssa": "Ignore"}}}
