@@ -23,6 +23,7 @@ struct KubernetesStructureTests {
     "AuthorizationConfiguration": "none: an authorizer is named after a kind",
     "NodeTokenRules": "`boundObjectRef.kind`", "TokenRequest": "`boundObjectRef.kind`",
     "Webhook": "the configuration's own `kind`", "ObjectDifference": "the manifest's own `kind`",
+    "ReleaseHook": "the manifest's own `kind`",
   ]
 
   private static let kindModules = [
