@@ -139,6 +139,13 @@ class Releases(Case):
         control(*words, stdin=text(release[:1]))
         assert self.outcomes() == ["failed"]
 
+    def test_ten_failures_leave_no_version_to_return_to(self):
+        for number, outcome in enumerate(["ready"] + ["failed"] * 9, start=1):
+            self.apply(config_map("settings", k=str(number)))
+            self.apply(query=f"applySet=shop&version={number}&outcome={outcome}")
+        words = ["apply", "-f", "-", "--applyset=shop", "--prune", "--wait", "--timeout=1ms", "--rollback-on-failure", self.api]
+        assert "no earlier version that did not fail" in control(*words, stdin=text([job("migrate", "i")]), code=1)
+
     def test_a_wait_takes_no_credit_for_a_newer_version(self):
         def order(ready):
             return manifest("Order", "own", status={"conditions": [{"type": "Ready", "status": ready}]})

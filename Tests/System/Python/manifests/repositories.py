@@ -372,6 +372,15 @@ class Reading(Repository):
         self.write({"one/app.yaml": [application("base", "base")], "two/app.yaml": [application("shop", "shop")],
                     "base/all.yaml": [namespace("shop", "restricted")], "shop/pod.yaml": [pod("a")]})
         self.assertIn("namespace shop", str(self.report("-R", ".")["warnings"]))
+        self.assert_errors(["-R", ".", "--with", "base"], {"shop/pod.yaml": "PodSecurity"})
+
+    def test_rules_of_another_part_apply_when_named(self):
+        limits = manifest("LimitRange", "small", "shop", spec={"limits": [{"type": "Pod", "max": {"cpu": "1"}}]})
+        self.write({"one/app.yaml": [application("base", "base")], "two/app.yaml": [application("shop", "shop")],
+                    "base/policy.yaml": policy("false"), "base/limits.yaml": [limits], "shop/pod.yaml": [pod("a")]})
+        self.report("-R", ".")
+        self.assert_errors(["-R", ".", "--with", "base/policy.yaml"], {"shop/pod.yaml": "denied"})
+        self.assert_errors(["-R", ".", "--with", "base/limits.yaml"], {"shop/pod.yaml": "maximum cpu"})
 
 
 class Schemas(Repository):
