@@ -285,18 +285,18 @@ let package = Package(
 
     // ObjectTools: manifests, recovery and the access review, without I/O.
     module(
-      "ObjectTools/ObjectClient",
+      "ObjectTools/StoredObjects",
       [
         "APIMachinery", "Admission", "Controllers", "Documents", "Kinds", "Primitives", "Registry",
         "Requests", "Serialization",
       ]),
     module(
       "ObjectTools/ObjectPrinting",
-      ["APIMachinery", "Documents", "Kinds", "ObjectClient", "Primitives", "Serialization"]),
+      ["APIMachinery", "Documents", "Kinds", "StoredObjects", "Primitives", "Serialization"]),
     module(
       "ObjectTools/ObjectRecovery",
       [
-        "APIMachinery", "Documents", "Kinds", "ObjectClient", "ObjectPrinting", "Primitives",
+        "APIMachinery", "Documents", "Kinds", "StoredObjects", "ObjectPrinting", "Primitives",
         "Registry", "Serialization",
       ]),
     module(
@@ -309,19 +309,19 @@ let package = Package(
       "ObjectTools/Manifests",
       [
         "APIMachinery", "Admission", "Authorization", "Certificates", "Documents", "FieldManager",
-        "Kinds", "ObjectClient", "ObjectPrinting", "Primitives", "Registry", "Requests",
+        "Kinds", "StoredObjects", "ObjectPrinting", "Primitives", "Registry", "Requests",
         "Serialization",
       ]),
     module(
       "ObjectTools/ObjectSources",
       [
-        "APIMachinery", "Access", "Documents", "Kinds", "Manifests", "ObjectClient",
+        "APIMachinery", "Access", "Documents", "Kinds", "Manifests", "StoredObjects",
         "ObjectPrinting", "Primitives", "Registry", "Requests", "Serialization",
       ], settings: unoptimized),
     module(
       "ObjectTools/AccessReview",
       [
-        "ObjectClient", "ObjectSources", "ObjectPrinting", "Primitives", "Access", "Documents",
+        "StoredObjects", "ObjectSources", "ObjectPrinting", "Primitives", "Access", "Documents",
         "APIMachinery", "Kinds",
         "Serialization", "Requests", "Authorization", "Manifests",
       ]),
@@ -412,20 +412,20 @@ let package = Package(
         "HTTPTransport", "Archive", "Ciphers", "CKeelsonOpenSSL", "CKeelsonExpat", "URLs",
       ]),
     module(
-      "Adapters/ManifestFolders",
+      "Adapters/ManifestRepositories",
       ["Descriptors", "Documents", "LinuxEnvironment", "Manifests", "Primitives"]),
     module(
       "Adapters/Recovery",
       [
         "APIMachinery", "Archive", "Documents", "Encryption", "Environment", "EtcdProtocol",
-        "LinuxEnvironment", "ObjectClient", "ObjectRecovery", "Primitives", "Serialization",
+        "LinuxEnvironment", "StoredObjects", "ObjectRecovery", "Primitives", "Serialization",
         "SnapshotFile", protobuf,
       ], settings: unoptimized),
     module(
       "Adapters/SourceClients",
       [
         "APIMachinery", "Access", "Authentication", "Authorization", "Documents", "Encryption",
-        "HTTPTransport", "KeelsonClient", "KubernetesConnection", "Manifests", "ObjectClient",
+        "HTTPTransport", "KeelsonClient", "KubernetesConnection", "Manifests", "StoredObjects",
         "ObjectPrinting", "ObjectSources", "Primitives", "Recovery", "Registry", "ReplicaCore",
         "Serialization", "SnapshotFile", "URLs",
       ], settings: unoptimized),
@@ -493,8 +493,9 @@ let package = Package(
         "Authorization", "CKeelsonPrefetch", "Certificates", "Controllers", "Documents", "Encoding",
         "Encryption", "Environment", "FieldManager", "HTTPServer", "HTTPTransport", "Identity",
         "Kinds", "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics",
-        "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC", "ManifestFolders",
-        "Manifests", "Member", "ObjectClient", "ObjectPrinting", "ObjectRecovery", "Primitives",
+        "KubernetesRuntime", "KubernetesWebhooks", "LinuxEnvironment", "MVCC",
+        "ManifestRepositories",
+        "Manifests", "Member", "StoredObjects", "ObjectPrinting", "ObjectRecovery", "Primitives",
         "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests", "Serialization", "SnapshotFile",
         "Telemetry", deque,
       ]),
@@ -511,7 +512,7 @@ let package = Package(
       "Programs/CommandRuntime",
       [
         "Descriptors", "Documents", "Environment", "KeelsonClient", "KubernetesConnection",
-        "LinuxEnvironment", "ObjectClient", "Primitives",
+        "LinuxEnvironment", "StoredObjects", "Primitives",
       ], settings: unoptimized),
     program(
       "Programs/keelson",
@@ -521,7 +522,7 @@ let package = Package(
         "Descriptors", "Documents", "Encryption", "Environment", "EtcdAPI", "HTTPServer",
         "HTTPTransport", "Identity", "JobObjects", "Jobs", "KeelsonClient", "KubernetesAPI",
         "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime",
-        "LinuxEnvironment", "MVCC", "Member", "ObjectClient", "ObjectPrinting", "PeerTransport",
+        "LinuxEnvironment", "MVCC", "Member", "StoredObjects", "ObjectPrinting", "PeerTransport",
         "Primitives", "Proxy", "Recovery", "Registry", "ReplicaCore", "Requests", "S3",
         "Serialization", "ServiceRecords", "SnapshotFile", "Storage", "Telemetry", "URLs",
         .product(name: "Logging", package: "swift-log"),
@@ -546,7 +547,7 @@ let package = Package(
         "CKeelsonConsole", "Certificates", "Ciphers", "CommandRuntime", "Descriptors", "Documents",
         "Encryption", "Environment", "EtcdProtocol", "EtcdReplay", "HTTPServer", "HTTPTransport",
         "Identity", "Jobs", "KeelsonClient", "Kinds", "KubernetesConnection", "LinuxEnvironment",
-        "MVCC", "ManifestFolders", "Manifests", "Member", "ObjectClient", "ObjectPrinting",
+        "MVCC", "ManifestRepositories", "Manifests", "Member", "StoredObjects", "ObjectPrinting",
         "ObjectSources", "PodBootstrap", "Primitives", "Recovery", "Registry", "ReplicaCore",
         "Requests", "S3", "Serialization", "ServiceRecords", "SnapshotFile", "SourceClients",
         "Storage", "StoreMigration", "TakeoverPreflight", "URLs", protobuf,
@@ -656,7 +657,7 @@ let package = Package(
         "Certificates", "Controllers", "Documents", "Encoding", "Environment", "EtcdAPI",
         "EtcdProtocol", "FieldManager", "HTTPServer", "HTTPTransport", "Identity", "KubernetesAPI",
         "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime",
-        "KubernetesWebhooks", "MVCC", "Member", "ObjectClient", "Primitives", "ProcessHarness",
+        "KubernetesWebhooks", "MVCC", "Member", "StoredObjects", "Primitives", "ProcessHarness",
         "Raft", "Registry", "ReplicaCore", "Requests", "Serialization", "Telemetry", protobuf,
       ], exclude: ["Golden"]),
     tests("Network/ServiceRecords", ["ServiceRecords"]),
@@ -673,13 +674,13 @@ let package = Package(
       "ObjectModel/APIMachinery",
       [
         "APIMachinery", "APITypes", "Admission", "Documents", "FieldManager", "Kinds",
-        "ObjectClient", "ObjectPrinting", "Primitives", "Serialization",
+        "StoredObjects", "ObjectPrinting", "Primitives", "Serialization",
       ]),
     tests(
       "ObjectTools/Manifests",
       [
         "APIMachinery", "Admission", "Authorization", "Documents", "FieldManager", "Kinds",
-        "KubernetesRecordings", "Manifests", "ObjectClient", "ObjectPrinting", "ObjectSources",
+        "KubernetesRecordings", "Manifests", "StoredObjects", "ObjectPrinting", "ObjectSources",
         "Primitives", "Registry", "Requests", "Serialization",
       ],
       exclude: ["Broken"]),
@@ -691,7 +692,7 @@ let package = Package(
       [
         "APIMachinery", "Admission", "Audit", "Authentication", "Authorization", "Certificates",
         "Controllers", "CoreKinds", "Documents", "Encoding", "FieldManager", "Kinds",
-        "KubernetesRecordings", "ObjectClient", "Primitives", "Registry", "Requests",
+        "KubernetesRecordings", "StoredObjects", "Primitives", "Registry", "Requests",
         "Serialization", "TakeoverPreflight",
       ]),
     support("TestPeers", ["ProcessHarness", "TestSupport"]),

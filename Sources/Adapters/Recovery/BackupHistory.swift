@@ -1,10 +1,10 @@
 package import KeelsonArchive
 internal import KeelsonEnvironment
 internal import KeelsonEtcdProtocol
-package import KeelsonObjectClient
 package import KeelsonPrimitives
 package import KeelsonSerialization
 package import KeelsonSnapshotFile
+package import KeelsonStoredObjects
 internal import SwiftProtobuf
 
 /// The history in a snapshot file or an archive. Each call reads all records, and holds only the wanted ones.

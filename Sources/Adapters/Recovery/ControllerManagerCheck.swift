@@ -2,9 +2,9 @@ internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonEnvironment
 internal import KeelsonLinuxEnvironment
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 /// Finds out whether a running kube-controller-manager would delete recovered objects again.
 ///

@@ -1,7 +1,7 @@
 package import KeelsonEncryption
-package import KeelsonObjectClient
 package import KeelsonPrimitives
 package import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// A history with its values decrypted, and its objects under `/registry/`.
 package struct DecryptedHistory: RecordHistory {

@@ -1,7 +1,7 @@
 package import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonObjectRecovery
 package import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// What a recovery would do, or has done. It is the JSON response of a member.
 package struct RecoveryReport: Sendable {

@@ -1,8 +1,8 @@
 package import KeelsonAPIMachinery
 package import KeelsonDocuments
-package import KeelsonObjectClient
 internal import KeelsonObjectRecovery
 package import KeelsonPrimitives
+package import KeelsonStoredObjects
 
 /// What to recover, and from when. It is the JSON body of a request to a member.
 package struct RecoveryRequest: Sendable {

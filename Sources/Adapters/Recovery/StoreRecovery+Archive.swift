@@ -1,8 +1,8 @@
 internal import KeelsonArchive
 internal import KeelsonEnvironment
-internal import KeelsonObjectClient
 internal import KeelsonObjectRecovery
 internal import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 extension StoreRecovery {
   func fill(_ search: inout RecoverySearch, from archive: Archive, own: TimelineID?) async throws

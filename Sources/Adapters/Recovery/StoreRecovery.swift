@@ -3,10 +3,10 @@ package import KeelsonArchive
 package import KeelsonEncryption
 internal import KeelsonEnvironment
 internal import KeelsonLinuxEnvironment
-package import KeelsonObjectClient
 package import KeelsonObjectRecovery
 package import KeelsonPrimitives
 package import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// Brings deleted objects back. keelsonctl runs it on the etcd API, and a member on its own store.
 package struct StoreRecovery {

@@ -1,9 +1,9 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-package import KeelsonObjectClient
 package import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
+package import KeelsonStoredObjects
 
 extension APISource {
   package func versions(

@@ -2,9 +2,9 @@ internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonHTTPTransport
 internal import KeelsonKubernetesConnection
-package import KeelsonObjectClient
 package import KeelsonObjectSources
 package import KeelsonPrimitives
+package import KeelsonStoredObjects
 
 extension APISource {
   /// A replay ends with the event that it expects. Only an object that was absent before has none.

@@ -3,10 +3,10 @@ internal import KeelsonAuthorization
 package import KeelsonDocuments
 internal import KeelsonKubernetesConnection
 package import KeelsonManifests
-internal import KeelsonObjectClient
 package import KeelsonObjectSources
 internal import KeelsonPrimitives
 package import KeelsonRecovery
+internal import KeelsonStoredObjects
 
 extension APISource {
   /// How often a request is sent while the member's queue is full, once a second.

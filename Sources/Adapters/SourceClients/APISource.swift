@@ -3,10 +3,10 @@ package import KeelsonAccess
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
 package import KeelsonKubernetesConnection
-package import KeelsonObjectClient
 package import KeelsonObjectSources
 package import KeelsonPrimitives
 internal import KeelsonRecovery
+package import KeelsonStoredObjects
 internal import KeelsonURLs
 
 /// The objects that a user may read through the Kubernetes API, of Keelson or of a kube-apiserver.

@@ -1,10 +1,10 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonClient
 internal import KeelsonEncryption
-package import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 package import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// The history of a running store since its last compaction, through the etcd API.
 package struct EtcdHistory: RecordHistory {

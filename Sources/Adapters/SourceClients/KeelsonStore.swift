@@ -1,11 +1,11 @@
 package import KeelsonAPIMachinery
 package import KeelsonClient
 package import KeelsonEncryption
-package import KeelsonObjectClient
 package import KeelsonPrimitives
 internal import KeelsonRecovery
 package import KeelsonRegistry
 package import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// Adapts a `StoreClient` to the object store protocols. It decrypts what it reads, and encrypts what it writes.
 /// Callers see objects under `/registry/`, whatever `--etcd-prefix` is.

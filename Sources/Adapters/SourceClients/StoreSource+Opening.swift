@@ -3,13 +3,13 @@ internal import KeelsonAccess
 internal import KeelsonAuthentication
 internal import KeelsonClient
 package import KeelsonEncryption
-package import KeelsonObjectClient
 package import KeelsonObjectSources
 package import KeelsonPrimitives
 package import KeelsonRecovery
 internal import KeelsonReplicaCore
 internal import KeelsonSerialization
 internal import KeelsonSnapshotFile
+package import KeelsonStoredObjects
 
 extension StoreSource {
   /// Opens a running store through the etcd API.

@@ -1,9 +1,9 @@
 internal import KeelsonAPIMachinery
 package import KeelsonDocuments
 internal import KeelsonManifests
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// Something in a cluster's RBAC that an administrator should look at.
 package struct Finding {

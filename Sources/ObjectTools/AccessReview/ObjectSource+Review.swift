@@ -1,9 +1,9 @@
 package import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 package import KeelsonObjectSources
 package import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 extension ObjectSource {
   /// Calls `body` for each object that the user may read, and returns why others are missing, if so.

@@ -1,9 +1,9 @@
 internal import KeelsonAPIMachinery
 public import KeelsonDocuments
 internal import KeelsonKinds
-public import KeelsonObjectClient
 public import KeelsonPrimitives
 internal import KeelsonSerialization
+public import KeelsonStoredObjects
 
 /// Renders an object in the format of `kubectl describe`.
 public struct ObjectDescription {

@@ -1,7 +1,7 @@
 internal import KeelsonAPIMachinery
 package import KeelsonDocuments
-package import KeelsonObjectClient
 package import KeelsonPrimitives
+package import KeelsonStoredObjects
 
 /// Renders the changes of an apply as a unified diff of YAML.
 package enum ObjectDifference {

@@ -1,7 +1,7 @@
 public import KeelsonDocuments
-public import KeelsonObjectClient
 public import KeelsonPrimitives
 internal import KeelsonSerialization
+public import KeelsonStoredObjects
 
 /// Sorts objects by a field like kubectl's `--sort-by`: numbers and quantities by value, and other strings by their
 /// bytes. Objects without the field come first.

@@ -1,9 +1,9 @@
 public import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonKinds
-public import KeelsonObjectClient
 public import KeelsonPrimitives
 internal import KeelsonSerialization
+public import KeelsonStoredObjects
 
 public struct TableStyle: Sendable {
   /// The reference time for ages, in seconds since 1970.

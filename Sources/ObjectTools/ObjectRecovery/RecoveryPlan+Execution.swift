@@ -1,8 +1,8 @@
 public import KeelsonAPIMachinery
-public import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 public import KeelsonSerialization
+public import KeelsonStoredObjects
 
 extension RecoveryPlan {
   /// The size of one transaction, below the defaults of `--max-txn-ops` and `--max-request-bytes`.

@@ -1,10 +1,10 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-public import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 public import KeelsonPrimitives
 internal import KeelsonRegistry
 public import KeelsonSerialization
+public import KeelsonStoredObjects
 
 /// What recovering past objects would do to the live store.
 public struct RecoveryPlan: Sendable {

@@ -1,9 +1,9 @@
 public import KeelsonAPIMachinery
 public import KeelsonDocuments
 internal import KeelsonKinds
-package import KeelsonObjectClient
 public import KeelsonPrimitives
 public import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// An object as it was.
 public struct PastObject: Sendable {

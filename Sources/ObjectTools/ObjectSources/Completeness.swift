@@ -1,5 +1,5 @@
-internal import KeelsonObjectClient
 package import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// Whether a source has returned all that was selected.
 ///

@@ -1,8 +1,8 @@
 package import KeelsonAPIMachinery
 package import KeelsonDocuments
-package import KeelsonObjectClient
 package import KeelsonPrimitives
 internal import KeelsonSerialization
+package import KeelsonStoredObjects
 
 extension ObjectSource {
   /// Calls `body` for each object, as an API server would serve it.

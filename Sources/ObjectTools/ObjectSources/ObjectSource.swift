@@ -3,9 +3,9 @@ package import KeelsonAccess
 package import KeelsonDocuments
 internal import KeelsonKinds
 package import KeelsonManifests
-package import KeelsonObjectClient
 package import KeelsonPrimitives
 package import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// Where a command finds objects: the Kubernetes API, the etcd API, a snapshot, a backup, or manifests.
 ///

@@ -1,9 +1,9 @@
 package import KeelsonAPIMachinery
 internal import KeelsonDocuments
 package import KeelsonManifests
-package import KeelsonObjectClient
 package import KeelsonPrimitives
 internal import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// Follows applied objects until all are ready, or one has failed.
 ///

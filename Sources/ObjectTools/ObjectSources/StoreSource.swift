@@ -2,12 +2,12 @@ internal import KeelsonAPIMachinery
 package import KeelsonAccess
 package import KeelsonDocuments
 package import KeelsonManifests
-package import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
 internal import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// The objects in the records of a store: a running one, or one that was read into memory.
 package final class StoreSource: ObjectSource {

@@ -1,8 +1,8 @@
 internal import KeelsonDocuments
 internal import KeelsonEnvironment
 internal import KeelsonLinuxEnvironment
-package import KeelsonObjectClient
 internal import KeelsonPrimitives
+package import KeelsonStoredObjects
 
 extension PastMoment {
   /// Parses the value of `--at` or `--to-time`: a duration before now, or an RFC 3339 time.

@@ -35,7 +35,7 @@ struct KubernetesStructureTests {
   private static let resourceSpecificModules =
     kindModules + [
       "Admission", "Audit", "Authentication", "Authorization", "Controllers", "Manifests",
-      "AccessReview", "ObjectClient",
+      "AccessReview", "StoredObjects",
       "ObjectPrinting", "ObjectRecovery", "TakeoverPreflight",
     ]
 

@@ -7,10 +7,10 @@ import Testing
 @testable import KeelsonAdmission
 @testable import KeelsonDocuments
 @testable import KeelsonFieldManager
-@testable import KeelsonObjectClient
 @testable import KeelsonRegistry
 @testable import KeelsonRequests
 @testable import KeelsonSerialization
+@testable import KeelsonStoredObjects
 
 private let transactionBytesMax = 4_096
 private let quotaKey = ResourceType.resourceQuotas.key(namespace: "default", name: "q")

@@ -4,9 +4,9 @@ import Testing
 @testable import KeelsonAPIMachinery
 @testable import KeelsonDocuments
 @testable import KeelsonKinds
-@testable import KeelsonObjectClient
 @testable import KeelsonObjectPrinting
 @testable import KeelsonSerialization
+@testable import KeelsonStoredObjects
 
 @Suite("Reading objects")
 struct ReadingTests {

@@ -1,8 +1,8 @@
 import KeelsonAPIMachinery
 import KeelsonDocuments
-import KeelsonObjectClient
 import KeelsonPrimitives
 import KeelsonSerialization
+import KeelsonStoredObjects
 import Synchronization
 import Testing
 

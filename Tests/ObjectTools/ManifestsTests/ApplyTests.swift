@@ -7,7 +7,7 @@ import Synchronization
 import Testing
 
 @testable import KeelsonManifests
-@testable import KeelsonObjectClient
+@testable import KeelsonStoredObjects
 
 /// Returns a manifest with the label `app: shop`.
 func manifest(

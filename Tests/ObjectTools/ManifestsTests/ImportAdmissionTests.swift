@@ -6,9 +6,9 @@ import Testing
 @testable import KeelsonAdmission
 @testable import KeelsonDocuments
 @testable import KeelsonManifests
-@testable import KeelsonObjectClient
 @testable import KeelsonRegistry
 @testable import KeelsonSerialization
+@testable import KeelsonStoredObjects
 
 /// An import applies admission that depends on other objects, as a server does.
 @Suite("Admission of imported objects")

@@ -6,8 +6,8 @@ import Testing
 @testable import KeelsonAPIMachinery
 @testable import KeelsonDocuments
 @testable import KeelsonManifests
-@testable import KeelsonObjectClient
 @testable import KeelsonSerialization
+@testable import KeelsonStoredObjects
 
 @Suite("Importing manifests")
 struct ImportTests {

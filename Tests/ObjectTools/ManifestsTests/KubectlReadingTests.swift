@@ -4,9 +4,9 @@ import Testing
 
 @testable import KeelsonAPIMachinery
 @testable import KeelsonDocuments
-@testable import KeelsonObjectClient
 @testable import KeelsonObjectPrinting
 @testable import KeelsonSerialization
+@testable import KeelsonStoredObjects
 
 /// Compares kubectl's output for a list from an API server with ours for the same stored objects. The default columns
 /// of a kind are not compared, because a real API server would compute them.

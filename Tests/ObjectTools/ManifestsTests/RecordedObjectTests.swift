@@ -9,8 +9,8 @@ import Testing
 @testable import KeelsonAPIMachinery
 @testable import KeelsonDocuments
 @testable import KeelsonManifests
-@testable import KeelsonObjectClient
 @testable import KeelsonSerialization
+@testable import KeelsonStoredObjects
 
 /// Manifests, and kube-apiserver's result for each: lines of JSON with `name` and `input`, then `stored`, or `refused`
 /// with its `causes`.

@@ -4,8 +4,8 @@ import Testing
 
 @testable import KeelsonAPIMachinery
 @testable import KeelsonDocuments
-@testable import KeelsonObjectClient
 @testable import KeelsonSerialization
+@testable import KeelsonStoredObjects
 
 @Suite("Reading objects of a store")
 struct StoreSourceTests {

@@ -4,9 +4,9 @@ import Synchronization
 @testable import KeelsonAdmission
 @testable import KeelsonDocuments
 @testable import KeelsonManifests
-@testable import KeelsonObjectClient
 @testable import KeelsonRegistry
 @testable import KeelsonSerialization
+@testable import KeelsonStoredObjects
 
 /// Manifests in memory.
 struct MemoryFile: ManifestFile {

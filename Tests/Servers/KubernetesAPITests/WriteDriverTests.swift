@@ -8,10 +8,10 @@ import Testing
 @testable import KeelsonDocuments
 @testable import KeelsonFieldManager
 @testable import KeelsonKubernetesAPI
-@testable import KeelsonObjectClient
 @testable import KeelsonRegistry
 @testable import KeelsonRequests
 @testable import KeelsonSerialization
+@testable import KeelsonStoredObjects
 
 @Suite("The drivers of the write machine in a member")
 struct WriteDriverTests {

@@ -1,7 +1,7 @@
 package import KeelsonAPIMachinery
 package import KeelsonDocuments
-package import KeelsonObjectClient
 package import KeelsonPrimitives
+package import KeelsonStoredObjects
 
 /// What an `AtomicRequest` did, or would do in a dry run.
 package struct ApplyResult: Sendable {

@@ -1,8 +1,8 @@
 package import KeelsonAPIMachinery
 internal import KeelsonCertificates
 internal import KeelsonDocuments
-package import KeelsonObjectClient
 package import KeelsonPrimitives
+package import KeelsonStoredObjects
 
 /// A named set of applied objects, by Kubernetes' ApplySet convention (KEP-3659): a parent object
 /// names the kinds and namespaces of the members, and each member has a label with the set's ID.

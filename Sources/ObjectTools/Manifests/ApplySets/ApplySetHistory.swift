@@ -1,9 +1,9 @@
 package import KeelsonAPIMachinery
 package import KeelsonDocuments
-package import KeelsonObjectClient
 package import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// The last versions of an apply set (ADR 25).
 ///

@@ -1,10 +1,10 @@
 package import KeelsonAPIMachinery
 internal import KeelsonAdmission
 package import KeelsonDocuments
-package import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 internal import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// Describes apply sets in JSON, as far as a user may read them.
 package struct ApplySetReport {

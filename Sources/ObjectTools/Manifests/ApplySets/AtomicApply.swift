@@ -1,10 +1,10 @@
 package import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
-package import KeelsonObjectClient
 package import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// Plans a whole input in a `StagedStore`, and commits the plan as one transaction.
 package struct AtomicApply {

@@ -1,8 +1,8 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// Collects the events of an import.
 struct Plan {

@@ -1,10 +1,10 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 /// Brings the part of a plan up to date that it shares with unrelated writers: the usage of quotas,
 /// and the allocations of Services. That needs no new plan, and calls no webhook.

@@ -1,10 +1,10 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 /// Stands in for the Namespaces, ServiceAccounts and classes that only a cluster would have.
 enum AssumedObjects {

@@ -2,9 +2,9 @@ package import KeelsonAPIMachinery
 internal import KeelsonAuthorization
 package import KeelsonDocuments
 package import KeelsonKinds
-package import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
+package import KeelsonStoredObjects
 
 package struct ImportOptions: Sendable {
   /// The only namespace that objects may have, if any.

@@ -1,10 +1,10 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonKinds
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 /// Writes objects concurrently, never the same key twice at once, and reports the results in input order.
 struct ImportQueue {

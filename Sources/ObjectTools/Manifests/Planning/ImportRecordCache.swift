@@ -1,9 +1,9 @@
 internal import KeelsonAdmission
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 /// The result of reading one key or prefix.
 private struct CachedRead {

@@ -1,8 +1,8 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 extension Manifest {
   /// Converts a write failure to errors with source positions.

@@ -1,6 +1,6 @@
 public import KeelsonDocuments
-internal import KeelsonObjectClient
 public import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// A source of manifests that can be read more than once.
 public protocol ManifestFile: Sendable {

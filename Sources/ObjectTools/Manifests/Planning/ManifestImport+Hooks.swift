@@ -1,8 +1,8 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 extension ManifestImport {
   /// Plans the upgrade hooks, once it is known whether the rest of the input changes the set.

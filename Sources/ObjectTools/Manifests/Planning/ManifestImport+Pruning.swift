@@ -1,11 +1,11 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 extension ManifestImport {
   /// The kinds that an atomic apply prunes before it plans the input, in this order. Policies and

@@ -1,11 +1,11 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
-package import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 internal import KeelsonRegistry
 package import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// Applies files of manifests to a store. With a `StagedStore` it only plans, so validation, diffs,
 /// dry runs and atomic applies all run this code.

@@ -1,7 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// The apply set that the imported objects join.
 struct Membership: Sendable {

@@ -1,11 +1,11 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 /// Keeps the author of a version from borrowing the rights of the user who rolls back to it.
 ///

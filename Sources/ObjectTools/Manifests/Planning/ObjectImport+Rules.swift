@@ -1,10 +1,10 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 internal import Synchronization
 
 /// Applies one manifest under the `ApplyRule`s that concern its write.

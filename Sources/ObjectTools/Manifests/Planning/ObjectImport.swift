@@ -2,12 +2,12 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
 internal import KeelsonFieldManager
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 internal import Synchronization
 
 package enum ImportAction: ByteString, Hashable, Sendable {

@@ -1,9 +1,9 @@
 public import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 public import KeelsonRegistry
 public import KeelsonRequests
+internal import KeelsonStoredObjects
 
 extension WriteRequest {
   /// Creates a client-side apply: it sets the manifest's fields, removes those dropped since the last apply, and keeps

@@ -1,9 +1,9 @@
 package import KeelsonAPIMachinery
 internal import KeelsonAdmission
 package import KeelsonDocuments
-package import KeelsonObjectClient
 package import KeelsonPrimitives
 package import KeelsonSerialization
+package import KeelsonStoredObjects
 
 /// Validates manifests without a cluster, by importing them into an empty store in memory.
 package struct ManifestValidation {

@@ -4,11 +4,11 @@ internal import KeelsonCommandRuntime
 internal import KeelsonEncryption
 internal import KeelsonEnvironment
 internal import KeelsonLinuxEnvironment
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonS3
 internal import KeelsonSnapshotFile
+internal import KeelsonStoredObjects
 
 /// The arguments that say what `keelson open` reads.
 struct BackupSource: ParsableArguments, Sendable {

@@ -1,10 +1,10 @@
 internal import ArgumentParser
 internal import KeelsonArchive
 internal import KeelsonClient
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonS3
+internal import KeelsonStoredObjects
 
 /// The flags that select a backup target.
 struct ArchiveOptions: ParsableArguments {

@@ -3,11 +3,11 @@ internal import Glibc
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonManifests
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 struct Export: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
 internal import Glibc
 internal import KeelsonDocuments
 internal import KeelsonManifests
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// Prints the result for each object, and shows the progress of a long import on a terminal.
 final class ApplyReport {

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import Glibc
-internal import KeelsonManifestFolders
+internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 

@@ -2,7 +2,7 @@ internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonKinds
-internal import KeelsonManifestFolders
+internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources

@@ -2,10 +2,10 @@ internal import ArgumentParser
 internal import Glibc
 internal import KeelsonAPIMachinery
 internal import KeelsonManifests
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// The flags with which `apply` waits for its objects.
 struct WaitOptions: ParsableArguments {

@@ -1,12 +1,12 @@
 internal import KeelsonArchive
 internal import KeelsonClient
 internal import KeelsonEncryption
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonSerialization
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 /// Finds where values still have another key than the current one: in the store, its history, and backups.
 struct KeyUsage {

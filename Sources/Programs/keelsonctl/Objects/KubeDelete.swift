@@ -3,12 +3,12 @@ internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonEncryption
 internal import KeelsonManifests
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 struct KubeDelete: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

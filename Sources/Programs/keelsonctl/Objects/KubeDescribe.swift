@@ -1,11 +1,11 @@
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 struct KubeDescribe: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

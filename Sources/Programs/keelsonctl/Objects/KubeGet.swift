@@ -1,12 +1,12 @@
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 struct KubeGet: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -3,11 +3,11 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonKubernetesConnection
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 struct KubeHistory: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,10 +1,10 @@
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 struct NamespaceOptions: ParsableArguments {
   @Option(

@@ -3,13 +3,13 @@ internal import KeelsonAPIMachinery
 internal import KeelsonArchive
 internal import KeelsonClient
 internal import KeelsonEncryption
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonSerialization
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 struct KubeRecover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

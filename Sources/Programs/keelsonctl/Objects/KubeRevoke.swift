@@ -6,13 +6,13 @@ internal import KeelsonAuthentication
 internal import KeelsonAuthorization
 internal import KeelsonClient
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 struct KubeRevoke: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

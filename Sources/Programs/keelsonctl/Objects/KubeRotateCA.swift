@@ -1,10 +1,10 @@
 internal import ArgumentParser
 internal import KeelsonClient
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 struct KubeRotateCA: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

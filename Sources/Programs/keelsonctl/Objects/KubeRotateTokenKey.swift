@@ -1,11 +1,11 @@
 internal import ArgumentParser
 internal import KeelsonAuthentication
 internal import KeelsonIdentity
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 struct KubeRotateTokenKey: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

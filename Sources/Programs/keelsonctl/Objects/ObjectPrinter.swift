@@ -1,8 +1,8 @@
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 /// Prints objects in the requested format as they arrive from the store.
 ///

@@ -1,10 +1,10 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonClient
-internal import KeelsonObjectClient
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 /// Prints the objects of a kind and then their changes, until the program is interrupted.
 struct ObjectWatch {

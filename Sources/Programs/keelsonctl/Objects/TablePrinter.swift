@@ -1,8 +1,8 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// Prints objects as tables: one per kind, or a single one with custom columns.
 ///

@@ -2,10 +2,10 @@ internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonKubernetesConnection
-internal import KeelsonObjectClient
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 /// The program under the name `kubectl_complete-keelson`, which kubectl runs to complete a command line.
 struct PluginCompletion {

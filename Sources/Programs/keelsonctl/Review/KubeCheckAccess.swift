@@ -2,7 +2,7 @@ internal import ArgumentParser
 internal import KeelsonAccessReview
 internal import KeelsonDescriptors
 internal import KeelsonDocuments
-internal import KeelsonManifestFolders
+internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 internal import KeelsonPrimitives
 

@@ -6,10 +6,10 @@ internal import KeelsonCertificates
 internal import KeelsonDocuments
 internal import KeelsonEncryption
 internal import KeelsonIdentity
-internal import KeelsonObjectClient
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 struct KubeUsers: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,12 +1,12 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAccessReview
 internal import KeelsonClient
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 /// The cluster, snapshot or manifests that a review looks at.
 struct ReviewTarget {

@@ -5,11 +5,11 @@ internal import KeelsonClient
 internal import KeelsonDocuments
 internal import KeelsonEncryption
 internal import KeelsonKubernetesConnection
-internal import KeelsonObjectClient
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 /// The flags that choose between the Kubernetes API and the etcd API.
 struct KubeconfigOptions: ParsableArguments {

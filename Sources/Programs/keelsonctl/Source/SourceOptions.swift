@@ -1,13 +1,13 @@
 internal import ArgumentParser
 internal import KeelsonArchive
-internal import KeelsonManifestFolders
+internal import KeelsonManifestRepositories
 internal import KeelsonManifests
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonSourceClients
+internal import KeelsonStoredObjects
 
 /// The flags that select where a command reads objects, and from when.
 struct SourceOptions: ParsableArguments {

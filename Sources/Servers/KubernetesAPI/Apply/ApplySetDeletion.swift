@@ -5,10 +5,10 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
 internal import KeelsonManifests
 internal import KeelsonMember
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 internal import Synchronization
 
 /// Tells a client that deletes the parent of an apply set which members it releases.

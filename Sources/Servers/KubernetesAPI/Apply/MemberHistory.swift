@@ -3,9 +3,9 @@ internal import KeelsonEnvironment
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
 internal import KeelsonMember
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 /// A member's history, with the values as they are stored. Reads block, so use it on the `ApplyExecutor`.
 struct MemberHistory: RecordHistory {

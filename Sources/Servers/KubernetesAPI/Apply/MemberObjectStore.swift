@@ -3,11 +3,11 @@ internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
 internal import KeelsonMember
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonReplicaCore
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 internal import Synchronization
 
 /// A member's store, for the duration of one apply. Reads block, so use it on the `ApplyExecutor`.

@@ -2,11 +2,11 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAudit
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
-internal import KeelsonObjectClient
 internal import KeelsonObjectRecovery
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
+internal import KeelsonStoredObjects
 internal import Synchronization
 
 /// Audits each object or collection that a request reads or writes as a request of its own, so

@@ -4,11 +4,11 @@ internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
 internal import KeelsonMember
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 internal import Synchronization
 
 extension ServerAdmission {

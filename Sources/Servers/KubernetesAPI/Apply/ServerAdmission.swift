@@ -4,11 +4,11 @@ internal import KeelsonAuthorization
 internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime
 internal import KeelsonKubernetesWebhooks
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 internal import Synchronization
 
 /// Treats each object of a plan as the request that `kubectl apply` would send for it.

@@ -5,7 +5,7 @@ internal import KeelsonEnvironment
 internal import KeelsonKubernetesRuntime
 internal import KeelsonLinuxEnvironment
 internal import KeelsonManifests
-internal import KeelsonObjectClient
+internal import KeelsonStoredObjects
 
 /// An atomic apply by a member, on behalf of a user.
 struct ServerApply: Sendable {

@@ -4,11 +4,11 @@ internal import KeelsonAuthorization
 internal import KeelsonEncryption
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMember
-internal import KeelsonObjectClient
 internal import KeelsonObjectRecovery
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 /// A recovery by a member, with its own keys and backup target.
 struct ServerRecovery: Sendable {

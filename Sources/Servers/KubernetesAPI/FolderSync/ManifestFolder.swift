@@ -1,6 +1,6 @@
 internal import KeelsonCertificates
 internal import KeelsonDocuments
-internal import KeelsonManifestFolders
+internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 package import KeelsonPrimitives
 

@@ -6,10 +6,10 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
 internal import KeelsonManifests
 package import KeelsonMember
-internal import KeelsonObjectClient
 package import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 internal import Synchronization
 
 /// Keeps the store in step with a folder of manifests, and deletes the versions of deleted apply sets.

@@ -1,5 +1,5 @@
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// The objects that have left the manifests folder, and are pruned if they stay away.
 struct PendingPrunes {

@@ -6,11 +6,11 @@ internal import KeelsonEnvironment
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
 internal import KeelsonMember
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonSerialization
 internal import KeelsonSnapshotFile
+internal import KeelsonStoredObjects
 
 /// The history that the store has compacted, from the member's backup target. Reads wait for the
 /// target, so they run on the `ApplyExecutor`.

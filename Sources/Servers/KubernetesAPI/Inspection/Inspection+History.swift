@@ -4,12 +4,12 @@ internal import KeelsonEnvironment
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
 internal import KeelsonMember
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 extension Inspection {
   /// Returns the timeline; with `at`, a list as it was; with `name`, an object's versions; and with

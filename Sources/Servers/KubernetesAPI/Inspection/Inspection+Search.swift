@@ -4,11 +4,11 @@ internal import KeelsonDocuments
 internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
-internal import KeelsonObjectClient
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 extension Inspection {
   /// Finds objects by a part of their name, or by their owner's UID, in the resources that the user

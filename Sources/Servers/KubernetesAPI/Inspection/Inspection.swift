@@ -4,10 +4,10 @@ internal import KeelsonDocuments
 internal import KeelsonKubernetesCaches
 internal import KeelsonKubernetesRuntime
 internal import KeelsonMVCC
-internal import KeelsonObjectClient
 internal import KeelsonPrimitives
 internal import KeelsonRequests
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 /// One request for history or search, on a reader thread. It stops after a time slice, and its
 /// response says where to continue.
