@@ -24,7 +24,6 @@ final class LaggingCluster {
       configuration.peerURLs = ["http://\(name):2380"]
       configuration.heartbeatMilliseconds = 50
       configuration.electionTimeoutMilliseconds = 1_000
-      // A member that misses the first election would need a snapshot, which this network does not carry.
       configuration.bootstrapDelay = .zero
       configuration.initialMembers = names.map {
         InitialMember(name: $0, peerURLs: ["http://\($0):2380"])
@@ -32,6 +31,8 @@ final class LaggingCluster {
       configuration.connect = { [network] in network.connect($0) }
       members.append(try Member.start(configuration: configuration))
     }
+    // A member that misses the first election would need a snapshot, which this network does not carry.
+    network.open()
     try await waitUntil("a leader") {
       members.allSatisfy(\.isReady) && members.contains(where: \.isLeader)
     }
@@ -61,6 +62,7 @@ final class LaggingCluster {
 private final class HeldNetwork: Sendable {
   private struct State {
     var handlers: [MemberID: any PeerHandler] = [:]
+    var isOpen = false
     var held: MemberID?
     var isolated: MemberID?
     var waiting: [Message] = []
@@ -74,6 +76,9 @@ private final class HeldNetwork: Sendable {
     state.withLock { $0.handlers[setup.member] = setup.peerHandler }
     return HeldLink(network: self, member: setup.member)
   }
+
+  /// Begins to deliver messages.
+  func open() { state.withLock { $0.isOpen = true } }
 
   func hold(_ member: MemberID) { state.withLock { ($0.held, $0.hasRequest) = (member, false) } }
 
@@ -106,6 +111,7 @@ private final class HeldNetwork: Sendable {
   func send(_ message: Message) {
     if case .readRequest = message.content { noteRequest(from: message.from) }
     let handler = state.withLock { state -> (any PeerHandler)? in
+      guard state.isOpen else { return nil }
       if state.isolated == message.to || state.isolated == message.from { return nil }
       if state.held != message.to { return state.handlers[message.to] }
       // Heartbeats pass, so that the member keeps its leader however long it is held.
