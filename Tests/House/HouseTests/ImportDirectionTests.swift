@@ -52,15 +52,19 @@ struct ImportDirectionTests {
 
   /// Each C library has one importer.
   static let cImporters: [String: Set<String>] = [
-    "CKeelsonRocksDB": ["Engine"], "CKeelsonRocksFlush": ["Engine"], "CKeelsonNGHTTP2": ["HTTPTransport", "HTTPServer"],
+    "CKeelsonRocksDB": ["Engine"], "CKeelsonRocksFlush": ["Engine"],
+    "CKeelsonNGHTTP2": ["HTTPTransport", "HTTPServer"],
     "CKeelsonZlib": ["HTTPTransport"], "CKeelsonISAL": ["HTTPServer"],
-    "CKeelsonOpenSSL": ["SnapshotFile", "Identity", "Certificates", "Ciphers", "S3"], "CKeelsonZstd": ["Archive"],
+    "CKeelsonOpenSSL": ["SnapshotFile", "Identity", "Certificates", "Ciphers", "S3"],
+    "CKeelsonZstd": ["Archive"],
     "CKeelsonSodium": ["Ciphers"],
     "CKeelsonExpat": ["S3"], "CKeelsonYAML": ["Documents"],
     "CKeelsonChecksum": ["Primitives"],
     "CKeelsonPrefetch": ["KubernetesAPI"],
-    "CKeelsonFutex": ["Member"], "CKeelsonCrypt": ["Identity"], "CKeelsonResolver": ["ServiceRecords"],
-    "CKeelsonWebPage": ["EtcdAPI"], "CKeelsonConsole": ["keelsonctl"], "CKeelsonBuildCommit": ["keelson"],
+    "CKeelsonFutex": ["Member"], "CKeelsonCrypt": ["Identity"],
+    "CKeelsonResolver": ["ServiceRecords"],
+    "CKeelsonWebPage": ["EtcdAPI"], "CKeelsonConsole": ["keelsonctl"],
+    "CKeelsonBuildCommit": ["keelson"],
   ]
 
   /// Modules that must stay free of Foundation.
@@ -70,7 +74,8 @@ struct ImportDirectionTests {
       "Engine", "MVCC",
       "Access", "Certificates", "Identity", "ReplicaCore", "Storage", "Simulation", "ClientHistory",
       "Member",
-      "Telemetry", "SnapshotFile", "Jobs", "HTTPTransport", "HTTPServer", "PeerTransport", "EtcdAPI",
+      "Telemetry", "SnapshotFile", "Jobs", "HTTPTransport", "HTTPServer", "PeerTransport",
+      "EtcdAPI",
       "ServiceRecords",
     ] + kubernetesServer
 

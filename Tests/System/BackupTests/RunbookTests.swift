@@ -73,7 +73,8 @@ struct RunbookTests {
     let folders = try [Programs.ours("keelson"), Programs.peer("bin/kubectl")].map {
       URL(filePath: $0).deletingLastPathComponent().path
     }
-    let path = [Programs.packageRoot + "/Tests/System/Python/mocks"] + folders + ["/usr/bin", "/bin"]
+    let path =
+      [Programs.packageRoot + "/Tests/System/Python/mocks"] + folders + ["/usr/bin", "/bin"]
     let variables = ["HOME": folder.path, "PATH": path.joined(separator: ":")]
     let command = wrapper + ["/bin/bash", "-euc", "cd \"$HOME\"\n" + functions + prelude + script]
     let result = try await KeelsonProcessHarness.run(

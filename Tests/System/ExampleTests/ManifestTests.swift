@@ -19,7 +19,8 @@ struct ManifestTests {
     let files = try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
     let response = try await run(
       try Programs.peer("python/bin/python3"),
-      [Documents.root + "/Tests/System/Python/charts/check_manifests.py"] + files.map { folder + $0 },
+      [Documents.root + "/Tests/System/Python/charts/check_manifests.py"]
+        + files.map { folder + $0 },
       environment: ["PYTHONDONTWRITEBYTECODE": "1"], seconds: 120)
     #expect(response.code == 0, "\(response.errors)")
     let checked = try JSONDecoder().decode([Checked].self, from: Data(response.output.utf8))

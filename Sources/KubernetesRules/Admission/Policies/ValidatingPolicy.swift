@@ -58,7 +58,8 @@ struct ValidatingPolicy: Sendable {
     var errors = base.errors
     for (index, validation) in validations.enumerated() {
       let field = "\(\ValidatingAdmissionPolicy.spec.validations)[\(index)]"
-      errors += validation.expression.errors(at: "\(field).\(\KeelsonAPITypes.Validation.expression)")
+      errors += validation.expression.errors(
+        at: "\(field).\(\KeelsonAPITypes.Validation.expression)")
       errors +=
         validation.messageExpression?.errors(
           at: "\(field).\(\KeelsonAPITypes.Validation.messageExpression)") ?? []

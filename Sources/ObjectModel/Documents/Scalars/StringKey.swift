@@ -86,7 +86,8 @@ extension ByteString {
   public func equals(_ bytes: Span<UInt8>, in range: Range<Int>) -> Bool {
     withUTF8 { own in
       unsafe bytes.extracting(range).withUnsafeBytes {
-        unsafe own.count == $0.count && KeelsonPrimitives.compare(UnsafeRawBufferPointer(own), $0) == 0
+        unsafe own.count == $0.count
+          && KeelsonPrimitives.compare(UnsafeRawBufferPointer(own), $0) == 0
       }
     }
   }

@@ -25,7 +25,9 @@ public struct MapView<Content: FieldContent>: FieldContent, RandomAccessCollecti
   /// The value of a key. Assigning nil removes it. Cost: O(log n) to read, O(n) to write.
   @inlinable
   public subscript(key: ByteString) -> Content? {
-    get { (isTracer ? KeelsonDocuments.Value.trace(.key(key)) : object[key]).map(Content.init(raw:)) }
+    get {
+      (isTracer ? KeelsonDocuments.Value.trace(.key(key)) : object[key]).map(Content.init(raw:))
+    }
     set { object[key] = newValue?.raw }
   }
 

@@ -46,7 +46,8 @@ struct ConfigurationFile: Sendable {
     do throws(KeelsonDocuments.SyntaxError) {
       document = try reader.next()
       if try reader.next() != nil {
-        throw KeelsonDocuments.SyntaxError(.start, "one document is expected, and there are several")
+        throw KeelsonDocuments.SyntaxError(
+          .start, "one document is expected, and there are several")
       }
     } catch {
       throw failure(error.position, String(error.message))

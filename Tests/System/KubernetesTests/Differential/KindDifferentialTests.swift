@@ -43,7 +43,9 @@ struct KindDifferentialTests {
       "--token-auth-file=\(tokens)",
       "--enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement",
     ]
-    let printed = try await store.python("differential/kind_differential.py", ["--print-feature-gates"]).output
+    let printed = try await store.python(
+      "differential/kind_differential.py", ["--print-feature-gates"]
+    ).output
     let lines = printed.split(separator: "\n").map(String.init)
     let (gates, versions) = (lines[0], lines[1])
     let member = try await KubernetesCluster(features, flags: flags + [controllers, versions])
