@@ -107,7 +107,11 @@ class Model(Case):
             assert state == after or (state == before and not is_acknowledged)
             self.counts["kills after the commit" if state == after else "kills before the commit"] += 1
         else:
-            assert must_apply(member, objects, query) == planned
+            applied = must_apply(member, objects, query)
+            # Only a commit has a revision.
+            revision = applied.pop("revision", None)
+            assert revision or after == before
+            assert applied == planned
             assert (state := read(self.rng.choice(self.members))) == after
         self.counts["applies" if objects else "rollbacks"] += 1
         if state != before:
