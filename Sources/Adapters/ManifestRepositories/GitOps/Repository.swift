@@ -87,7 +87,7 @@ package final class Repository {
     }
   }
 
-  /// Whoever names a policy and a workload expects that the one applies to the other.
+  /// A user who names a policy and a workload expects the policy to apply to that workload.
   private func warnOfSeparateClusters() {
     let message: ByteString = """
       this cluster was checked apart from the input that it does not apply; name policies and \
