@@ -25,7 +25,8 @@ public enum LineDiff {
     let edits = edits(left, right)
     var text = ""
     var index = 0
-    var (leftLine, rightLine) = (0, 0)
+    var leftLine = 0
+    var rightLine = 0
     while let first = edits[index...].firstIndex(where: { $0 != .keep }) {
       let start = max(index, first - contextLines)
       leftLine += start - index

@@ -21,7 +21,8 @@ extension AtomicApply {
     var membership = Membership(id: set.id, parent: set.parent, author: author)
     if let last = history.versions.last {
       let contents = try await history.contents(of: last)
-      (membership.previous, membership.adopted) = (contents.manifests, contents.adopted ?? [])
+      membership.previous = contents.manifests
+      membership.adopted = contents.adopted ?? []
       membership.restricted = await history.restrictions(in: contents)
       membership.hooks = contents.hooks
     }
@@ -155,7 +156,8 @@ extension AtomicApply {
     let number = history.nextNumber - (isNew ? 0 : 1)
     let parent = set.parentManifest(for: members.values, version: number)
     let failed = try await planner.apply([parent]) { plan.add($0) }
-    (plan.result.summary.failed, plan.result.version) = (failed, number)
+    plan.result.summary.failed = failed
+    plan.result.version = number
     if isNew, failed == 0 {
       try await history.append(
         .init(manifests: members, adopted: adopted, restricted: restricted, hooks: hooks),

@@ -143,7 +143,8 @@ extension ObjectImport {
   /// Returns nil unless a rule forbids the update, or the second creation, of the object.
   private func resultWithoutWrite(_ write: ObjectWrite) async throws(WriteFailure) -> ImportResult?
   {
-    let (manifest, key) = (write.body ?? .emptyObject, write.request.key)
+    let manifest = write.body ?? .emptyObject
+    let key = write.request.key
     guard ApplyRule.preventsUpdates(of: manifest) else { return nil }
     let once = ApplyRule.createOnce.mark(on: manifest)
     var result = ImportResult(action: .unchanged, former: try await writer.record(key))
@@ -167,7 +168,8 @@ extension ObjectImport {
   private func replace(
     _ record: StoredRecord, by write: ObjectWrite, among others: [Bytes: StoredRecord]
   ) async throws(WriteFailure) -> ImportResult {
-    let (type, name) = (write.object.type, write.object.name)
+    let type = write.object.type
+    let name = write.object.name
     var removal = try deletion(of: write.object, write.request.kinds, write.request.policies)
     removal.confirm = { plan, current throws(APIError) in
       // The write's own conditions, such as that of its apply set, hold for the deletion too.

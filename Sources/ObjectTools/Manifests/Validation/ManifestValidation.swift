@@ -42,7 +42,9 @@ package struct ManifestValidation {
     _ options: ImportOptions, stored: [StoredRecord] = [], now: @escaping @Sendable () -> Int64,
     random: @escaping @Sendable () -> UInt64
   ) {
-    (self.options, self.now, self.random) = (options, now, random)
+    self.options = options
+    self.now = now
+    self.random = random
     self.options.isOffline = true
     context = StagedStore(holding: stored)
   }
@@ -50,7 +52,8 @@ package struct ManifestValidation {
   /// Adds objects that the cluster has, such as CRDs and policies, and returns their errors.
   package func assume(_ files: [any ManifestFile]) async throws(StoreFailure) -> [ManifestError] {
     var options = options
-    (options.defaultNamespace, options.namespace) = (options.namespace ?? "default", nil)
+    options.defaultNamespace = options.namespace ?? "default"
+    options.namespace = nil
     options.contextFiles = []
     // An object without a CRD has no effect on the others.
     options.ignoresMissingSchemas = true
@@ -156,7 +159,8 @@ package struct ManifestValidation {
     _ policies: AdmissionPolicies, parameters: StagedStore? = nil
   ) async throws(StoreFailure) -> Findings {
     var admission = DirectAdmission()
-    (admission.policies, admission.parameters) = (policies, parameters)
+    admission.policies = policies
+    admission.parameters = parameters
     admission.release = options.release
     var planner = ManifestImport(
       into: store, options: options, admission: admission, now: now, random: random)

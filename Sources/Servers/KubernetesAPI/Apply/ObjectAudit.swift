@@ -28,7 +28,9 @@ final class ObjectAudit: Sendable {
   /// - Parameter logsReads: whether reads are logged. An unchanged object counts as a `get`.
   init?(_ origin: AuditOrigin?, isDryRun: Bool, logsReads: Bool, in context: KubernetesContext) {
     guard let log = context.monitoring.auditLog, let origin else { return nil }
-    (self.log, authorizer, self.origin) = (log, context.access.authorizer, origin)
+    self.log = log
+    authorizer = context.access.authorizer
+    self.origin = origin
     (self.isDryRun, self.logsReads) = (isDryRun, logsReads)
   }
 

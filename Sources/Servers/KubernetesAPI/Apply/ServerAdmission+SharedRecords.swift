@@ -21,9 +21,8 @@ extension ServerAdmission {
     guard context.options.admission.enables(.resourceQuota) else { return nil }
     let kinds = kinds(adding: planned)
     let view = StagedStore.View(staged, over: MemberStoreView(kinds: kinds, store: context.store))
-    let (stamp, hasController) = (
-      RequestStamp.now, context.writes.countsQuotas.load(ordering: .acquiring)
-    )
+    let stamp = RequestStamp.now
+    let hasController = context.writes.countsQuotas.load(ordering: .acquiring)
 
     for (namespace, changes) in countableChanges(kinds).sorted(by: { $0.key < $1.key }) {
       let records = try view.records(
