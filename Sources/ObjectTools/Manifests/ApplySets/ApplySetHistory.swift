@@ -157,7 +157,7 @@ package struct ApplySetHistory: Sendable {
       + "stay: " + (names + rest).joined(separator: ", ")
   }
 
-  /// Adds a version, and drops the oldest. The parent must have been written.
+  /// Adds a version, and drops those beyond the limit. The parent must have been written.
   func append(
     _ contents: Contents, by user: ByteString, at seconds: Int64, restoring: Int64?
   ) async throws(APIError) {
@@ -184,15 +184,15 @@ package struct ApplySetHistory: Sendable {
     let new = Version(
       number: nextNumber, time: Timestamp.text(seconds), user: user,
       objects: Int64(contents.manifests.count), restores: restoring, chunks: Int64(chunks.count))
-    let all = versions + [new]
-    let kept = all.suffix(ApplyLimits.applySetVersions)
+    let dropped = surplus
+    let kept = versions.filter { !dropped.contains($0) } + [new]
     let index = Value.object([
       "format": Self.format, "uid": try await readParent()?[path: "metadata", "uid"] ?? .null,
       "versions": .array(kept.map { $0.value.with("chunks", .integer($0.chunks)) }),
     ])
 
     var transaction = RecordTransaction()
-    transaction.writes = (orphaned + all.dropLast(kept.count)).flatMap(keys).map { ($0, nil) }
+    transaction.writes = (orphaned + dropped).flatMap(keys).map { ($0, nil) }
     transaction.writes += zip(keys(of: new), chunks).map { ($0, $1) }
     transaction.writes.append((key("index"), index.json))
     do throws(StoreFailure) { _ = try await store.commit(transaction) } catch {
@@ -200,8 +200,36 @@ package struct ApplySetHistory: Sendable {
     }
   }
 
-  /// The versions that `append` keeps, but the one that undoes the new version. The oldest is first.
-  var dispensable: [Version] { versions.suffix(ApplyLimits.applySetVersions - 1).dropLast() }
+  /// Returns the version to which a set returns if a version after these fails.
+  package static func lastWithoutFailure(among versions: [Version]) -> Version? {
+    guard let oldest = versions.first else { return nil }
+    var good: [Version] = []
+    for version in versions where version.outcome != .failed {
+      // A return to a failed version repeats its failure. Only failed versions leave gaps.
+      if version.outcome == .unknown, let restored = version.restores, restored >= oldest.number,
+        !good.contains(where: { $0.number == restored })
+      {
+        continue
+      }
+      good.append(version)
+    }
+    return good.last
+  }
+
+  /// The version that always stays beside a new one, so that the set has a way back.
+  var fallback: Version? { Self.lastWithoutFailure(among: versions) ?? versions.last }
+
+  /// All other versions, oldest first.
+  private var unprotected: [Version] {
+    let protected = fallback
+    return versions.filter { $0 != protected }
+  }
+
+  /// The versions that `append` drops. The fallback and the new version take two places.
+  private var surplus: [Version] { unprotected.dropLast(ApplyLimits.applySetVersions - 2) }
+
+  /// The versions that `append` keeps, and that may give way to a storage budget.
+  var dispensable: [Version] { Array(unprotected.dropFirst(surplus.count)) }
 
   /// Drops a version, after `append`.
   func drop(_ version: Version) async throws {

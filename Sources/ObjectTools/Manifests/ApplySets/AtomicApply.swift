@@ -149,7 +149,10 @@ package struct AtomicApply {
     }
 
     if let lastDropped, let set = request.applySet {
-      let text = "its versions up to \(lastDropped) are dropped, to fit a storage budget"
+      var text = "its versions up to \(lastDropped) are dropped, to fit a storage budget"
+      if let kept = history?.fallback?.number, kept < lastDropped {
+        text += "; version \(kept) stays, as the last one that did not fail"
+      }
       plan.add(.warned(ManifestError(set.parent, text)))
     }
   }

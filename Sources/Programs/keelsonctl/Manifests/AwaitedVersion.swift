@@ -32,7 +32,7 @@ struct AwaitedVersion {
   func rollBack() async -> String {
     do {
       let earlier = try await target.versions(query).filter { $0.number < number }
-      guard let good = Self.lastWithoutFailure(earlier) else {
+      guard let good = ApplySetHistory.lastWithoutFailure(among: earlier)?.number else {
         return "not rolled back, because the apply set has no earlier version that did not fail"
       }
       var query = query
@@ -41,18 +41,6 @@ struct AwaitedVersion {
       try await target.apply([], query, report: ApplyReport()).summary.checkAtomic()
       return "rolled back to version \(good)"
     } catch { return "not rolled back: \(Failure(error).message)" }
-  }
-
-  private static func lastWithoutFailure(_ versions: [ApplySetHistory.Version]) -> Int64? {
-    var failed: Set<Int64> = []
-    for version in versions {
-      let repeatsFailure =
-        version.outcome == .unknown && version.restores.map(failed.contains) == true
-      if version.outcome == .failed || repeatsFailure {
-        failed.insert(version.number)
-      }
-    }
-    return versions.last { !failed.contains($0.number) }?.number
   }
 }
 

@@ -10,8 +10,8 @@ struct Rollback: AsyncParsableCommand {
     usage: "keelsonctl rollback [options] --applyset <name>",
     discussion: """
       It shows a diff, asks, applies that version's manifests, and prunes the objects that the set has \
-      created since. The result is a new version, so a second rollback undoes the first. The last \
-      ten versions are kept.
+      created since. The result is a new version, so a second rollback undoes the first. Ten \
+      versions are kept, and the last one that did not fail is always among them.
       """,
     examples: [
       "keelsonctl rollback --applyset shop --list",
@@ -65,7 +65,7 @@ struct Rollback: AsyncParsableCommand {
     let previous = versions.last?.isPruned == true ? current : current - 1
     let number = to.flatMap { Int64($0) } ?? previous
     guard versions.contains(where: { $0.number == number }) else {
-      let wanted = to == nil ? "earlier version" : "version \(number)"
+      let wanted = to == nil && versions.count == 1 ? "earlier version" : "version \(number)"
       throw Failure(.error, "the apply set has no \(wanted); --list shows its versions")
     }
     // An apply while the user reads the diff must not be undone unseen.
