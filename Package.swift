@@ -413,7 +413,7 @@ let package = Package(
       ]),
     module(
       "Adapters/ManifestRepositories",
-      ["Descriptors", "Documents", "LinuxEnvironment", "Manifests", "Primitives"]),
+      ["APIMachinery", "Descriptors", "Documents", "LinuxEnvironment", "Manifests", "Primitives"]),
     module(
       "Adapters/Recovery",
       [

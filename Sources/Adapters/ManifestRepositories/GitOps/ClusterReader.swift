@@ -32,6 +32,9 @@ final class ClusterReader {
   private var items: [ByteString: [Item]] = [:]
   /// The objects that were read before it was known whether an order applies them.
   private var firstItems: [Item] = []
+  /// What Applications send to each cluster.
+  private var argoParts: [ByteString: ArgoPart] = [:]
+  private var usesFlux = false
 
   /// - Parameter entry: the folder in which the cluster's files begin.
   init(_ reader: RepositoryReader, at entry: String) {
@@ -155,9 +158,21 @@ final class ClusterReader {
     }
 
     let isSelected = step.isSelected || sources.hasSelectedVariables(of: sync)
-    return try reader.render(
-      reader.index.kustomization(for: sync, in: folder),
-      isSelected: isSelected && !reader.isExcluded(folder))
+    let root = reader.index.kustomization(for: sync, in: folder)
+    noteSources(of: step, root)
+    return try reader.render(root, isSelected: isSelected && !reader.isExcluded(folder))
+  }
+
+  private func noteSources(of step: Step, _ root: Kustomization) {
+    let sync = step.sync
+    if sync.isFlux {
+      usesFlux = true
+      return
+    }
+    let destination = sync.destination ?? step.cluster
+    let namespace = root.content.string("namespace", or: sync.defaultNamespace?.string ?? "")
+    argoParts[destination, default: ArgoPart()].sources += reader.index.parts(of: root).resources
+      .map { ArgoPart.Source(path: $0, defaultNamespace: namespace) }
   }
 
   private func finish(_ step: Step, _ rendered: [Item]) {
@@ -173,6 +188,9 @@ final class ClusterReader {
     }
     let cluster = sync.destination ?? step.cluster
     items[cluster, default: []] += found
+    for holder in [step.cluster, cluster] where !sync.isFlux {
+      argoParts[holder, default: ArgoPart()].applications.insert(sync.title)
+    }
     register(found, in: cluster, ancestors: step.ancestors + [sync])
 
     guard isDeclared, sync.isFlux else { return }
@@ -209,10 +227,19 @@ final class ClusterReader {
     items["", default: []].insert(
       contentsOf: firstItems.filter { !applied.contains($0.object.origin) }, at: 0)
 
+    argoParts["", default: ArgoPart()].sources += Set(firstItems.map(\.object.origin))
+      .map { ArgoPart.Source(path: $0, defaultNamespace: "") }
+
     for (destination, items) in items.sorted(by: { $0.key < $1.key }) {
       let name = result.name(of: entry) + (destination.isEmpty ? "" : " to \(destination)")
       let files = items.map { result.file(for: $0.object, isSelected: $0.isSelected) }
-      result.add(ClusterManifests(files, name: name, isDeclared: isDeclared))
+      let manifests = ClusterManifests(files, name: name, isDeclared: isDeclared)
+      if isDeclared, !usesFlux, var part = argoParts[destination] {
+        part.manifests = manifests
+        reader.argoParts[destination, default: []].append(part)
+      } else {
+        result.add(manifests)
+      }
     }
   }
 }

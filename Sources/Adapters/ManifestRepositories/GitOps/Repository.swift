@@ -94,7 +94,7 @@ package final class Repository {
       Namespaces with --with to apply them to all
       """
     for cluster in clusters where cluster.isDeclared && !input(of: cluster).isEmpty {
-      warnings.append(ManifestError(file: cluster.name, position: nil, message: message))
+      warn(about: cluster, message)
     }
   }
 
@@ -128,6 +128,10 @@ package final class Repository {
   }
 
   func add(_ cluster: ClusterManifests) { clusters.append(cluster) }
+
+  func warn(about cluster: ClusterManifests, _ message: ByteString) {
+    warnings.append(ManifestError(file: cluster.name, position: nil, message: message))
+  }
 
   func file(at path: String, isSelected: Bool) -> any ManifestFile {
     if !isSelected { contextFiles.insert(name(of: path)) }

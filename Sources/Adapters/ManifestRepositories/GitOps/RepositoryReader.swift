@@ -14,6 +14,8 @@ final class RepositoryReader {
   var consumed: Set<String> = []
   /// For a folder, the first Flux Kustomization that has applied a file below it.
   var appliers: [String: Sync] = [:]
+  /// The parts that may share a cluster with others, by their destination.
+  var argoParts: [ByteString: [ArgoPart]] = [:]
   var followedCount = 0
 
   var checkout: Checkout { selection.checkout }
@@ -36,6 +38,9 @@ final class RepositoryReader {
       result.skip(file, Omission(.otherSource, "those of ApplicationSet \(name)"))
     }
     try readClusters()
+    for (_, parts) in argoParts.sorted(by: { $0.key < $1.key }) {
+      ArgoPart.publish(parts, to: result)
+    }
     let unused = index.tops.compactMap(index.kustomization(at:))
     var joined: Set<String> = []
     for root in unused where !consumed.contains(root.path) {
