@@ -26,6 +26,8 @@ public struct ManifestChecker: Sendable {
   var hasUnknownValues = false
   /// The kinds that have no CRD. A catalog may have supplied other versions of them.
   var kindsWithoutCRD: Set<GroupVersionKind> = []
+  /// Whether `UnlistedFields` of those kinds get a warning in place of an error.
+  var ignoresMissingSchemas = false
 
   public enum Outcome {
     case manifest(Manifest, warnings: [ManifestError])

@@ -61,7 +61,25 @@ struct ObjectChecker {
       return .manifest(manifest, warnings: [])
     }
     if findings.isEmpty || rules.mode != .strict { return outcome(manifest) }
+    if let warnings = warningsIfOnlyUnlisted() { return .manifest(manifest, warnings: warnings) }
     return .errors(errors, of: manifest)
+  }
+
+  private var hasCatalogSchema: Bool {
+    rules.kindsWithoutCRD.contains(GroupVersionKind(apiVersion: apiVersion, kind: type.kind))
+  }
+
+  /// Returns the findings as warnings, if all are about fields that may be newer than the schema.
+  private func warningsIfOnlyUnlisted() -> [ManifestError]? {
+    guard rules.ignoresMissingSchemas, hasCatalogSchema, let schema else { return nil }
+    let unlisted = UnlistedFields(in: root, schema)
+    var warnings: [ManifestError] = []
+    for var warning in errors {
+      guard let position = warning.position, let name = unlisted.names[position] else { return nil }
+      warning.omission = Omission(.unlistedField, "\(name) in \(apiVersion)/\(type.kind)")
+      warnings.append(warning)
+    }
+    return warnings
   }
 
   /// Whether there are findings, and all concern values that a CRD's schema constrains.
@@ -75,11 +93,10 @@ struct ObjectChecker {
   }
 
   private var errors: [ManifestError] {
-    let kind = GroupVersionKind(apiVersion: apiVersion, kind: type.kind)
-    return findings.sorted { $0.position < $1.position }.map {
+    findings.sorted { $0.position < $1.position }.map {
       var error = ManifestError(file: file, position: $0.position, message: $0.message)
       error.cause = $0.cause
-      if $0.isStrictOnly, !$0.message.hasSuffix("?"), rules.kindsWithoutCRD.contains(kind) {
+      if $0.isStrictOnly, !$0.message.hasSuffix("?"), hasCatalogSchema {
         error.message += "; if your CRD is newer than the schema, name it with --with"
       }
       return error

@@ -2,11 +2,12 @@ internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 package import KeelsonPrimitives
 
-/// Why validation has not checked an object or a file.
+/// Why validation has not checked a field, an object or a file.
 package struct Omission: Hashable, Sendable {
   /// The raw values are part of the JSON output.
   package enum Cause: ByteString, CaseIterable, Sendable {
     case missingSchema = "missing-schema"
+    case unlistedField = "unlisted-field"
     case unknownValue = "unknown-value"
     case encrypted
     case requested
@@ -17,19 +18,21 @@ package struct Omission: Hashable, Sendable {
     case chart
     case otherTool = "other-tool"
 
-    /// Whether it is about one object, as opposed to a file with any number of them.
+    /// Whether it is about one object, as opposed to a field, or a file with any number of them.
     var isAboutObject: Bool {
       [.missingSchema, .unknownValue, .encrypted, .requested].contains(self)
     }
 
     /// Whether the repository has unchecked objects because of it, and the user did not ask for that.
     package var leavesGap: Bool {
-      [.missingSchema, .unknownValue, .encrypted, .remoteBase, .generator].contains(self)
+      [.missingSchema, .unlistedField, .unknownValue, .encrypted, .remoteBase, .generator].contains(
+        self)
     }
 
     package var title: ByteString {
       switch self {
       case .missingSchema: "Objects without a schema"
+      case .unlistedField: "Fields that the schema of a catalog lacks"
       case .unknownValue: "Objects whose result depends on an unknown variable"
       case .encrypted: "Objects in which SOPS has encrypted more than the values of a Secret"
       case .requested: "Objects that --skip names"
@@ -45,6 +48,7 @@ package struct Omission: Hashable, Sendable {
     var remedy: ByteString {
       switch self {
       case .missingSchema: "give --schema-location, --with or --with-cluster"
+      case .unlistedField: "give their CRD with --with or --with-cluster"
       case .unknownValue: "give --var NAME=VALUE"
       case .encrypted: "pipe the output of sops decrypt into validate -f -"
       case .requested: "leave out that flag"
@@ -59,7 +63,7 @@ package struct Omission: Hashable, Sendable {
   }
 
   package var cause: Cause
-  /// What the summary groups by: the kind of an object, or a path.
+  /// What the summary groups by: a field, the kind of an object, or a path.
   package var subject: ByteString
 
   package init(_ cause: Cause, _ subject: ByteString) {

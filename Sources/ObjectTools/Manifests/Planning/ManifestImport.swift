@@ -70,6 +70,7 @@ package struct ManifestImport {
     checker.allowsRatcheting = true
     checker.hasUnknownValues = options.hasUnknownValues
     checker.kindsWithoutCRD = options.kindsWithoutCRD
+    checker.ignoresMissingSchemas = options.ignoresMissingSchemas
     checker.isOffline = options.isOffline
     checker.skipsHooks = !options.isOffline
     // A version's manifest was admitted as one object. Its field `items` is only data.

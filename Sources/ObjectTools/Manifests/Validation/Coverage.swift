@@ -18,7 +18,8 @@ package struct Coverage {
   let unchecked: Int
 
   package init(_ findings: ManifestValidation.Findings) {
-    let notices = Dictionary(grouping: findings.skipped + findings.errors, by: \.omission)
+    let messages = findings.skipped + findings.errors + findings.warnings
+    let notices = Dictionary(grouping: messages, by: \.omission)
     for case (let omission?, let notices) in notices {
       groups.append(Group(omission: omission, notices: notices))
     }
@@ -64,9 +65,10 @@ package struct Coverage {
     return lines.map { TerminalText.printable($0) }
   }
 
-  /// One warning for each gap, at its first place.
+  /// One warning for each gap, at its first place. An unlisted field has its own warning.
   var warnings: [ManifestError] {
-    byCause.filter(\.cause.leavesGap).flatMap(\.groups).map { group in
+    let gaps = byCause.filter { $0.cause.leavesGap && $0.cause != .unlistedField }
+    return gaps.flatMap(\.groups).map { group in
       let cause = group.omission.cause
       var warning = group.notices[0]
       warning.message =

@@ -55,7 +55,7 @@ struct Validate: AsyncParsableCommand {
   @Option(valueName: "kind", help: "Skip the objects of this kind; may be repeated.")
   var skip: [String] = []
 
-  @Flag(help: "Skip custom resources that have no CRD and no schema.")
+  @Flag(help: "Skip custom resources without a schema, and fields that may be newer than one.")
   var ignoreMissingSchemas = false
 
   @Flag(help: "Exit with 1 if objects could not be checked.")
