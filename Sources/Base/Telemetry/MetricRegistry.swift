@@ -83,7 +83,13 @@ public final class MetricRegistry: Sendable {
   }
 
   private func escaped(_ value: ByteString) -> ByteString {
-    value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n")
+    // A scrape has many thousands of label values, and hardly any needs an escape.
+    let hasSpecialByte = value.utf8.contains {
+      $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\n")
+    }
+    guard hasSpecialByte else { return value }
+    return value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing(
+      "\n", with: "\\n")
   }
 
   /// Renders the metrics with their current values, sorted by name.
