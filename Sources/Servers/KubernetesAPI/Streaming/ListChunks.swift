@@ -108,7 +108,9 @@ struct ListChunks: ResponseChunks {
   /// Encodes the first selected records that would otherwise be matched or transcoded twice, and returns their number.
   private mutating func keep(_ records: [Record], isLast: Bool) throws(APIError) -> Int {
     if isLast { selector = nil }
-    let room = selector == nil && writer.copiesStoredBytes ? 0 : ChunkLimits.keptBytes
+    // Metadata is small, and a second pass would have to decrypt whole values for it.
+    let isPlainCopy = selector == nil && writer.copiesStoredBytes && writer.metadataVersion == nil
+    let room = isPlainCopy ? 0 : ChunkLimits.keptBytes
     var rest = records[...]
     while kept.count < room, let record = rest.popFirst() {
       try writer.appendItem(record, to: &kept)
