@@ -3,12 +3,13 @@
 import base64
 import json
 import os
+import re
 import shlex
 import unittest
 from pathlib import Path
 
 from browser import Browser, start_console
-from harness import Case, named, until
+from harness import PROGRAMS, Case, named, until
 from support import Cluster, archive_and_compact, binding, core, manifest, rbac, rule
 
 EXAMPLES = Path(__file__).parents[4] / "examples/manifests"
@@ -205,6 +206,23 @@ class Console(Case):
         console.stop()
         page.wait_for("keelsonctl ui does not respond")
 
+    def opened_snapshot(self):
+        snapshot = self.folder / "state.db"
+        self.cluster.ctl("snapshot", "save", snapshot)
+        self.cluster.must("DELETE", core("configmaps/storefront", "shop"))
+        opened = self.start(PROGRAMS / "keelson", "open", snapshot, "--", PROGRAMS / "keelsonctl", "ui", "--port=0")
+        self.addCleanup(opened.stop)
+        opened.wait_until(lambda: "Ctrl-C" in opened.log.read_text())
+
+        self.page.open(re.findall(r"http://\S+", opened.log.read_text())[0])
+        self.check("opened-changes", "Namespace")
+        self.page.go("#/objects?namespace=shop")
+        self.check("opened", "storefront\tDeployment", "storefront\tConfigMap")
+        self.page.go("#/objects?resource=configmaps&namespace=shop&name=storefront")
+        self.check("opened-object", "currency: ")
+        self.page.go("#/sets")
+        self.check("opened-sets", "shop\tdefault\t1")
+
     def test_authors_and_backups(self):
         page, cluster = self.page, self.cluster
         until(lambda: list(self.folder.glob("backups/*/*/*.json")), "a full backup")
@@ -249,6 +267,7 @@ class Console(Case):
         self.apply_sets()
         self.editor()
         self.restricted()
+        self.opened_snapshot()
         self.assertEqual(self.page.errors(), [])
 
 
