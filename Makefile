@@ -46,7 +46,7 @@ help:
 	@echo "make uninstall        remove them again, but not settings and data"
 	@echo "make package          build a .deb and a tarball for machines without Swift, in $(RELEASE)/packages"
 	@echo "make check FILTER=…   build in debug, and run the tests that match a regular expression"
-	@echo "make test             lint, and test every feature in the quick build; FILTER selects some tests"
+	@echo "make test             lint, and test every feature; FILTER selects some tests"
 	@echo "make test-release     test the release programs: a real node, packages, a browser, soaks, instruction counts"
 	@echo "make test-long        run the tests as long campaigns, with a fresh seed or SEED; FILTER selects some"
 	@echo "make differential     compare CASES ($(CASES)) generated objects with a kube-apiserver, with a fresh seed or SEED"
@@ -100,8 +100,9 @@ check:
 	$(SWIFT_BUILD) $(CHECK_FLAGS) --build-tests
 	@KEELSON_TEST_SEED=$(SEED) scripts/run-tests $(CHECK)/debug "$$FILTER"
 
+# Like `make run`, it starts the release programs if they are up to date. They need less than half of the CPU time.
 test: $(if $(FILTER),,lint) test-build
-	@KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier quick
+	@$(if $(RELEASE_IS_CURRENT),$(WITH_RELEASE)) KEELSON_TEST_SEED= KEELSON_TEST_LONG= $(RUN_TESTS) "$$FILTER" --tier quick
 
 # The instruction counts hardly depend on load, so they use the time in which the tests wait.
 test-release: release-test-build

@@ -31,7 +31,8 @@ public enum Programs {
 
   /// A program that was built with the tests. `KEELSON_PROGRAMS` replaces the two shipped ones.
   public static func ours(_ name: String) throws -> String {
-    let folder = ["keelson", "keelsonctl"].contains(name) ? variables["KEELSON_PROGRAMS"] : nil
+    let isReplaceable = ["keelson", "keelsonctl"].contains(name) && !TestHooksTrait.isActive
+    let folder = isReplaceable ? variables["KEELSON_PROGRAMS"] : nil
     let program = (folder ?? Bundle.main.bundlePath) + "/" + name
     guard FileManager.default.isExecutableFile(atPath: program) else {
       throw HarnessError("\(program) is missing: run `make test`")

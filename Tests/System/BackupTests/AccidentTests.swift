@@ -22,7 +22,7 @@ struct AccidentTests {
   }
 
   @Test(
-    "a drill that finds a segment missing or damaged causes a full backup",
+    "a drill that finds a segment missing or damaged causes a full backup", .testHooks,
     arguments: [true, false])
   func lostSegment(isMissing: Bool) async throws {
     let cluster = try await ArchivingCluster.started(

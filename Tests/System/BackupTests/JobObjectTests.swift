@@ -16,7 +16,7 @@ struct JobObjectTests {
       input: "apiVersion: keelson.dev/v1\nkind: \(kind)\nmetadata: {name: \(name)}\nspec: \(spec)")
   }
 
-  @Test("show and steer backups and drills, across a leader change and a restore")
+  @Test("show and steer backups and drills, across a leader change and a restore", .testHooks)
   func backups() async throws {
     let folder = try TemporaryDirectory()
     let flags = ["--target", "file://\(folder.path)"]

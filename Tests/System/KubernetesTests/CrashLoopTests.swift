@@ -7,9 +7,7 @@ import Testing
 @Suite(
   "an object that crashes a member",
   .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)),
-  .enabled(
-    if: PlantedBug.isPossible && ProcessInfo.processInfo.environment["KEELSON_PROGRAMS"] == nil,
-    "release programs have no planted bugs"))
+  .enabled(if: PlantedBug.isPossible, "release programs have no planted bugs"), .testHooks)
 struct CrashLoopTests {
   private static let key = "/registry/serviceaccounts/default/default"
 

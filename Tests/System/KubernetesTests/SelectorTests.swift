@@ -67,8 +67,7 @@ struct SelectorTests {
   private func outrunRetainedLog(of cluster: KubernetesCluster, member: Int) async throws {
     let etcd = try await WireClient(port: cluster.clientPorts[member], connectSeconds: 30)
     let value = String(repeating: "x", count: 1_000_000)
-    // The release, which long runs start, always keeps 256 MiB.
-    for _ in 0..<TestSettings.size(24, long: 400) { _ = try await etcd.put("large", value) }
+    for _ in 0..<24 { _ = try await etcd.put("large", value) }
   }
 
   private func events(in output: String) -> [String] {
@@ -78,7 +77,8 @@ struct SelectorTests {
   }
 
   @Test(
-    "indexed lists and watches equal a scan, across compactions, restarts and snapshot installs")
+    "indexed lists and watches equal a scan, across compactions, restarts and snapshot installs",
+    .testHooks)
   func model() async throws {
     var random = SeededGenerator.fromEnvironment()
     let replay = random.replay("SelectorTests/model")
