@@ -25,7 +25,9 @@ struct DefaultRoles: ObjectController {
   func watches(_ type: ResourceType) -> Bool { type.isA(.namespaces) }
 
   func begin(_ queue: inout WorkQueue) {
-    for item in BootstrapPolicy.items { queue.add(item.key) }
+    for item in BootstrapPolicy.items + BootstrapPolicy.retiredItems.prefix(1) {
+      queue.add(item.key)
+    }
   }
 
   func isAffected(by object: ObservedObject) -> Bool { !waiting.isEmpty }
@@ -38,7 +40,9 @@ struct DefaultRoles: ObjectController {
   mutating func reconcile(
     _ key: Bytes, in view: some StoreView, _ pass: inout ControllerPass
   ) throws(StoreFailure) {
-    guard let item = Self.indices[key].map({ BootstrapPolicy.items[$0] }) else { return }
+    guard let item = Self.indices[key].map({ BootstrapPolicy.items[$0] }) else {
+      return try dropRetired(in: view, &pass)
+    }
     guard let record = try view.record(key) else {
       // Wait for the namespace: a failed create would be retried a second later, leaving components without access.
       if let namespace = item.namespace,
@@ -59,6 +63,33 @@ struct DefaultRoles: ObjectController {
     }
     let change = Self.change(from: ClusterRole(old), to: ClusterRole(item.object))
     if !change.isEmpty { pass.patch(record, item.type, change.raw) }
+  }
+
+  /// Deletes the retired role and its binding, unless a change to either shows that they are in use.
+  private func dropRetired(in view: some StoreView, _ pass: inout ControllerPass)
+    throws(StoreFailure)
+  {
+    var copies: [(record: StoredRecord, type: ResourceType)] = []
+    for item in BootstrapPolicy.retiredItems {
+      guard let record = try view.record(item.key) else { continue }
+      guard let stored = StoredValue(record.value).object, Self.isCopy(stored, of: item.object)
+      else { return }
+      copies.append((record, item.type))
+    }
+    for copy in copies { pass.delete(copy.record, copy.type, .background) }
+  }
+
+  private static func isCopy(_ stored: Value, of original: Value) -> Bool {
+    func content(_ object: Value) -> [Value?] {
+      let binding = ClusterRoleBinding(object)
+      let subjects = binding.subjects.flatMap { [$0[\.kind], $0[\.namespace], $0[\.name]] }
+      return subjects + [
+        binding[\.roleRef], ClusterRole(object)[\.aggregationRule],
+        .array(PolicyRule.all(of: object).map(\.value)), object.metadata[\.labels],
+        object.metadata[\.annotations], object.metadata[\.finalizers],
+      ]
+    }
+    return content(stored) == content(original)
   }
 
   /// Returns a merge patch that adds what the object lacks. Lists include their existing elements.
@@ -95,5 +126,4 @@ struct DefaultRoles: ObjectController {
     }
     return change
   }
-
 }

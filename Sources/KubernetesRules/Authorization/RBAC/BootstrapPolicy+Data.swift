@@ -250,9 +250,6 @@ extension BootstrapPolicy {
     system:controller:service-account-controller
      create core serviceaccounts
      create,patch,update core,events.k8s.io events
-    system:controller:service-ca-cert-publisher
-     create,update core configmaps
-     create,patch,update core,events.k8s.io events
     system:controller:service-cidrs-controller
      get,list,patch,update,watch networking.k8s.io servicecidrs
      patch,update networking.k8s.io servicecidrs/finalizers
@@ -467,7 +464,6 @@ extension BootstrapPolicy {
     system:controller:route-controller ClusterRole system:controller:route-controller ServiceAccount:kube-system/route-controller
     system:controller:selinux-warning-controller ClusterRole system:controller:selinux-warning-controller ServiceAccount:kube-system/selinux-warning-controller
     system:controller:service-account-controller ClusterRole system:controller:service-account-controller ServiceAccount:kube-system/service-account-controller
-    system:controller:service-ca-cert-publisher ClusterRole system:controller:service-ca-cert-publisher ServiceAccount:kube-system/service-ca-cert-publisher
     system:controller:service-cidrs-controller ClusterRole system:controller:service-cidrs-controller ServiceAccount:kube-system/service-cidrs-controller
     system:controller:service-controller ClusterRole system:controller:service-controller ServiceAccount:kube-system/service-controller
     system:controller:statefulset-controller ClusterRole system:controller:statefulset-controller ServiceAccount:kube-system/statefulset-controller

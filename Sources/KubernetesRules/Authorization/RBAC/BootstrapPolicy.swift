@@ -21,6 +21,16 @@ public enum BootstrapPolicy {
 
   public static let items = roles + [listVisible] + bindings
 
+  /// The role and its binding that earlier releases created, and that Kubernetes does not have.
+  package static let retiredItems: [Item] = {
+    let account: ByteString = "service-ca-cert-publisher"
+    let name: ByteString = "system:controller:\(account)"
+    let rules: ByteString =
+      " create,update core configmaps\n create,patch,update core,events.k8s.io events"
+    return roles(in: "\(name)\n\(rules)")
+      + bindings(in: "\(name) ClusterRole \(name) ServiceAccount:kube-system/\(account)")
+  }()
+
   /// Keelson's own role, which is bound to no one.
   private static var listVisible: Item {
     let rule = PolicyRule(verbs: [Visibility.verb], apiGroups: ["*"], resources: ["*"])
@@ -46,9 +56,11 @@ public enum BootstrapPolicy {
       namespace: isNamespaced ? parts[0] : nil, object: object)
   }
 
-  public static var roles: [Item] {
+  public static var roles: [Item] { roles(in: roleText) }
+
+  private static func roles(in text: ByteString) -> [Item] {
     var roles: [Item] = []
-    for line in roleText.split(separator: "\n") {
+    for line in text.split(separator: "\n") {
       let words = line.split(separator: " ")
       if line.first == " " {
         let last = roles.count - 1
@@ -79,8 +91,10 @@ public enum BootstrapPolicy {
       resourceNames: list(3))
   }
 
-  public static var bindings: [Item] {
-    bindingText.split(separator: "\n").map { line in
+  public static var bindings: [Item] { bindings(in: bindingText) }
+
+  private static func bindings(in text: ByteString) -> [Item] {
+    text.split(separator: "\n").map { line in
       let words = line.split(separator: " ")
       var members = ClusterRoleBinding()
       members.roleRef = RoleRef {
