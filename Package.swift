@@ -455,7 +455,8 @@ let package = Package(
       "Servers/KubernetesRuntime",
       [
         "APIMachinery", "Access", "Controllers", "Encoding", "Encryption", "Environment",
-        "LinuxEnvironment", "MVCC", "Member", "Primitives", "ReplicaCore", "Serialization", deque,
+        "LinuxEnvironment", "MVCC", "Member", "Primitives", "Registry", "ReplicaCore",
+        "Serialization", deque,
       ]),
     module(
       "Servers/KubernetesMetrics",

@@ -151,7 +151,7 @@ public struct WriteRequest: Sendable {
   private var namesKinds: Bool {
     if authorizer == nil { return false }
     if target.type.group == ParameterGuard.group { return true }
-    return settings.enforcesOwnerPermissions && subresource == nil
+    return settings.enables(.ownerReferencesPermissionEnforcement) && subresource == nil
       && (patch != nil || body?[path: "metadata", "ownerReferences"] != nil
         || policies.mayMatch(target, subresource, operations))
   }

@@ -23,6 +23,9 @@ struct Keelson {
     if CommandLine.arguments.dropFirst().first == "open" {
       OpenCommand.main(Array(CommandLine.arguments.dropFirst(2)), until: signals)
     }
+    if CommandLine.arguments.count == 3, CommandLine.arguments[1] == ManifestTranslation.command {
+      return ManifestTranslation.main(CommandLine.arguments[2])
+    }
     // The image sets this variable, but in etcd's place the port belongs to kube-apiserver.
     if program == "etcd" { unsafe unsetenv("KEELSON_LISTEN_KUBE_URLS") }
     let values: FlagValues

@@ -3,6 +3,7 @@ public import KeelsonPrimitives
 
 /// The built-in admission plugins that flags can disable, under kube-apiserver's names.
 public enum AdmissionPluginName: ByteString, CaseIterable, Sendable {
+  case alwaysPullImages = "AlwaysPullImages"
   case certificateApproval = "CertificateApproval"
   case certificateSigning = "CertificateSigning"
   case certificateSubjectRestriction = "CertificateSubjectRestriction"
@@ -10,6 +11,8 @@ public enum AdmissionPluginName: ByteString, CaseIterable, Sendable {
   case defaultIngressClass = "DefaultIngressClass"
   case defaultStorageClass = "DefaultStorageClass"
   case defaultTolerationSeconds = "DefaultTolerationSeconds"
+  case denyServiceExternalIPs = "DenyServiceExternalIPs"
+  case eventRateLimit = "EventRateLimit"
   case limitRanger = "LimitRanger"
   case mutatingAdmissionPolicy = "MutatingAdmissionPolicy"
   case mutatingAdmissionWebhook = "MutatingAdmissionWebhook"
@@ -34,8 +37,9 @@ public enum AdmissionPluginName: ByteString, CaseIterable, Sendable {
 /// The server's flags that affect admission.
 public struct AdmissionSettings: Hashable, Sendable {
   public var disabledPlugins: Set<AdmissionPluginName> = []
-  /// Whether OwnerReferencesPermissionEnforcement runs, the only plugin that is off by default.
-  package var enforcesOwnerPermissions = false
+  /// The plugins that were asked for, which matters for those that are off by default.
+  package var enabledPlugins: Set<AdmissionPluginName> = []
+  package internal(set) var eventRateLimits: [EventRateLimit] = []
   package var podSecurity = PodSecurityConfiguration()
   public var allowsPrivileged = true
   /// The release whose feature gates apply.
@@ -56,10 +60,12 @@ public struct AdmissionSettings: Hashable, Sendable {
 
   /// Returns whether a plugin runs. One without a name cannot be disabled.
   public func enables(_ plugin: AdmissionPluginName?) -> Bool {
-    switch plugin {
-    case nil: true
-    case .ownerReferencesPermissionEnforcement?: enforcesOwnerPermissions
-    case let plugin?: disabledPlugins.isEmpty || !disabledPlugins.contains(plugin)
+    guard let plugin else { return true }
+    return switch plugin {
+    case .alwaysPullImages, .denyServiceExternalIPs, .eventRateLimit,
+      .ownerReferencesPermissionEnforcement:
+      !enabledPlugins.isEmpty && enabledPlugins.contains(plugin)
+    default: disabledPlugins.isEmpty || !disabledPlugins.contains(plugin)
     }
   }
 }

@@ -1,5 +1,5 @@
 internal import KeelsonAPIMachinery
-package import KeelsonPrimitives
+internal import KeelsonPrimitives
 
 /// The standards of namespaces without labels, and the pods that no standard applies to.
 ///
@@ -14,26 +14,7 @@ package struct PodSecurityConfiguration: Hashable, Sendable {
 
   package init() {}
 
-  /// Reads the file of `--admission-control-config-file`, which may configure no other plugin.
-  /// - Parameter read: returns the file that a plugin's `path` names.
-  package init(admissionConfiguration text: Bytes, read: (ByteString) throws -> Bytes) throws {
-    let root = try ConfigurationField(document: text)
-    try root.requireKind("AdmissionConfiguration")
-    try root.allow("apiVersion", "kind", "plugins")
-
-    for (index, plugin) in try root["plugins"].elements().enumerated() {
-      try plugin.allow("name", "path", "configuration")
-      _ = try plugin["name"].choice("PodSecurity")
-      if index > 0 { throw plugin["name"].failure("is a duplicate") }
-      if plugin["configuration"].isSet {
-        try load(plugin["configuration"])
-      } else if try !plugin["path"].string().isEmpty {
-        try load(ConfigurationField(document: read(plugin["path"].string())))
-      }
-    }
-  }
-
-  private mutating func load(_ field: ConfigurationField) throws {
+  init(_ field: ConfigurationField) throws {
     try field.requireKind("PodSecurityConfiguration", group: "pod-security.admission.config.k8s.io")
     try field.allow("apiVersion", "kind", "defaults", "exemptions")
 

@@ -57,6 +57,13 @@ package struct ConfigurationField {
     return flag
   }
 
+  /// Returns a 32-bit integer. An absent one is 0.
+  package func integer(from minimum: Int64) throws(Failure) -> Int64 {
+    guard let number = isSet ? value?.integerValue : 0, number >= minimum, number <= Int32.max
+    else { throw failure("must be an integer from \(minimum) to \(Int32.max)") }
+    return number
+  }
+
   /// Returns the string, which must be one of these.
   package func choice(_ choices: ByteString...) throws(Failure) -> ByteString {
     let text = try required()

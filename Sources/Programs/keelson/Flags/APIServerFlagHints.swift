@@ -1,14 +1,16 @@
 /// What to do about the flags of kube-apiserver that a member lacks.
 enum APIServerFlagHints {
+  static let ownStore =
+    "remove it, because a member is its own store; to move the data, see docs/migrating.md"
+
   /// The first match counts. A trailing `*` matches any ending.
   private static let hints: [(hint: String, flags: [String])] = [
-    ("use --auto-compaction-retention", ["etcd-compaction-interval"]),
     (
       "objects are always below /registry; to move a cluster, see docs/migrating.md",
       ["etcd-prefix"]
     ),
     (
-      "remove it, because a member is its own store; to move the data, see docs/migrating.md",
+      ownStore,
       [
         "etcd-*", "storage-*", "watch-cache*", "default-watch-cache-size",
         "lease-reuse-duration-seconds", "delete-collection-workers",
@@ -16,13 +18,11 @@ enum APIServerFlagHints {
     ),
     (
       "use --listen-kube-urls=https://ADDRESS:PORT",
-      ["bind-address", "secure-port", "insecure-port"]
+      ["secure-port", "insecure-port"]
     ),
     ("use --kube-cert-sans and --advertise-address", ["external-hostname"]),
-    ("use --cipher-suites", ["tls-cipher-suites"]),
     ("use one --tls-cert-file with all names", ["tls-sni-cert-key"]),
     ("use --log-level", ["v", "vmodule"]),
-    ("use --log-format", ["logging-format"]),
     ("use --enable-admission-plugins and --disable-admission-plugins", ["admission-control"]),
     ("use --kube-controllers", ["enable-garbage-collector"]),
     ("use --service-account-signing-key-file", ["service-account-signing-endpoint"]),

@@ -1,4 +1,4 @@
-/// The feature gates of etcd 3.6 and 3.7 (`--feature-gates`).
+/// The feature gates of etcd 3.6 and 3.7 (`--feature-gates`). Those of Kubernetes are accepted at their defaults.
 struct FeatureGates: Sendable {
   /// The enabled feature gates.
   private(set) var open: Set<String> = []
@@ -33,7 +33,11 @@ struct FeatureGates: Sendable {
       guard
         [Self.comparesHistory, "AllAlpha"].contains(sides[0]) || Self.reasons[sides[0]] != nil
       else {
-        throw FlagError(description: "--feature-gates: unrecognized feature gate: \(sides[0])")
+        guard APIServerFeatureGates.contains(sides[0]) else {
+          throw FlagError(description: "--feature-gates: unrecognized feature gate: \(sides[0])")
+        }
+        try APIServerFeatureGates.requireDefaults([entry])
+        continue
       }
       given[sides[0]] = isOpen
       if let reason = Self.reasons[sides[0]] { notices.append((sides[0], reason)) }

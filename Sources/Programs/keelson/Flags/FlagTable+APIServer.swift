@@ -11,7 +11,8 @@ extension FlagDefinition {
     ),
     works(
       "admission-control-config-file", .text, "", .apiServer,
-      "AdmissionConfiguration file with the defaults and exemptions of Pod Security."),
+      "AdmissionConfiguration file with the defaults and exemptions of Pod Security, and the limits of EventRateLimit."
+    ),
     works(
       "advertise-address", .text, "", .apiServer,
       "IP address of this member in the Service kubernetes. Defaults to that of --listen-kube-urls, or for 0.0.0.0 to"
@@ -33,7 +34,8 @@ extension FlagDefinition {
       "Range of NodePorts, as FIRST-LAST. Without the flag, a range in the store takes precedence."),
     works(
       "enable-admission-plugins", .list, "", .apiServer,
-      "Admission plugins that must run. All supported ones but OwnerReferencesPermissionEnforcement run by default."
+      "Admission plugins that must run. AlwaysPullImages, DenyServiceExternalIPs, EventRateLimit and"
+        + " OwnerReferencesPermissionEnforcement run only if they are named."
     ),
     works("disable-admission-plugins", .list, "", .apiServer, "Admission plugins that do not run."),
     works(

@@ -13,6 +13,8 @@ struct FlagValues: Sendable {
   private var given: [String: String] = [:]
   /// The flags seen on the command line so far.
   private var repeated: Set<String> = []
+  /// The flags of `APIServerSpellings` on the command line.
+  private var spellings: [String: String] = [:]
   private(set) var wantsHelp = false
   private(set) var wantsVersion = false
   /// Sorted `ETCD_*` and `KEELSON_*` variables that match no flag, and may be misspelled.
@@ -31,6 +33,7 @@ struct FlagValues: Sendable {
     unknownVariables = unused.keys.sorted()
     var rest = arguments[...]
     while let argument = rest.popFirst() { try read(argument, &rest) }
+    given.merge(try APIServerSpellings.translated(spellings, besides: repeated)) { $1 }
     if let path = given["config-file"], !path.isEmpty, !wantsHelp, !wantsVersion {
       let file = try ConfigurationFile(path: path)
       overriddenFlags = given.keys.filter { $0 != "config-file" }.sorted()
@@ -61,6 +64,9 @@ struct FlagValues: Sendable {
       return
     }
     guard let flag = FlagDefinition.named(name) else {
+      if APIServerSpellings.contains(name) {
+        return try take(spelling: name, parts.dropFirst().first.map(String.init), &rest)
+      }
       if let hint = APIServerFlagHints.hint(for: name) {
         throw FlagError(description: "--\(name) is a flag of kube-apiserver: \(hint)")
       }
@@ -77,6 +83,16 @@ struct FlagValues: Sendable {
     } else {
       throw FlagError(description: "flag --\(name) needs a value")
     }
+  }
+
+  private mutating func take(
+    spelling name: String, _ value: String?, _ rest: inout ArraySlice<String>
+  ) throws(FlagError) {
+    guard let value = value ?? (APIServerSpellings.isBoolean(name) ? "true" : rest.popFirst())
+    else {
+      throw FlagError(description: "flag --\(name) needs a value")
+    }
+    spellings[name] = value
   }
 
   private mutating func take(_ value: String, for flag: FlagDefinition) {

@@ -13,11 +13,13 @@ extension KubernetesOptions {
     self.init()
     proxy = try ProxyOptions(values)
     authorizers = try WebhookFlags.authorizers(values)
-    admission.podSecurity = try Self.podSecurity(values)
+    admission = try Self.configuredAdmission(values)
     admission.allowsPrivileged = values.flag("allow-privileged")
     admission.disabledPlugins = try Self.disabledPlugins(values)
-    admission.enforcesOwnerPermissions = values.list("enable-admission-plugins")
-      .contains(String(AdmissionPluginName.ownerReferencesPermissionEnforcement.rawValue))
+    admission.enabledPlugins = Self.plugins(named: values.list("enable-admission-plugins"))
+    if admission.enables(.eventRateLimit), admission.eventRateLimits.isEmpty {
+      throw FlagError(description: "EventRateLimit needs limits in --admission-control-config-file")
+    }
     runtimeConfig = try Self.runtimeConfig(values.list("runtime-config"))
     if values.isGiven("service-cluster-ip-range") {
       serviceRanges.cidrs = try Self.cidrs(values.list("service-cluster-ip-range")).map(
@@ -37,20 +39,20 @@ extension KubernetesOptions {
   ]
   /// Its plugins that Keelson lacks. They can only be disabled.
   private static let missingPlugins = [
-    "AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "EventRateLimit",
-    "ExtendedResourceToleration", "ImagePolicyWebhook", "LimitPodHardAntiAffinityTopology",
+    "AlwaysDeny", "ExtendedResourceToleration", "ImagePolicyWebhook",
+    "LimitPodHardAntiAffinityTopology",
     "NamespaceAutoProvision", "NamespaceExists",
     "PodNodeSelector", "PodTolerationRestriction",
   ]
 
-  private static func podSecurity(_ values: FlagValues) throws(FlagError)
-    -> PodSecurityConfiguration
+  private static func configuredAdmission(_ values: FlagValues) throws(FlagError)
+    -> AdmissionSettings
   {
     let flag = "admission-control-config-file"
     let path = values.text(flag)
-    if path.isEmpty { return PodSecurityConfiguration() }
+    if path.isEmpty { return AdmissionSettings() }
     return try ConfigurationFile.parse(path, flag: flag) { text in
-      try PodSecurityConfiguration(admissionConfiguration: text) { file in
+      try AdmissionSettings(configuration: text) { file in
         try ConfigurationFile.bytes(
           of: ConfigurationFile.path(String(file), besides: path), flag: flag)
       }
@@ -81,7 +83,11 @@ extension KubernetesOptions {
             "\(name) is in both --enable-admission-plugins and --disable-admission-plugins")
       }
     }
-    return Set(disabled.compactMap { AdmissionPluginName(rawValue: ByteString($0)) })
+    return plugins(named: disabled)
+  }
+
+  private static func plugins(named names: [String]) -> Set<AdmissionPluginName> {
+    Set(names.compactMap { AdmissionPluginName(rawValue: ByteString($0)) })
   }
 
   // MARK: Served APIs

@@ -87,8 +87,8 @@ enum TLSFlags {
   ) throws(FlagError) -> TLSConfiguration.Version? {
     switch text {
     case "": nil
-    case "TLS1.2": .tls12
-    case "TLS1.3": .tls13
+    case "TLS1.2", "VersionTLS12": .tls12
+    case "TLS1.3", "VersionTLS13": .tls13
     default:
       throw FlagError(description: "--\(flag) is \"\(text)\"; TLS1.2 or TLS1.3 is expected")
     }

@@ -86,7 +86,9 @@ struct APIServerCommandLine {
   func memberArguments(dataDirectory: String) throws(FlagError) -> [String] {
     try refuseProduction()
     var flags = [
-      "data-dir": dataDirectory, "unsafe-no-fsync": "true", "listen-kube-urls": try listenURL(),
+      "data-dir": dataDirectory, "unsafe-no-fsync": "true",
+      "listen-kube-urls": try APIServerSpellings.listenURL(
+        host: text("bind-address"), port: text("secure-port")),
       "cipher-suites": text("tls-cipher-suites"),
       "log-format": try choice(
         "logging-format", ["": "console", "text": "console", "json": "json"]),
@@ -133,16 +135,6 @@ struct APIServerCommandLine {
     var store = Configuration(endpoints: list("etcd-servers"), tls: tls)
     store.encryptsWithoutScheme = tls.authorityFile != nil || tls.certificateFile != nil
     return UnusedEtcd(store, prefix: text("etcd-prefix"))
-  }
-
-  private func listenURL() throws(FlagError) -> String {
-    guard let port = UInt16(text("secure-port")), port > 0 else {
-      throw FlagError(
-        description:
-          "--secure-port is \"\(text("secure-port"))\"; a number from 1 to 65535 is expected")
-    }
-    let host = text("bind-address")
-    return "https://\(host.contains(":") ? "[\(host)]" : host):\(port)"
   }
 
   /// Returns the values of `--enable-admission-plugins` and `--disable-admission-plugins` for the member.

@@ -23,18 +23,12 @@ struct Envtest: AsyncParsableCommand {
     guard words.count == 1, let directory = words.first, !directory.isEmpty else {
       throw Failure.badArguments("envtest command requires one directory")
     }
-    let own = Self.resolved("/proc/self/exe").flatMap { file in
-      file.lastIndex(of: "/").map { String(file[..<$0]) }
-    }
-    let path = Session.environment["PATH", default: ""].split(separator: ":").map(String.init)
-    guard let server = Self.program("keelson", in: (own.map { [$0] } ?? []) + path) else {
-      throw Failure(.error, "the program keelson is neither beside keelsonctl nor on the PATH")
-    }
+    let server = try InstalledPrograms.server()
     for end in directory.indices.dropFirst().filter({ directory[$0] == "/" }) + [directory.endIndex]
     {
       unsafe mkdir(String(directory[..<end]), 0o755)
     }
-    guard let folder = Self.resolved(directory) else {
+    guard let folder = InstalledPrograms.resolved(directory) else {
       throw Self.failure("cannot create \(directory)")
     }
     let servers = ["kube-apiserver", "etcd"].map { "\(folder)/\($0)" }
@@ -42,21 +36,10 @@ struct Envtest: AsyncParsableCommand {
       throw Failure(.error, "\(file) is not a link, and would be lost: choose another folder")
     }
     for link in servers { try Self.link(link, to: server) }
-    if let kubectl = Self.program("kubectl", in: path), !Self.isFile(folder + "/kubectl") {
+    if let kubectl = InstalledPrograms.find("kubectl"), !Self.isFile(folder + "/kubectl") {
       try Self.link(folder + "/kubectl", to: kubectl)
     }
     Output.write(folder + "\n")
-  }
-
-  private static func program(_ name: String, in folders: [String]) -> String? {
-    folders.lazy.map { "\($0)/\(name)" }.first { unsafe access($0, X_OK) == 0 }.flatMap(resolved)
-  }
-
-  /// Returns the absolute path without links; nil if there is no such file.
-  private static func resolved(_ path: String) -> String? {
-    guard let pointer = unsafe realpath(path, nil) else { return nil }
-    defer { unsafe free(pointer) }
-    return unsafe String(cString: pointer)
   }
 
   /// Returns whether something other than a symbolic link has this path.

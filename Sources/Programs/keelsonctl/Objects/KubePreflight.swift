@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import KeelsonClient
 internal import KeelsonEncryption
+internal import KeelsonLinuxEnvironment
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
@@ -29,6 +30,11 @@ struct KubePreflight: AsyncParsableCommand {
     valueName: "file", help: "Read this snapshot file instead of a store.", completion: .file())
   var snapshot: String?
 
+  @Option(
+    valueName: "file", help: "Also translate the flags in this static pod of kube-apiserver.",
+    completion: .file())
+  var apiserverManifest: String?
+
   @Flag(help: "Accept a file without a hash, such as a copy from a data directory.")
   var skipHashCheck = false
 
@@ -39,10 +45,12 @@ struct KubePreflight: AsyncParsableCommand {
   @OptionGroup(title: "Global options") var global: ConnectionOptions
 
   private static let pageBytes = 4 << 20
+  private static let reportBytes = 4 << 20
 
   func run() async throws {
     try words.require(
       count: 0, or: "kube preflight command takes no arguments; give a file with --snapshot")
+    let flagProblems = try apiserverManifest.map(reportFlags) ?? 0
     let keys = try encryption.keys()
     var preflight = Preflight()
     if let snapshot {
@@ -76,10 +84,21 @@ struct KubePreflight: AsyncParsableCommand {
     if !keys.prefix.isStandard {
       Output.write("problem: Keelson's Kubernetes API serves only the objects under /registry\n")
     }
-    let problems = findings.count { $0.severity == .problem } + (keys.prefix.isStandard ? 0 : 1)
+    let problems =
+      flagProblems + findings.count { $0.severity == .problem } + (keys.prefix.isStandard ? 0 : 1)
     let summary =
       "\(counted(preflight.objectCount, "object")) checked, \(counted(problems, "problem"))"
     if problems > 0 { throw Failure(.error, summary) }
     Output.write(summary + "\n")
+  }
+
+  /// Prints the member's flags for a manifest, and returns the number of problems.
+  private func reportFlags(in manifest: String) throws -> Int {
+    // Only the server knows which flags and values it accepts.
+    let command = [try InstalledPrograms.server(), "translate-apiserver-manifest", manifest]
+    let output = try Subprocess.output(of: command, bytesMax: Self.reportBytes, isInteractive: true)
+    let report = String(decoding: output, as: UTF8.self)
+    Output.write(report)
+    return report.split(separator: "\n").count { $0.hasPrefix("problem: ") }
   }
 }

@@ -25,6 +25,10 @@ enum APIServerFeatureGates {
     }
   }
 
+  static func contains(_ gate: String) -> Bool {
+    [true, false].contains { gates(defaultingTo: $0).contains(gate.trimmingPrefix("kube:")) }
+  }
+
   private static func gates(defaultingTo value: Bool) -> [Substring] {
     (value ? enabled : disabled).split(whereSeparator: \.isWhitespace)
   }

@@ -1,0 +1,151 @@
+internal import Glibc
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+
+/// The flags of a member that replaces a kube-apiserver, and all settings that have no counterpart.
+///
+/// `keelsonctl kube preflight --apiserver-manifest` runs this, so that the member's own parser decides.
+struct ManifestTranslation {
+  static let command = "translate-apiserver-manifest"
+
+  private var flags: [String: String] = [:]
+  private var problems: [String] = []
+  private var warnings: [String] = []
+  private var storeFlags: [String] = []
+
+  /// The lists whose items are checked one by one.
+  private static let lists = [
+    "authorization-mode", "cipher-suites", "disable-admission-plugins", "enable-admission-plugins",
+    "feature-gates", "runtime-config",
+  ]
+  /// The items that work, but cannot be checked without the file of another flag.
+  private static let itemsWithFiles = ["EventRateLimit", "Node", "Webhook"]
+  /// The files that can ask for something which a member lacks.
+  private static let files = [
+    "admission-control-config-file", "authentication-config", "authorization-config",
+  ]
+  /// The other flags whose values can be checked without further flags.
+  private static let independent = [
+    "advertise-address", "auto-compaction-retention", "event-ttl", "service-cluster-ip-range",
+    "service-node-port-range", "tls-min-version",
+  ]
+
+  static func main(_ path: String) {
+    do throws(FlagError) {
+      let manifest = try ConfigurationFile.parse(
+        path, flag: "apiserver-manifest", APIServerManifest.init)
+      for line in ManifestTranslation(manifest).lines {
+        print(TerminalText.printable(ByteString(line)))
+      }
+    } catch { fail("keelson: \(error)", code: 2) }
+  }
+
+  init(_ manifest: APIServerManifest) {
+    let given = Self.withDefaults(manifest.flags)
+    for (name, value) in given.sorted(by: <) {
+      if value.contains("$(") {
+        problems.append("--\(name)=\(value) uses a variable of the pod: put its value in the file")
+      } else if FlagDefinition.named(name) != nil {
+        add(name, value)
+      } else if APIServerSpellings.contains(name) {
+        translate(name, value, among: given)
+      } else {
+        omit(name, value)
+      }
+    }
+  }
+
+  var lines: [String] {
+    var lines = ["Flags for each member, besides those of its store:"]
+    lines += flags.sorted(by: <).map { "  --\($0)=\(Self.quoted($1))" }
+    lines += problems.map { "problem: \($0)" }
+    lines += warnings.map { "warning: \($0)" }
+    if !storeFlags.isEmpty {
+      lines.append(
+        "note: a member is its own store, and needs no " + storeFlags.joined(separator: ", "))
+    }
+    lines.append(
+      "note: paths are those inside the pod. Keys, certificates, kubeconfigs and the audit policy"
+        + " were not checked")
+    return lines
+  }
+
+  /// Adds the defaults of kube-apiserver that are not those of a member.
+  private static func withDefaults(_ flags: [String: String]) -> [String: String] {
+    var defaults = APIServerFlags.defaults
+    if flags["authorization-config"] != nil { defaults["authorization-mode"] = nil }
+    if flags["authentication-config"] != nil { defaults["anonymous-auth"] = nil }
+
+    var all = flags.merging(defaults) { given, _ in given }
+    let plugins = ["enable-admission-plugins", "disable-admission-plugins", "admission-control"]
+    if !plugins.contains(where: { all[$0]?.contains("NodeRestriction") == true }) {
+      all["disable-admission-plugins", default: ""] += ",NodeRestriction"
+    }
+    return all
+  }
+
+  private mutating func translate(_ name: String, _ value: String, among given: [String: String]) {
+    // The address is translated together with the port.
+    if name == "bind-address" { return }
+    var group = [name: value]
+    if name == "secure-port" { group["bind-address"] = given["bind-address"] }
+
+    guard let own = try? APIServerSpellings.translated(group) else { return omit(name, value) }
+    for (name, value) in own { add(name, value) }
+  }
+
+  /// Takes as much of a member's flag as the member would accept.
+  private mutating func add(_ name: String, _ value: String) {
+    if Self.lists.contains(name) {
+      let items = value.split(separator: ",").map(String.init).filter {
+        Self.itemsWithFiles.contains($0) || check(name, $0, inDepth: true)
+      }
+      if !items.isEmpty { flags[name] = items.joined(separator: ",") }
+    } else if Self.files.contains(name), !value.isEmpty {
+      // The flag stays in any case, because a member without it would allow more.
+      flags[name] = value
+      if unsafe access(value, R_OK) == 0 {
+        _ = check(name, value, inDepth: true)
+      } else {
+        warnings.append("--\(name): \(value) cannot be read here, so it was not checked")
+      }
+    } else if check(name, value, inDepth: Self.independent.contains(name)) {
+      flags[name] = value
+    }
+  }
+
+  /// Returns whether a member accepts a flag, and records the problem otherwise.
+  /// - Parameter inDepth: whether the value is interpreted, and not only its type checked.
+  private mutating func check(_ name: String, _ value: String, inDepth: Bool) -> Bool {
+    do throws(FlagError) {
+      let values = try FlagValues(
+        ["--listen-kube-urls=https://127.0.0.1:6443", "--\(name)=\(value)"], environment: [:])
+      if inDepth { _ = try ServerSettings(values) }
+      warnings += values.notices.map { "\($0.flag) has no effect: \($0.reason)" }
+      return true
+    } catch {
+      problems.append(error.description)
+      return false
+    }
+  }
+
+  private mutating func omit(_ name: String, _ value: String) {
+    let hint = APIServerFlagHints.hint(for: name) ?? "Keelson does not know this flag"
+    let text = "--\(name)=\(value) has no counterpart: \(hint)"
+    if name == "etcd-servers-overrides" {
+      warnings.append("--\(name): the objects in those other stores are not checked or moved")
+    } else if hint == APIServerFlagHints.ownStore {
+      storeFlags.append("--\(name)")
+    } else if hint.hasPrefix("remove it") {
+      warnings.append(text)
+    } else {
+      problems.append(text)
+    }
+  }
+
+  /// Quotes a value for a shell, if it needs that.
+  private static func quoted(_ value: String) -> String {
+    let isPlain = value.allSatisfy { $0.isLetter || $0.isNumber || "-_.,:/=@+".contains($0) }
+    return isPlain ? value : "'\(value.replacing("'", with: "'\\''"))'"
+  }
+}
