@@ -62,7 +62,7 @@ package struct MemberStoreView: StoreView {
   }
 
   private func readable(_ record: Record) -> StoredRecord {
-    StoredRecord((try? store.decrypted(record)) ?? record)
+    StoredRecord((try? store.withoutDefaults.decrypted(record)) ?? record)
   }
 
   private func read(_ range: RangeOperation) throws(StoreFailure) -> RangeResult {

@@ -12,10 +12,22 @@ public struct DecryptingStore: Sendable {
   /// The store with its values as they are stored.
   package let raw: Store
   package let encryption: StorageEncryption
+  /// If it is set, objects also get the defaults that they lack. Only records of `raw` may then be passed in.
+  package private(set) var defaulter: RecordDefaulter?
 
   public init(_ store: Store, _ encryption: StorageEncryption = StorageEncryption()) {
     (raw, self.encryption) = (store, encryption)
   }
+
+  /// Returns the store as responses, selectors and admission see it.
+  package func defaulting(with defaulter: RecordDefaulter) -> DecryptingStore {
+    var store = self
+    store.defaulter = defaulter
+    return store
+  }
+
+  /// The store for readers that scan many objects for a few fields, or that need them as they were written.
+  package var withoutDefaults: DecryptingStore { DecryptingStore(raw, encryption) }
 
   /// - Parameter mayBlock: whether a KMS plugin may be called. If it must be and may not, this throws.
   public func range(_ operation: RangeOperation, mayBlock: Bool = true) throws(APIError)
@@ -57,16 +69,18 @@ public struct DecryptingStore: Sendable {
   }
 
   package func decrypted(_ records: [Record], mayBlock: Bool = true) throws(APIError) -> [Record] {
-    guard let keys = encryption.keys else { return records }
-    return try records.map { record throws(APIError) in
-      try record.decrypted(with: keys, mayBlock: mayBlock)
-    }
+    guard encryption.keys != nil else { return defaulter?.completed(records) ?? records }
+    return try records.map { record throws(APIError) in try decrypted(record, mayBlock: mayBlock) }
   }
 
   package func decrypted(_ record: Record, mayBlock: Bool = true) throws(APIError) -> Record {
-    guard let keys = encryption.keys else { return record }
-    return try record.decrypted(with: keys, mayBlock: mayBlock)
+    var record = record
+    if let keys = encryption.keys { record = try record.decrypted(with: keys, mayBlock: mayBlock) }
+    return defaulter?.completed(record) ?? record
   }
+
+  /// Returns whether reading a record includes decoding it, to apply its defaults.
+  package func mayLackDefaults(_ record: Record) -> Bool { defaulter?.isComplete(record) == false }
 
   /// Returns a record in clear text, or nil if that would block or fail. Cheap enough for an event loop.
   package func resident(_ record: Record) -> Record? {

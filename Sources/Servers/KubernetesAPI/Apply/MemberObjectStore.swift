@@ -54,7 +54,7 @@ final class MemberObjectStore: WritableObjectStore {
   }
 
   func records(at keys: [Bytes]) throws(StoreFailure) -> [StoredRecord] {
-    try access { () throws(APIError) in try context.store.readRecords(at: keys) }
+    try access { () throws(APIError) in try context.store.withoutDefaults.readRecords(at: keys) }
   }
 
   func records(
@@ -68,7 +68,7 @@ final class MemberObjectStore: WritableObjectStore {
   ) throws(StoreFailure) -> RecordPage {
     var range = RangeOperation(keys)
     (range.limit, range.revision) = (Int64(limit), revision)
-    let found = try access { () throws(APIError) in try context.store.range(range) }
+    let found = try access { () throws(APIError) in try context.store.withoutDefaults.range(range) }
     return RecordPage(
       records: found.records.map(StoredRecord.init), hasMore: found.more,
       revision: revision == .zero ? found.revision : revision)

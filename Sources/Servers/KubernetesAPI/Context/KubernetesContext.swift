@@ -6,6 +6,7 @@ internal import KeelsonKubernetesRuntime
 internal import KeelsonMember
 internal import KeelsonPrimitives
 internal import KeelsonProxy
+internal import KeelsonRegistry
 internal import Synchronization
 
 /// The state of the Kubernetes API. The pipeline passes each handler the part that it uses.
@@ -44,7 +45,8 @@ final class KubernetesContext: Sendable {
     self.member = member
     self.options = options
     self.serverAddress = serverAddress
-    store = DecryptingStore(member.store, encryption)
+    let defaults = ReadDefaults(serviceCIDRs: options.serviceRanges.cidrs)
+    store = DecryptingStore(member.store, encryption).defaulting(with: RecordDefaulter(defaults))
     readers = member.readers
     streams = metrics.streams
 
@@ -54,7 +56,7 @@ final class KubernetesContext: Sendable {
     openAPI = DocumentCache(serverAddress: serverAddress) { [streams, readers] in
       !streams.isClosed && readers.submit(isLong: true, $0)
     }
-    kinds = ResourceTableCache(store, options.runtimeConfig) {
+    kinds = ResourceTableCache(store.withoutDefaults, options.runtimeConfig) {
       [discovery, openAPI] table in
       metrics.removeResources(notIn: table)
       discovery.removeResources(notIn: table)
@@ -64,7 +66,8 @@ final class KubernetesContext: Sendable {
     aggregator = options.proxy.isEnabled ? Aggregator(proxy, store, kinds) : nil
 
     access = AccessContext(
-      member, store, clients: clients, authorization, keyAuthorizer, options, metrics, log: log)
+      member, store.withoutDefaults, clients: clients, authorization, keyAuthorizer, options,
+      metrics, log: log)
     reads = ReadContext(member, store, kinds, metrics, revisionWindow: revisionWindow, log: log)
     writes = WriteContext(member, store, kinds, access, reads.selectorIndexes, options, metrics)
     monitoring = Monitoring(member, metrics, auditLog, slowRequests)

@@ -46,7 +46,7 @@ final class WriteContext: Sendable {
     self.selectorIndexes = selectorIndexes
     readers = member.readers
     admission = options.admission
-    services = ServiceIndex(store, options.serviceRanges)
+    services = ServiceIndex(store.withoutDefaults, options.serviceRanges)
     policies = AdmissionPolicyCache(store, options.admission)
     quotas = QuotaIndex(member.store)
     admissionRecords = AdmissionRecordCache(store)

@@ -157,7 +157,8 @@ final class ControllerThread: Sendable {
     _ leases: inout ControlPlaneLeases, _ signalReady: () -> Void
   ) throws(StoreFailure) {
     let first = generation
-    var changes = try ControllerChangeFeed(context.store, context.member.watches) { [wake] in
+    var changes = try ControllerChangeFeed(context.store.withoutDefaults, context.member.watches) {
+      [wake] in
       wake.signal()
     }
     defer { changes.close() }

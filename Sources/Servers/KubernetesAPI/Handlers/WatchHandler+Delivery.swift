@@ -8,6 +8,7 @@ internal import KeelsonMVCC
 internal import KeelsonMember
 internal import KeelsonPrimitives
 internal import KeelsonRequests
+internal import Synchronization
 
 // Takes a batch of events to the client: it is authorized, decrypted, converted and encoded.
 extension WatchHandler {
@@ -45,19 +46,37 @@ extension WatchHandler {
     }
   }
 
-  /// Decrypts events, and passes them on. Only a seed that a KMS plugin must decrypt first needs a reader thread.
+  /// Decrypts events, applies their defaults, and passes them on. That needs a reader thread only for
+  /// a KMS plugin, or to decode many bytes.
   private func decrypt(_ events: [WatchEvent]) {
-    guard let store = context.store.covering(query.keys.key) else { return convert(events) }
-    let visible = VisibleRecords(of: events, needsPrevious: !options.selector.selectsAll)
-    do throws(APIError) {
-      convert(visible.replaced(by: try store.decrypted(visible.records, mayBlock: false)))
-    } catch {
-      guard error == .needsKMS else { return fail(error) }
-      prepare { [records = visible.records] () throws(APIError) in
-        _ = try store.decrypted(records)
-      } then: {
-        self.decrypt(events)
+    let store = context.store
+    let needsPrevious = !options.selector.selectsAll
+    var bytesToDecode = 0
+    for event in events where !type.isCustom {
+      if store.mayLackDefaults(event.record) { bytesToDecode += event.record.byteCount }
+      if needsPrevious || event.record.isTombstone, let previous = event.previous,
+        store.mayLackDefaults(previous)
+      {
+        bytesToDecode += previous.byteCount
       }
+    }
+    if bytesToDecode == 0, store.covering(query.keys.key) == nil { return convert(events) }
+
+    let visible = VisibleRecords(of: events, needsPrevious: needsPrevious)
+    if bytesToDecode <= SizeThreshold.inlineCopy {
+      do throws(APIError) {
+        return convert(visible.replaced(by: try store.decrypted(visible.records, mayBlock: false)))
+      } catch {
+        guard error == .needsKMS else { return fail(error) }
+      }
+    }
+    let result = Mutex<[Record]?>(nil)
+    prepare { () throws(APIError) in
+      let records = try store.decrypted(visible.records)
+      result.withLock { $0 = records }
+    } then: {
+      guard let records = result.withLock({ $0 }) else { return self.decrypt(events) }
+      self.convert(visible.replaced(by: records))
     }
   }
 

@@ -120,7 +120,7 @@ extension Inspection {
   func item(_ record: Record, _ type: ResourceType, _ stamp: Value) throws(APIError) -> Value {
     let item = stamp.with("action", record.action)
     guard isComplete, !record.isTombstone else { return item }
-    let stored = StoredRecord(try context.store.decrypted(record))
+    let stored = StoredRecord(try context.store.withoutDefaults.decrypted(record))
     guard let object = StoredObject(stored, type: type)?.stored.object else {
       throw .internalError("revision \(record.revision.main) cannot be decoded")
     }
@@ -176,7 +176,7 @@ extension Inspection {
 
     var page = RangeOperation(keys)
     (page.revision, page.limit) = (revision, Int64(KubernetesLimits.inspectionItems))
-    let found = try context.store.range(page)
+    let found = try context.store.withoutDefaults.range(page)
     let items = found.records.compactMap { StoredObject(.init($0), type: type)?.stored.object }
       .map { isComplete ? ObjectChange.masked($0, type) : ObjectChange.redacted($0, type) }
     let next =

@@ -88,7 +88,7 @@ extension Inspection {
     (page.keysOnly, page.limit) = (owner == nil, owner == nil ? 1_000 : 50)
 
     while true {
-      let found = try context.store.range(page)
+      let found = try context.store.withoutDefaults.range(page)
       for record in found.records {
         let key = record.key
         guard let identity = type.identity(ofKey: key),

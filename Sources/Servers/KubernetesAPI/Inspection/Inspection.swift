@@ -115,7 +115,7 @@ final class Inspection {
 
   /// Returns nil if the value cannot be decrypted or decoded.
   func object(_ record: Record) -> Value? {
-    (try? context.store.decrypted(record)).flatMap { StoredValue($0.value).object }
+    (try? context.store.withoutDefaults.decrypted(record)).flatMap { StoredValue($0.value).object }
   }
 
   static func reference(

@@ -289,7 +289,11 @@ final class ObjectTransaction: @unchecked Sendable {
     let isRoutine = ObjectChange.isRoutine(type) || machine.plan?.isStatusUpdate == true
     let isAllocating = exchange(&holdsAllocatorLock, with: false)
     let reservation = isAllocating ? machine.plan.flatMap(context.services.begin) : nil
+    let defaulter = announceDefaults(in: changes)
     context.commit(changes, by: isRoutine ? nil : machine.request.author) { outcome, timings in
+      if case .written(let first, _) = outcome {
+        defaulter?.noteComplete(SubRevision(main: first, sub: 0))
+      }
       self.threads.execute {
         if let timings { self.times?.add(timings) }
         if let reservation { self.context.services.end(reservation, isWritten: outcome.isWritten) }
@@ -298,6 +302,16 @@ final class ObjectTransaction: @unchecked Sendable {
     }
     // Unlock before the commit: the next write sees these allocations as in flight, and is proposed after this one.
     if isAllocating { context.serviceLock.unlock() }
+  }
+
+  /// Spares readers the check of the written object. Returns the defaulter that needs its revision, if any.
+  private func announceDefaults(in changes: RecordTransaction) -> RecordDefaulter? {
+    // A controller's change of metadata does not apply defaults.
+    guard !type.isCustom, threads.client != nil, case .write(let value)? = machine.plan?.change,
+      changes.writes.first?.value == value
+    else { return nil }
+    context.store.defaulter?.noteProposal(of: value)
+    return context.store.defaulter
   }
 
   private func handle(_ outcome: WriteContext.CommitOutcome) {

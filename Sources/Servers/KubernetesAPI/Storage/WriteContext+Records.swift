@@ -20,6 +20,7 @@ extension WriteContext {
     guard !write.needsSlowAdmission, let others = admissionRecords.records(at: write.requiredKeys)
     else { return nil }
     var records = WriteMachine.Records(current: nil, others: others)
+    var mayLackDefaults = true
     switch current {
     case .found(let record): records.current = record
     case .unread:
@@ -27,12 +28,14 @@ extension WriteContext {
       guard let record = member.store.get(key, in: 0..<key.count).record else { break }
       if record.lacksValue || record.valueCount > SizeThreshold.inlineRead { return nil }
       records.current = StoredRecord(record)
+      mayLackDefaults = store.mayLackDefaults(record)
     }
 
     let size = records.current?.value.count ?? 0
     let isSmall =
       size <= SizeThreshold.inlineWrite || size <= SizeThreshold.inlineRead && write.mayBePartial
     guard isSmall, (try? decrypt(&records, for: write, mayBlock: false)) != nil else { return nil }
+    if mayLackDefaults { applyDefaults(to: &records, for: write) }
 
     guard let quotaNamespace else { return records }
     records.quotas = cachedQuotas(in: quotaNamespace, for: write)
@@ -44,21 +47,30 @@ extension WriteContext {
     for write: inout WriteRequest, _ current: WriteMachine.CurrentRecord
   ) throws(APIError) -> WriteMachine.Records {
     var records = WriteMachine.Records(current: nil, others: [:])
+    var mayLackDefaults = true
     switch current {
     case .found(let record): records.current = record
     case .unread:
       do throws(StoreError) {
         let found = try member.store.range(RangeOperation(KeyRange(write.key)))
         records.current = found.records.first.map(StoredRecord.init)
+        mayLackDefaults = found.records.contains(where: store.mayLackDefaults)
       } catch { throw APIError(reading: error) }
     }
     try decrypt(&records, for: write, mayBlock: true)
+    if mayLackDefaults { applyDefaults(to: &records, for: write) }
 
     if write.needsKinds { write.kinds = try kinds.refresh().table }
     for record in try store.readRecords(at: write.requiredKeys) {
       records.others[record.key] = record
     }
     return records
+  }
+
+  private func applyDefaults(to records: inout WriteMachine.Records, for write: WriteRequest) {
+    guard write.type.isStoredAsProtobuf, var current = records.current else { return }
+    store.defaulter?.complete(replaced: &current)
+    records.current = current
   }
 
   private func decrypt(

@@ -76,7 +76,7 @@ struct ListQuery: Sendable {
       } catch { throw APIError(reading: error, isContinuation: isContinuation) }
     }
     let read = RetainedRead(of: ranges, at: revision, in: store.raw)
-    return (.ranges(ranges[...], read, store.covering(prefix)), count)
+    return (.ranges(ranges[...], read, type.isCustom ? store.covering(prefix) : store), count)
   }
 
   /// Returns the current records if they are few, small and in memory. Returns nil if the list needs
@@ -100,7 +100,7 @@ struct ListQuery: Sendable {
     for key in found.sorted(by: { isOrdered($0, before: $1) }) {
       // An object that is missing or newer was perhaps still there at the revision.
       guard let record = store.raw.get(key, in: key.indices).record,
-        record.revision.main <= revision, !record.lacksValue
+        record.revision.main <= revision, !record.lacksValue, !store.mayLackDefaults(record)
       else { return nil }
       size += record.valueCount
       if size > SizeThreshold.inlineCopy { return nil }

@@ -7,7 +7,7 @@ internal import KeelsonPrimitives
 enum ListSource: Sendable {
   /// The candidates from an index, in key order. Some may not exist at the revision.
   case keys(ArraySlice<Bytes>, RetainedRead, DecryptingStore)
-  /// Ranges in key order. The last value decrypts the records, if their resource may be encrypted.
+  /// Ranges in key order. The last value decrypts and defaults the records, if they may need it.
   case ranges(ArraySlice<KeyRange>, RetainedRead, DecryptingStore?)
   /// Records that were already read, and the revision that the list reports.
   case records(ArraySlice<Record>, at: Revision)
@@ -38,7 +38,8 @@ enum ListSource: Sendable {
       self = .keys(keys, read, store)
       return (try store.decrypted(records), keys.isEmpty)
     case .ranges(var ranges, let read, let store):
-      let maxBytes = isSkimmed && store == nil ? ChunkLimits.skimmedBytes : ChunkLimits.bytes
+      let isEncrypted = ranges.first.flatMap { store?.covering($0.key) } != nil
+      let maxBytes = isSkimmed && !isEncrypted ? ChunkLimits.skimmedBytes : ChunkLimits.bytes
       var records: [Record] = []
       var byteCount = 0
       while records.count < ChunkLimits.records, byteCount < ChunkLimits.bytes,

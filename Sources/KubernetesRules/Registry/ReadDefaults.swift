@@ -1,0 +1,82 @@
+internal import KeelsonAPIMachinery
+package import KeelsonDocuments
+internal import KeelsonKinds
+package import KeelsonPrimitives
+package import KeelsonSerialization
+
+/// Gives a stored object of a built-in kind the defaults that kube-apiserver applies when it reads.
+package struct ReadDefaults: Sendable {
+  package enum Outcome: Sendable {
+    /// The value has its defaults, or is not of a built-in kind.
+    case complete
+    case undecodable
+    /// - Parameter keepsForm: whether the new value differs only by the defaults. Otherwise it may
+    ///   have another API version, or lack fields that the schema does not know.
+    case completed(Bytes, keepsForm: Bool)
+  }
+
+  private let derived: DerivedFields
+
+  /// - Parameter serviceCIDRs: the cluster's Service ranges, the primary one first.
+  package init(serviceCIDRs: [ByteString] = []) {
+    derived = DerivedFields(serviceCIDRs: serviceCIDRs)
+  }
+
+  /// Cost: it decodes the value, and encodes it again if it lacks a default.
+  package func apply(to value: Bytes, at key: Bytes) -> Outcome {
+    guard let type = ResourceTable.kubernetes.type(ofKey: key), !type.isCustom else {
+      return .complete
+    }
+
+    // Managed fields and binary data are most of a typical object, and have no defaults.
+    let form = StoredForm(type)
+    if let form, let schema = type.storageSchema,
+      let part = PartialObject(
+        form.withoutBinaryData(value.span) ?? value, form, skipping: .init()),
+      completed(part.value, type, schema) == nil
+    {
+      return .complete
+    }
+
+    let stored = StoredValue(value)
+    guard let decoded = stored.object else { return .undecodable }
+    guard let object = completed(stored: decoded, type) else { return .complete }
+
+    var extensions = RawExtensions()
+    if RawExtensions.occur(in: type) { extensions.add(from: value, type.storageSchema) }
+    guard let encoded = try? ObjectCodec.encodeForStorage(object, type, rawExtensions: extensions)
+    else { return .undecodable }
+    let isInStorageVersion = form?.content(of: value.span) != nil
+    return .completed(encoded.bytes, keepsForm: isInStorageVersion && stored.issues.isEmpty)
+  }
+
+  /// Decodes a record, with its defaults.
+  @Sendable package static func object(of record: StoredRecord) -> Value? {
+    guard let object = StoredValue(record.value).object else { return nil }
+    guard let type = ResourceTable.kubernetes.type(ofKey: record.key), !type.isCustom else {
+      return object
+    }
+    return ReadDefaults().completed(stored: object, type) ?? object
+  }
+
+  /// Like `completed`, for an object in any version that may be stored.
+  private func completed(stored: Value, _ type: ResourceType) -> Value? {
+    let object = StorageVersion.converted(StorageVersion.served(stored), to: type.storageVersion)
+    guard object.string("kind") == type.kind,
+      let schema = StorageVersion.schema(of: type, object.string("apiVersion"), in: .kubernetes)
+    else { return nil }
+    return completed(object, type, schema)
+  }
+
+  /// Returns the object with its defaults, or nil if it lacks none.
+  private func completed(_ object: Value, _ type: ResourceType, _ schema: SchemaType) -> Value? {
+    // A default time must be the same in each read.
+    let time = object[path: "metadata", "creationTimestamp"] ?? .null
+    let owned = type.strategy.withOwnedDefaults(object, now: time)
+    let result = derived.added(to: ObjectDefaults.defaulted(owned, schema), type)
+
+    // Defaulting also adds and drops zero values, which responses do by themselves.
+    let isSame = result == object || result == ObjectDefaults.normalized(object, schema)
+    return isSame ? nil : result
+  }
+}
