@@ -424,10 +424,11 @@ let package = Package(
     module(
       "Adapters/SourceClients",
       [
-        "APIMachinery", "Access", "Authentication", "Authorization", "Documents", "Encryption",
-        "HTTPTransport", "KeelsonClient", "KubernetesConnection", "Manifests", "StoredObjects",
-        "ObjectPrinting", "ObjectSources", "Primitives", "Recovery", "Registry", "ReplicaCore",
-        "Serialization", "SnapshotFile", "URLs",
+        "APIMachinery", "Access", "Archive", "Authentication", "Authorization", "Documents",
+        "Encryption", "Environment", "HTTPTransport", "KeelsonClient", "KubernetesConnection",
+        "LinuxEnvironment", "Manifests", "Member", "ObjectPrinting", "ObjectSources", "Primitives",
+        "Recovery", "Registry", "ReplicaCore", "Serialization", "SnapshotFile", "StoredObjects",
+        "URLs",
       ], settings: unoptimized),
 
     // Servers: the APIs that a member serves.

@@ -18,6 +18,7 @@ extension StoreRecovery {
 
     if point == .latest {
       try await searchBackwards(&search, through: catalog, in: archive, &findings)
+      try check(search, against: catalog.unseenPeriods, &findings)
     } else {
       let plan = try archive.plan(to: point, in: catalog.timeline)
       try await search.addObjects(
@@ -25,6 +26,30 @@ extension StoreRecovery {
       findings.moment = try archive.moment(of: plan)
     }
     return findings
+  }
+
+  /// Throws if a mirror has not seen a deletion, but only found the object missing.
+  private func check(
+    _ search: RecoverySearch, against periods: [UnseenPeriod], _ findings: inout Findings
+  ) throws {
+    for period in periods {
+      guard let last = period.lostAfter, search.revisions.contains(where: period.hides) else {
+        continue
+      }
+      throw SourceFailure(
+        "nothing was written, because a later version may be lost: \(period.warning). "
+          + "--revision \(last) takes the last known one")
+    }
+
+    // An object may have come and gone, or come back and changed, without the mirror.
+    let oldest = search.missing.isEmpty ? search.revisions.min() ?? .zero : .zero
+    let relevant = periods.last { period in
+      guard let end = period.end else { return true }
+      return period.lostAfter != nil && oldest < end.revision
+    }
+    if let relevant {
+      findings.warnings.append("warning: \(relevant.warning)")
+    }
   }
 
   /// Goes back one full backup at a time until the named objects turn up.

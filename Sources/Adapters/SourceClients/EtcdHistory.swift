@@ -34,16 +34,21 @@ package struct EtcdHistory: RecordHistory {
           StoredRecord(record), number: record.version, isCompacted: isCompacted, seconds: seconds,
           author: author))
     }
-    for key in keys {
-      let now = try await client.range(RangeRequest(.key(key)))
-      let last = now.records.first?.modRevision ?? now.header.revision
-      do { try await follow(key, from: Revision(1), to: last) { try await pass($0) } } catch let
-        error
-        as KeelsonError where error.code == .compacted
-      {
+    let oldVersion = try await oldEtcdVersion()
+    // An old etcd sends all its history for each watch, so one watch serves all keys.
+    let groups = oldVersion == nil || keys.isEmpty ? keys.map { [$0] } : [keys]
+    for group in groups {
+      let now = try await client.range(RangeRequest(.key(group[0])))
+      let lastWrite = group.count == 1 ? now.records.first?.modRevision : nil
+      let last = lastWrite ?? now.header.revision
+      do {
+        try await follow(group, from: Revision(1), to: last, oldVersion) { try await pass($0) }
+      } catch let error as KeelsonError where error.code == .compacted {
         compacted = error.compactRevision
-        try await forEach(at: key, revision: compacted) { try await pass($0, isCompacted: true) }
-        try await follow(key, from: compacted.next, to: last) { try await pass($0) }
+        for key in group {
+          try await forEach(at: key, revision: compacted) { try await pass($0, isCompacted: true) }
+        }
+        try await follow(group, from: compacted.next, to: last, oldVersion) { try await pass($0) }
       }
     }
     return compacted
@@ -52,7 +57,9 @@ package struct EtcdHistory: RecordHistory {
   package func forEachChange(
     below prefix: Bytes, in revisions: ClosedRange<Revision>, _ body: (StoredRecord) -> Void
   ) async throws {
-    try await follow(prefix, from: revisions.lowerBound, to: revisions.upperBound) {
+    try await follow(
+      [prefix], from: revisions.lowerBound, to: revisions.upperBound, oldEtcdVersion()
+    ) {
       body(StoredRecord($0))
     }
   }
@@ -126,6 +133,63 @@ package struct EtcdHistory: RecordHistory {
     }
   }
 
+  /// Returns the server's version if its progress notifications can overtake events, or else nil.
+  private func oldEtcdVersion() async throws(KeelsonError) -> String? {
+    do {
+      let version = try await client.status().version
+      return ProgressOrdering(serverVersion: version) == .afterEvents ? nil : version
+    } catch {
+      // Those releases report their status to every user.
+      guard error.code == .permissionDenied else { throw error }
+      return nil
+    }
+  }
+
+  private func follow(
+    _ keys: [Bytes], from first: Revision, to last: Revision, _ oldVersion: String?,
+    _ body: (KeyValue) async throws -> Void
+  ) async throws {
+    guard let oldVersion else {
+      for key in keys {
+        try await follow(key, from: first, to: last, body)
+      }
+      return
+    }
+
+    let exact = Set(keys)
+    let prefixes = keys.filter { $0.last == Self.slash }
+    do {
+      try await followAllKeys(from: first, to: last) { record in
+        let key = record.key
+        guard exact.contains(key) || prefixes.contains(where: { key.starts(with: $0) }) else {
+          return
+        }
+        try await body(record)
+      }
+    } catch let error as KeelsonError where error.code == .permissionDenied {
+      throw SourceFailure(
+        "the history of etcd \(oldVersion) needs read access to all keys;"
+          + " that of 3.4.31, 3.5.13 and later releases does not")
+    }
+  }
+
+  /// Needs no progress notification, because each revision after the first changes some key.
+  private func followAllKeys(
+    from first: Revision, to last: Revision, _ body: (KeyValue) async throws -> Void
+  ) async throws {
+    guard first <= last, last > Revision(1) else { return }
+    // A watch from the compacted revision would silently lack the deletions of that revision.
+    let start = Revision(max(1, first.rawValue - 1))
+    for try await response in client.watch(.all, from: start) {
+      let records = response.events.map(\.record)
+      for record in records where (first...last).contains(record.modRevision) {
+        try await body(record)
+      }
+      if let newest = records.last, newest.modRevision >= last { return }
+    }
+    throw SourceFailure("the watch of the history has ended early")
+  }
+
   private func follow(
     _ key: Bytes, from first: Revision, to last: Revision, _ body: (KeyValue) async throws -> Void
   ) async throws {
@@ -134,6 +198,10 @@ package struct EtcdHistory: RecordHistory {
     request.announcesCreation = true
     let watch = client.watch(request)
     for try await response in watch {
+      if response.isProgress, watch.progressOrdering == .mayOvertakeEvents {
+        throw SourceFailure(
+          "only some members run an etcd before 3.4.31 or 3.5.13: give --endpoints one member")
+      }
       if response.isProgress, response.header.revision >= last { return }
       for event in response.events {
         if event.record.modRevision > last { return }

@@ -1,3 +1,4 @@
+internal import KeelsonMember
 internal import KeelsonAPIMachinery
 internal import KeelsonAccess
 internal import KeelsonAuthentication
@@ -20,6 +21,7 @@ extension StoreSource {
     var revision = Revision.zero
     if let moment {
       guard let found = try await history.revision(at: moment) else { throw moment.tooOld() }
+      try await store.checkIsKnown(moment, at: found)
       revision = found
     }
     let source = StoreSource(store, at: revision)
@@ -50,7 +52,7 @@ extension StoreSource {
     let history = DecryptedHistory(backup, keys)
     let wanted = [
       Bytes(ResourceType.root.utf8), ApplySetKeys.prefix, IssuedCertificate.prefix,
-      StoredRevocations.key, StoredCA.key,
+      StoredRevocations.key, StoredCA.key, MirrorKeys.prefix,
     ]
     let records = try backup.records(at: wanted.map(keys.prefix.stored), revision: revision) { _ in
       true

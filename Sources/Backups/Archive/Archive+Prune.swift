@@ -146,6 +146,8 @@ extension Archive {
   /// Deletes the marks that no longer say anything.
   package func deleteObsoleteMarks(in catalog: TimelineCatalog, now: WallTime) throws {
     let (floor, losses) = (catalog.markedFloor, Set(catalog.losses.map(\.id)))
+    let ids = catalog.backupObjects.keys.map { String($0.prefix { $0 != "." }) }
+    let oldest = ids.compactMap { BackupManifest.parse(id: $0)?.revision }.min() ?? .zero
     let obsolete = catalog.marks.filter { mark in
       switch mark {
       case .floor(let revision): revision != floor
@@ -154,6 +156,9 @@ extension Archive {
       case .loss(let id, let seconds):
         !losses.contains(id) && seconds < now.seconds - Self.abandonedSeconds
       case .wrong(_, let last): last < floor ?? last
+      case .unseen(let period):
+        // A full backup can outlive its changes, and a catalog may have read only the newest ones.
+        period.end.map { $0.revision < oldest } ?? false
       case .withdrawn, .shared: false
       }
     }

@@ -71,13 +71,15 @@ private struct NewestVersionBuffer {
 extension Archive {
   /// Passes a plan's state to `sink` as a snapshot file in etcd's format, without history. It makes two passes.
   /// - Parameter progress: called with the stored bytes that have been read in both passes.
-  /// - Returns: the snapshot's revision, and the time by which it was written.
-  public func export(
+  /// - Returns: the snapshot's revision, the time by which it was written, and the state of its mirror.
+  package func export(
     _ plan: RestorePlan, progress: @escaping (Int64) throws -> Void = { _ in },
     to sink: (Bytes) throws -> Void
-  ) throws -> (revision: Revision, time: WallTime) {
+  ) throws -> (revision: Revision, time: WallTime, mirror: MirrorState?) {
     let (first, second) = (ArchiveReader(plan, in: self), ArchiveReader(plan, in: self))
     (first.progress, second.progress) = (progress, { try progress(plan.storedBytes + $0) })
+    first.detachesCopy = true
+    second.detachesCopy = true
     typealias Entry = (revision: SubRevision, size: SnapshotRecordSize)
     var (live, lastDeletion): ([Bytes: Entry], Entry?) = ([:], nil)
     while let record = try first.next() {
@@ -103,7 +105,7 @@ extension Archive {
         throw BackupFailure(description: "the archive changed during the export")
       })
     try writer.write(to: sink)
-    return (first.revision, first.time)
+    return (first.revision, first.time, first.mirrorState)
   }
 
   /// Returns the revision at which a plan stops, and the time by which it was written.

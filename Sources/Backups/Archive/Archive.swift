@@ -37,19 +37,30 @@ public struct Archive: Sendable {
   public func plan(
     to point: RestorePoint, in timeline: TimelineID? = nil, from backup: String? = nil
   ) throws -> RestorePlan {
-    let near = try catalogs(only: timeline, backup.map(CatalogScope.backup) ?? .near(point))
-    if let plan = try? Self.select(among: near, for: point, backup).plan(to: point, from: backup) {
+    func known(_ plan: RestorePlan, in catalog: TimelineCatalog) throws -> RestorePlan {
+      var plan = plan
+      plan.isRequested = true
+      plan.unseenPeriods = catalog.unseenPeriods
+      try plan.checkIsKnown()
       return plan
+    }
+
+    let near = try catalogs(only: timeline, backup.map(CatalogScope.backup) ?? .near(point))
+    if let catalog = try? Self.select(among: near, for: point, backup),
+      let plan = try? catalog.plan(to: point, from: backup)
+    {
+      return try known(plan, in: catalog)
     }
     let all = try catalogs(only: timeline)
     if PlantedBug.isPossible, hasFallbackBug, all.count > 1 { return try all[0].plan(to: .latest) }
 
     let catalog = try Self.select(among: all, for: point, backup)
-    do throws(BackupFailure) { return try catalog.plan(to: point, from: backup) } catch {
+    let found: RestorePlan
+    do throws(BackupFailure) { found = try catalog.plan(to: point, from: backup) } catch {
       // This reader may succeed where the leader failed, and it verifies every object anyway.
       let marked = try listing(of: catalog.timeline, .all, previous: catalog)
       if let plan = try? marked.plan(to: point, from: backup) {
-        if backup != nil { return plan }
+        if backup != nil { return try known(plan, in: marked) }
         throw BackupFailure(
           description: "\(error). To try the objects that the leader could not read,"
             + " give --backup \(plan.base.id) to 'backup restore' or 'backup export'")
@@ -57,6 +68,7 @@ public struct Archive: Sendable {
       guard error.kind == .notFound else { throw error }
       throw BackupFailure(description: "\(error). The target has:" + Self.describe(all))
     }
+    return try known(found, in: catalog)
   }
 
   /// Returns the one timeline that a point can refer to, or the newest if all have ended before it.
@@ -76,7 +88,7 @@ public struct Archive: Sendable {
   /// Returns a line for each restorable range, each after a newline.
   public static func describe(_ catalogs: [TimelineCatalog]) -> String {
     catalogs.flatMap { catalog in
-      let ranges = catalog.ranges.map(\.summary)
+      let ranges = catalog.knownRanges.map(\.summary)
       return (ranges.isEmpty ? ["no usable full backup"] : ranges).map {
         "\n  timeline \(catalog.timeline): \($0)"
       }

@@ -13,7 +13,11 @@ public final class ArchiveReader {
   package private(set) var recordBytes: Int64 = 0
   /// Called every few thousand records or megabytes, with the stored bytes that have been read. It may throw to cancel.
   public var progress: (Int64) throws -> Void = { _ in }
+  /// Whether a mirror's copy is read as its source was: without the mirror's keys, and with leases
+  /// that expire.
+  package var detachesCopy = false
 
+  private var mirror = MirrorRecords()
   private let archive: Archive
   private let plan: RestorePlan
   private var object: ArchiveObjectReader
@@ -46,8 +50,15 @@ public final class ArchiveReader {
 
   /// The leases, users and roles so far. They are final once `next` has returned nil.
   public var snapshotState: SnapshotState {
-    state.snapshotState(compacted: compacted ?? .zero, index: position.index)
+    var result = state.snapshotState(compacted: compacted ?? .zero, index: position.index)
+    if detachesCopy {
+      result.leases = result.leases.map(mirror.original)
+    }
+    return result
   }
+
+  /// The mirror's state so far, if the store is a copy.
+  package var mirrorState: MirrorState? { mirror.state }
 
   /// Returns the next record, or nil at the end.
   public func next() throws -> SnapshotRecord? {
@@ -66,9 +77,15 @@ public final class ArchiveReader {
       }
       last = record
       recordBytes += Int64(record.stored.count)
+      if mirror.note(record), detachesCopy { continue }
       return record
     }
-    return nil
+
+    // Anyone with access to the target can delete a mark, but the state is among the records.
+    if plan.isRequested, let state = mirror.state, state.position == .zero {
+      throw BackupFailure(description: state.period.refusal)
+    }
+    return detachesCopy ? mirror.finalDeletion.take() : nil
   }
 
   private func takeFromBackup(_ entry: ArchiveEntry) throws -> SnapshotRecord? {

@@ -3,14 +3,6 @@ internal import KeelsonPrimitives
 
 /// Consecutive source revisions that are applied to the destination in one transaction.
 struct ChangeBatch {
-  /// The changes of one revision of the source.
-  struct Change {
-    var revision: Revision
-    var operations: [Operation] = []
-    var keys: Set<Bytes> = []
-    var byteCount = 0
-  }
-
   private let operationsMax: Int
   private let bytesMax: Int
   private(set) var operations: [Operation] = []
@@ -23,33 +15,14 @@ struct ChangeBatch {
     self.bytesMax = bytesMax
   }
 
-  /// Groups a response's events by revision, in order. No key changes twice in one revision.
-  static func revisions(of response: WatchResponse) -> [Change] {
-    var changes: [Change] = []
-    for event in response.events {
-      let record = event.record
-      if changes.last?.revision != record.modRevision {
-        changes.append(Change(revision: record.modRevision))
-      }
-      let key = record.key
-      let operation: Operation =
-        event.kind == .delete
-        ? .delete(DeleteRequest(.key(key))) : .put(PutRequest(key, record.value))
-      changes[changes.count - 1].operations.append(operation)
-      changes[changes.count - 1].keys.insert(key)
-      changes[changes.count - 1].byteCount += operation.byteCount
-    }
-    return changes
-  }
-
   /// Returns whether a change fits: the batch must stay within the server's limits, and must not write a key twice.
-  func canAdd(_ change: Change) -> Bool {
+  func canAdd(_ change: RevisionChange) -> Bool {
     operations.isEmpty
       || operations.count + change.operations.count <= operationsMax
         && byteCount + change.byteCount <= bytesMax && keys.isDisjoint(with: change.keys)
   }
 
-  mutating func add(_ change: Change) {
+  mutating func add(_ change: RevisionChange) {
     operations += change.operations
     keys.formUnion(change.keys)
     byteCount += change.byteCount

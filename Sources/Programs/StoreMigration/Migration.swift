@@ -7,9 +7,9 @@ package import KeelsonPrimitives
 /// Used from one task. Progress is derived by comparing the stores, so a migration can be restarted at any time.
 package final class Migration {
   /// The target size of a page read from either store.
-  private static let pageBytes = 2 << 20
+  package static let pageBytes = 2 << 20
   /// The approximate size of a transaction on the destination, below any server's request limit.
-  static let transactionBytes = 1 << 20
+  package static let transactionBytes = 1 << 20
   /// How long to retry while the destination is unavailable.
   private static let retryTimeout = Duration.seconds(60)
   /// The maximum number of attempts if the source keeps compacting the revision being copied.
@@ -95,7 +95,7 @@ package final class Migration {
       position = pages.revision
       var changes: [Operation] = []
       if reconciles {
-        changes = try await differences(page)
+        changes = try await page.differences(in: destination)
       } else {
         changes = page.records.map { .put(PutRequest($0.key, $0.value)) }
       }
@@ -108,43 +108,14 @@ package final class Migration {
     progress.endCopy(at: position)
   }
 
-  /// Returns the operations that make the destination equal to a page within the page's key range.
-  private func differences(_ page: StorePage) async throws -> [Operation] {
-    var wanted: [Bytes: Bytes] = [:]
-    for record in page.records { wanted[record.key] = record.value }
-    var changes: [Operation] = []
-    var pages = StorePages(destination, bytes: Self.pageBytes, keys: page.keys)
-    while let found = try await pages.next() {
-      for record in found.records {
-        if let value = wanted.removeValue(forKey: record.key) {
-          if value != record.value { changes.append(.put(PutRequest(record.key, value))) }
-        } else {
-          changes.append(.delete(DeleteRequest(.key(record.key))))
-        }
-      }
-    }
-    for record in page.records where wanted[record.key] != nil {
-      changes.append(.put(PutRequest(record.key, record.value)))
-    }
-    return changes
-  }
-
   /// Writes unordered changes of distinct keys, in transactions of the maximum size. Skips reserved keys.
   func write(_ changes: [Operation]) async throws {
-    var transaction = Transaction()
-    var bytes = 0
-    for change in changes where !reserved.areChanged(by: change) {
-      let more = change.byteCount
-      if !transaction.success.isEmpty,
-        transaction.success.count == operationsMax || bytes + more > Self.transactionBytes
-      {
-        try await commit(transaction)
-        (transaction, bytes) = (Transaction(), 0)
-      }
-      transaction.success.append(change)
-      bytes += more
+    let allowed = changes.filter { !reserved.areChanged(by: $0) }
+    for part in allowed.split(countMax: operationsMax, bytesMax: Self.transactionBytes) {
+      var transaction = Transaction()
+      transaction.success = part
+      try await commit(transaction)
     }
-    if !transaction.success.isEmpty { try await commit(transaction) }
   }
 
   /// Commits with retries. The transaction must be idempotent: unconditional puts and deletions.
@@ -219,7 +190,7 @@ package final class Migration {
   /// Writes a response's changes. Consecutive revisions share a transaction as long as no key repeats.
   private func apply(_ response: WatchResponse) async throws {
     var batch = ChangeBatch(operationsMax: operationsMax, bytesMax: Self.transactionBytes)
-    for change in ChangeBatch.revisions(of: response) {
+    for change in RevisionChange.all(in: response) {
       if !batch.canAdd(change) {
         try await write(&batch)
       }
@@ -244,5 +215,23 @@ extension Operation {
     case .delete(let deletion): deletion.keys.key.count + deletion.keys.rangeEnd.count + 32
     case .range, .transaction: 64
     }
+  }
+}
+
+extension [Operation] {
+  /// Returns parts that each fit into a transaction. A larger operation is a part of its own.
+  package func split(countMax: Int, bytesMax: Int) -> [[Operation]] {
+    var parts: [[Operation]] = []
+    var bytes = 0
+    for operation in self {
+      let fits = parts.last.map { $0.count < countMax && bytes + operation.byteCount <= bytesMax }
+      if fits != true {
+        parts.append([])
+        bytes = 0
+      }
+      parts[parts.count - 1].append(operation)
+      bytes += operation.byteCount
+    }
+    return parts
   }
 }

@@ -1,12 +1,12 @@
 internal import KeelsonAuthentication
-internal import KeelsonClient
+package import KeelsonClient
 internal import KeelsonEncryption
 internal import KeelsonPrimitives
 
 /// The keys under `/keelson/` that a copy between two stores neither writes, deletes nor compares.
 ///
 /// They hold the destination's CA, token signing keys and revocations. Replacing them would invalidate all of its credentials.
-struct ReservedKeys: Sendable {
+package struct ReservedKeys: Sendable {
   static let prefix = Bytes("/keelson/".utf8)
   private static let credentials = [
     StoredCA.key, StoredTokenKeys.key, StoredRevocations.key, EncryptionRecord.key,
@@ -18,7 +18,7 @@ struct ReservedKeys: Sendable {
   private(set) var warning: String?
 
   /// Reserves every key under the prefix.
-  init() {}
+  package init() {}
 
   /// Reserves the keys, but allows copying the source's credentials if the destination has none, or has the same CA and
   /// no revocation or current signing key that the source lacks.
@@ -46,7 +46,7 @@ struct ReservedKeys: Sendable {
   }
 
   /// Whether an operation on a single key changes a reserved one.
-  func areChanged(by operation: Operation) -> Bool {
+  package func areChanged(by operation: Operation) -> Bool {
     switch operation {
     case .put(let put): contains(put.key)
     case .delete(let deletion): contains(deletion.keys.key)

@@ -1,5 +1,5 @@
 package import KeelsonClient
-internal import KeelsonPrimitives
+package import KeelsonPrimitives
 
 package struct StorePage {
   /// The records, sorted by key.
@@ -8,9 +8,40 @@ package struct StorePage {
   var keys: KeySelection
 
   var byteCount: Int { records.reduce(0) { $0 + $1.key.count + $1.value.count } }
+
+  /// Returns the operations that make a store equal to the page within the page's key range.
+  package func differences(in store: StoreClient, keepingLeases: Bool = false) async throws
+    -> [Operation]
+  {
+    var wanted: [Bytes: PutRequest] = [:]
+    for record in records {
+      wanted[record.key] = record.copy(keepingLease: keepingLeases)
+    }
+    var changes: [Operation] = []
+    var pages = StorePages(store, bytes: Migration.pageBytes, keys: keys)
+    while let found = try await pages.next() {
+      for record in found.records {
+        guard let put = wanted.removeValue(forKey: record.key) else {
+          changes.append(.delete(DeleteRequest(.key(record.key))))
+          continue
+        }
+        if put != record.copy(keepingLease: keepingLeases) {
+          changes.append(.put(put))
+        }
+      }
+    }
+    return changes + records.compactMap { wanted[$0.key].map(Operation.put) }
+  }
 }
 
-/// Reads a store page by page, as of one revision: that of the first page.
+extension KeyValue {
+  /// Returns the request that writes the record to another store.
+  func copy(keepingLease: Bool) -> PutRequest {
+    PutRequest(key, value, lease: keepingLease ? lease : .none)
+  }
+}
+
+/// Reads a store page by page, as of one revision: by default, that of the first page.
 package struct StorePages {
   private static let firstLimit: Int64 = 200
   private static let longest: Int64 = 10_000
@@ -21,10 +52,13 @@ package struct StorePages {
   private var next: Bytes?
   private var limit = Self.firstLimit
   /// The revision being read; zero before the first page.
-  private(set) var revision = Revision.zero
+  package private(set) var revision: Revision
 
   /// Creates a reader whose pages have a target size of `bytes`.
-  package init(_ store: StoreClient, bytes: Int, keys: KeySelection = .all) {
+  package init(
+    _ store: StoreClient, bytes: Int, keys: KeySelection = .all, revision: Revision = .zero
+  ) {
+    self.revision = revision
     self.store = store
     self.bytes = bytes
     next = keys.key

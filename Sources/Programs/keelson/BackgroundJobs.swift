@@ -1,3 +1,7 @@
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonMVCC
 internal import KeelsonJobObjects
 internal import KeelsonJobs
 internal import KeelsonMember
@@ -21,6 +25,7 @@ struct BackgroundJobs: Sendable {
       ? JobObjectController(archive, defaults: flags.defaults, of: member, log: log) : nil
     snapshots.record.register(in: metrics)
     ArchiveJob.register(archive, in: metrics)
+    Self.registerMirrorLag(of: member, in: metrics)
 
     guard let archive else { return }
     member.upgrades.setBackupStep { archive.backUpBeforeUpgrade(attempt: $0) }
@@ -29,6 +34,19 @@ struct BackgroundJobs: Sendable {
         "continuous backups need feature level \(FeatureLevel.timelines), and start after "
         + "`keelsonctl upgrade finalize`"
       log(MemberNotice(.warning, message))
+    }
+  }
+
+  /// The copy reports the lag, because a mirror that is down cannot.
+  private static func registerMirrorLag(of member: Member, in metrics: MetricRegistry) {
+    let started = LinuxClock().wallTime()
+    metrics.computed(
+      "keelson_mirror_lag_seconds",
+      help: "Time since a mirror's copy was last known to be up to date; 0 in other stores."
+    ) {
+      guard let seen = try? member.store.mirrorState()?.seen else { return 0 }
+      let since = seen == .origin ? started : seen.time
+      return max(0, Double(LinuxClock().wallTime().nanoseconds - since.nanoseconds) / 1e9)
     }
   }
 

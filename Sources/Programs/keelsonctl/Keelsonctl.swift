@@ -33,7 +33,9 @@ struct Keelsonctl: AsyncParsableCommand {
         ]),
       CommandGroup(
         name: "Backup and migration",
-        subcommands: [BackupCommand.self, Snapshot.self, MigrateFrom.self, MakeMirror.self]),
+        subcommands: [
+          BackupCommand.self, Snapshot.self, MirrorCommand.self, MigrateFrom.self, MakeMirror.self,
+        ]),
       CommandGroup(
         name: "Authentication",
         subcommands: [AuthCommand.self, UserCommand.self, RoleCommand.self, PKICommand.self]),

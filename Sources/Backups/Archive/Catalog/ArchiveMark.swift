@@ -18,6 +18,8 @@ package enum ArchiveMark: Hashable, Sendable {
   case shared
   /// The `ArchiveProblem` with this ID was reported at a Unix time.
   case loss(String, seconds: Int64)
+  /// The store is a copy, and its mirror did not see this period.
+  case unseen(UnseenPeriod)
 
   init?(_ object: TargetObject) {
     let fields = object.name.split(separator: "_").map(String.init)
@@ -32,6 +34,9 @@ package enum ArchiveMark: Hashable, Sendable {
       self = .wrong(after: Revision(first), through: Revision(last))
     case ("shared", 1, _): self = .shared
     case ("loss", 3, let number?): self = .loss(fields[1], seconds: number)
+    case ("unseen", _, _):
+      guard let period = UnseenPeriod(fields.dropFirst().joined(separator: "_")) else { return nil }
+      self = .unseen(period)
     default: return nil
     }
   }
@@ -48,6 +53,7 @@ package enum ArchiveMark: Hashable, Sendable {
       case .wrong(let first, let last): "wrong_\(first.rawValue)_\(last.rawValue)"
       case .shared: "shared"
       case .loss(let id, let seconds): "loss_\(id)_\(seconds)"
+      case .unseen(let period): "unseen_\(period.encoded)"
       }
     return "\(Self.directory(of: timeline))/\(fileName)"
   }
@@ -57,6 +63,42 @@ extension Archive {
   package func add(_ marks: [ArchiveMark], to timeline: TimelineID) throws {
     for result in concurrently(marks, { [target] in try target.put($0.name(in: timeline), []) }) {
       try result.get()
+    }
+  }
+
+  /// Marks the periods of a copy, and deletes the marks of unfinished periods that have ended since.
+  package func publish(
+    _ periods: [UnseenPeriod], seen: UnseenPeriod.Moment, in timeline: TimelineID
+  ) throws {
+    let marks = Set(
+      try target.list(ArchiveMark.directory(of: timeline)).compactMap(ArchiveMark.init))
+    var floor = Revision.zero
+    var outdated: [UnseenPeriod] = []
+    for mark in marks {
+      switch mark {
+      case .floor(let revision): floor = max(floor, revision)
+      case .unseen(let period) where period.end == nil && period.start.revision < seen.revision:
+        outdated.append(period)
+      default: break
+      }
+    }
+
+    // Retention may have deleted the marks below the floor.
+    var wanted = periods.filter { $0.end?.revision ?? floor >= floor }
+    var ended = Set(wanted.map(\.start))
+    for case .unseen(let period) in marks where period.end != nil {
+      ended.insert(period.start)
+    }
+    // The member may have taken the mirror for late just before its write arrived.
+    for var period in outdated where !ended.contains(period.start) {
+      period.end = seen
+      wanted.append(period)
+    }
+    try add(wanted.map(ArchiveMark.unseen).filter { !marks.contains($0) }, to: timeline)
+
+    for period in outdated {
+      // A locked bucket may refuse, and the mark with an end counts.
+      try? target.delete(ArchiveMark.unseen(period).name(in: timeline))
     }
   }
 }

@@ -27,6 +27,10 @@ public struct RestorePlan: Sendable {
   public private(set) var endTime: WallTime
   /// Where reading stops.
   public internal(set) var point = RestorePoint.latest
+  /// Whether a user has asked for the state. Checks and searches also read those that are unknown.
+  var isRequested = false
+  /// The unseen periods of the timeline, for a requested state.
+  var unseenPeriods: [UnseenPeriod] = []
 
   public init(base: BackupManifest) { (self.base, end, endTime) = (base, base.position, base.time) }
 

@@ -117,6 +117,7 @@ extension ArchiveJob {
     let position = member.store.position(at: revision, index: unsafe pinned.state.consistentIndex)
     session.resume(after: position)
     flush(through: revision, session)
+    try markUnseenPeriods(in: session.timeline, always: true)
     let manifest = try inBackground {
       try archive.writeFullBackup(
         of: session.timeline, at: revision, time: time, origin: origin, state: unsafe pinned.state,

@@ -36,7 +36,12 @@ extension ArchiveJob {
         (own.connected, own.hasLoadedSpool) = ((epoch, timeline), true)
         if spool.isEmpty { noteProblem(nil) }
       }
-      guard !isLeaving, let timeline = own.connected?.timeline, let item = spool.first() else {
+      guard !isLeaving, let timeline = own.connected?.timeline else { return false }
+      guard let item = spool.first() else {
+        // A mirror that has stopped causes no upload. After a failure, the next call tries again.
+        if term != nil {
+          try? markUnseenPeriods(in: timeline)
+        }
         return false
       }
       if item.bytes == nil {
@@ -54,6 +59,7 @@ extension ArchiveJob {
       }
       // A segment of another timeline was cut just before a fork.
       if let bytes = item.bytes, item.timeline == timeline {
+        try markUnseenPeriods(in: timeline)
         try target.put(item.name, bytes)
         state.withLock { state in
           state.status.counters.uploadedBytes += item.byteCount

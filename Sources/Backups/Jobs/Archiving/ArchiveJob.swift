@@ -17,6 +17,7 @@ public final class ArchiveJob: Sendable {
   let spool: SegmentSpool
   let state = Mutex(State())
   let keyState = Mutex(KeyState())
+  let markedPeriods = Mutex<MarkedPeriods?>(nil)
   /// Held during each check, merge and prune, so that none sees another half done.
   let inspector = Mutex<TargetInspector?>(nil)
   let signals = (

@@ -3,13 +3,13 @@ internal import KeelsonHTTPTransport
 internal import SwiftProtobuf
 
 /// Whether a server responds to a progress request only after it has sent all earlier events.
-enum ProgressOrdering {
+package enum ProgressOrdering: Sendable {
   case afterEvents
   /// A watch that resumed from the revision of such a response could miss events.
   case mayOvertakeEvents
 
   /// etcd guarantees the order since 3.4.31 and 3.5.13.
-  init(serverVersion: String) {
+  package init(serverVersion: String) {
     let numbers = serverVersion.split(separator: ".").map { Int($0.prefix { $0.isNumber }) ?? 0 }
     let fixed = numbers.starts(with: [3, 4]) ? [3, 4, 31] : [3, 5, 13]
     self = numbers.lexicographicallyPrecedes(fixed) ? .mayOvertakeEvents : .afterEvents

@@ -34,6 +34,9 @@ public struct Watch: AsyncSequence, Sendable {
   /// Does nothing while the watch is not established.
   public func requestProgress() async { await session.requestProgress() }
 
+  /// That of the current server; nil before the first progress request.
+  package var progressOrdering: ProgressOrdering? { session.progressOrdering }
+
   /// Returns an iterator, whose first `next` starts the watch.
   public func makeAsyncIterator() -> Iterator { Iterator(session: session) }
 

@@ -18,6 +18,8 @@ public struct WatchRequest: Sendable, Hashable {
   public var omitsPuts = false
   /// Whether to filter out delete events.
   public var omitsDeletions = false
+  /// Whether the watch continues on a new stream after a failure, instead of throwing it.
+  package var resumes = true
 
   /// Creates a request to watch these keys, from now on or from a revision.
   public init(_ keys: KeySelection, startRevision: Revision = .zero) {

@@ -56,6 +56,8 @@ final class WatchSession: Sendable {
 
   deinit { end() }
 
+  var progressOrdering: ProgressOrdering? { state.withLock { $0.progressOrdering } }
+
   func requestProgress() async {
     state.withLock { if $0.isEstablished { $0.callerProgress = .requested } }
     await sendProgressRequest()
@@ -114,7 +116,7 @@ final class WatchSession: Sendable {
         if client.tokens.canRetry(after: error), !state.withLock({ $0.hasLoggedInAgain }) {
           state.withLock { $0.hasLoggedInAgain = true }
           await client.tokens.discard()
-        } else if Task.isCancelled || !shouldResume(error) {
+        } else if Task.isCancelled || !request.resumes || !shouldResume(error) {
           end()
           throw Task.isCancelled ? .taskCancelled : error
         }

@@ -1,3 +1,5 @@
+internal import KeelsonArchive
+internal import KeelsonMVCC
 internal import KeelsonAdmission
 internal import KeelsonAuthentication
 internal import KeelsonCertificates
@@ -128,6 +130,7 @@ final class KubernetesServer: Sendable {
         try await withCheckedContinuation { continuation in
           member.linearizableRead { continuation.resume(returning: $0) }
         }.get()
+        if try member.store.mirrorState() != nil { throw MirrorCopyError() }
         health.report(await monitor.poll().problems, from: .encryption)
         if let mismatch = keys.encryption.mismatch {
           throw EncryptionError(.configuration, mismatch)
@@ -140,6 +143,8 @@ final class KubernetesServer: Sendable {
         break
       } catch let error as EncryptionError {
         await wait(for: "its encryption keys", .error, error)
+      } catch let error as MirrorCopyError {
+        await wait(for: "a store of its own", .error, error)
       } catch let error as UnloggedCertificateError {
         await wait(for: "the audit log", .error, error)
       } catch let error as MissingCAError {
@@ -258,4 +263,10 @@ final class KubernetesServer: Sendable {
         metadata: ["override": "--kube-controllers=*,csrsigning"])
     }
   }
+}
+
+/// The Kubernetes API would run controllers on the copy, and call the source's webhooks.
+private struct MirrorCopyError: Error, CustomStringConvertible {
+  let description =
+    "the store is a mirror's copy: remove --listen-kube-urls, and use `keelson open --target`"
 }

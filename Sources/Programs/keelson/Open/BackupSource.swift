@@ -123,6 +123,9 @@ struct BackupSource: ParsableArguments, Sendable {
     let archive = Archive(try TargetURL(target ?? "").open(environment: environment), keys: keys)
     let plan = try archive.plan(
       to: RestorePoint(moment), in: timeline.flatMap { TimelineID($0) }, from: nil)
+    if let warning = plan.lagWarning {
+      Output.writeError("warning: \(warning)\n")
+    }
 
     let reader = ArchiveReader(plan, in: archive)
     reader.progress = { meter.show($0, of: plan.storedBytes) }

@@ -81,7 +81,11 @@ struct RestorePointOptions: ParsableArguments {
         ?? toTime.map { try PastMoment(at: $0, flag: "--to-time") })
     let opened = try archive.open()
     defer { opened.warnOfClock() }
-    return (opened, try opened.plan(to: point, in: archive.timelineID(), from: backup))
+    let plan = try opened.plan(to: point, in: archive.timelineID(), from: backup)
+    if let warning = plan.lagWarning {
+      Output.writeError("warning: \(warning)\n")
+    }
+    return (opened, plan)
   }
 }
 

@@ -1,3 +1,4 @@
+internal import KeelsonObjectPrinting
 internal import ArgumentParser
 internal import KeelsonArchive
 internal import KeelsonDescriptors
@@ -32,7 +33,7 @@ struct BackupExport: AsyncParsableCommand {
     _ = TerminationSignals()
     let file = try BackupFile(name, in: slash.map { String(path[..<$0]) + "/." } ?? ".")
     let meter = ProgressMeter(logsProgress: true)
-    let state: (revision: Revision, time: WallTime)
+    let state: (revision: Revision, time: WallTime, mirror: MirrorState?)
     do {
       defer { meter.clear() }
       let progress = { (bytes: Int64) in
@@ -45,6 +46,10 @@ struct BackupExport: AsyncParsableCommand {
     try SnapshotReader(FileAccess(path: file.partPath)).forEachRecord { _ in true }
     try file.publish(as: name)
     Output.write("Snapshot of revision \(state.revision) saved at \(path)\n")
+    if let mirror = state.mirror {
+      let source = TerminalText.printable(mirror.source)
+      return Output.write("It has the keys that \(source) had at its revision \(mirror.position)\n")
+    }
     Output.write("It has the state of \(state.time.text) in timeline \(plan.base.timeline)\n")
   }
 }

@@ -36,7 +36,8 @@ struct BackupList: AsyncParsableCommand {
 
   private static func text(_ catalog: TimelineCatalog) -> String {
     var lines =
-      ["Timeline \(catalog.timeline)"] + catalog.ranges.map { "Restorable: \($0.summary)" }
+      ["Timeline \(catalog.timeline)"] + catalog.knownRanges.map { "Restorable: \($0.summary)" }
+    lines += catalog.unseenPeriods.map { "Not seen by the mirror \($0.summary)" }
     if let drill = catalog.drills.last {
       lines.append(
         "Last drill: \(drill.hasPassed ? "passed" : "FAILED") at \(Timestamp.text(drill.seconds))")
@@ -56,12 +57,12 @@ struct BackupList: AsyncParsableCommand {
   }
 
   private static func json(_ catalog: TimelineCatalog) -> Value {
-    let ranges = catalog.ranges.map { range in
+    let ranges = catalog.knownRanges.map { range in
       Value.object([
-        "fromRevision": .integer(range.base.position.revision.rawValue),
+        "fromRevision": .integer(range.start.revision.rawValue),
         "toRevision": .integer(range.end.revision.rawValue),
-        "fromTime": .string(ByteString(range.base.time.text)),
-        "toTime": .string(ByteString(range.endTime.text)),
+        "fromTime": .string(ByteString(range.start.time.text)),
+        "toTime": .string(ByteString(range.end.time.text)),
       ])
     }
     let backups = catalog.backups.map { backup in
@@ -76,11 +77,18 @@ struct BackupList: AsyncParsableCommand {
     let drill = catalog.drills.last.map {
       Value.object(["time": .string(Timestamp.text($0.seconds)), "passed": .bool($0.hasPassed)])
     }
-    return .object([
+    let unseen = catalog.unseenPeriods.map { period in
+      Value.object([
+        "fromTime": period.start == .origin ? .null : .string(ByteString(period.start.time.text)),
+        "toTime": period.end.map { .string(ByteString($0.time.text)) } ?? .null,
+        "changesLost": .bool(period.lostAfter != nil),
+      ])
+    }
+    return Value.object([
       "timeline": .string("\(catalog.timeline)"), "ranges": .array(ranges),
       "backups": .array(backups),
       "segments": .integer(Int64(catalog.segments.count)), "lastDrill": drill ?? .null,
       "problems": .array(catalog.problems.map { .string(ByteString($0)) }),
-    ])
+    ]).with("unseen", unseen.isEmpty ? nil : .array(unseen))
   }
 }

@@ -42,6 +42,7 @@ struct BackupRestore: AsyncParsableCommand {
         + " \(ByteCount.text(plan.storedBytes))\n")
     let (reader, meter) = (ArchiveReader(plan, in: archive), ProgressMeter(logsProgress: true))
     _ = TerminationSignals()
+    reader.detachesCopy = true
     reader.progress = {
       try TerminationSignals.check()
       meter.show($0, of: plan.storedBytes)

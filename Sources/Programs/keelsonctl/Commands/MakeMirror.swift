@@ -42,26 +42,7 @@ struct MakeMirror: AsyncParsableCommand {
   @Option(valueName: "count", help: "Maximum number of changes in one transaction.")
   var maxTxnOps = 128
 
-  @Option(
-    valueName: "file", help: "CA bundle for verifying the destination's certificate.",
-    completion: .file())
-  var destCacert: String?
-
-  @Option(
-    valueName: "file", help: "The client certificate for the destination.", completion: .file())
-  var destCert: String?
-
-  @Option(valueName: "file", help: "The private key for --dest-cert.", completion: .file())
-  var destKey: String?
-
-  @Option(valueName: "name", help: "The user at the destination, or user:password.")
-  var destUser: String?
-
-  @Option(valueName: "password", help: "The password for --dest-user.")
-  var destPassword: String?
-
-  @Flag(help: "Connect to the destination without TLS; this is the default without certificates.")
-  var destInsecureTransport = false
+  @OptionGroup var destination: DestinationOptions
 
   @Argument(help: ArgumentHelp("The destination's endpoints.", valueName: "destination"))
   var words: [String] = []
@@ -76,15 +57,7 @@ struct MakeMirror: AsyncParsableCommand {
     }
     guard maxTxnOps > 0 else { throw Failure.badArguments("--max-txn-ops must be at least 1") }
     let session = try Session(global)
-    var there = global
-    there.connection.endpoints = words[0]
-    there.connection.insecureTransport = destInsecureTransport ? true : nil
-    (there.connection.cacert, there.connection.cert, there.connection.key) = (
-      destCacert, destCert, destKey
-    )
-    (there.connection.user, there.connection.password) = (destUser, destPassword)
-    // The environment variables configure the source, not the destination.
-    let destination = try Settings(there, environment: [:]).client()
+    let destination = try destination.client(at: words[0], global)
     let source = ArgumentText.bytes(prefix)
     let target =
       noDestPrefix ? [] : destPrefix.isEmpty ? source : ArgumentText.bytes(destPrefix)

@@ -1,3 +1,6 @@
+internal import KeelsonArchive
+internal import KeelsonEnvironment
+internal import KeelsonSourceClients
 internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
@@ -98,7 +101,9 @@ struct KubeHistory: AsyncParsableCommand {
     let type = request.type
     let object = ObjectReference(
       type, namespace: scope.namespace(in: source).map(ByteString.init), name: ByteString(name))
-    var printer = VersionPrinter(style: style, keepsManagedFields: showManagedFields)
+    let unseen = try await (source as? StoreSource)?.unseenPeriods() ?? []
+    var printer = VersionPrinter(
+      style: style, keepsManagedFields: showManagedFields, unseen: unseen)
     var (count, isComplete) = (0, false)
     let gaps = try await source.versions(of: object, selection) { version in
       isComplete = count == 0 && version.change == .existing && version.number == 1
@@ -107,6 +112,7 @@ struct KubeHistory: AsyncParsableCommand {
     }
     printer.finish()
     let compacted = gaps.compacted
+    unseen.report(since: selection.since, after: compacted)
     if count == 0 {
       let limit =
         ", and no trace of it after revision \(compacted), up to which history is compacted"
@@ -146,12 +152,15 @@ struct KubeHistory: AsyncParsableCommand {
       selection.namespace = scope.namespace.map(ByteString.init)
     }
 
+    let unseen = try await (source as? StoreSource)?.unseenPeriods() ?? []
     var rows: [[ByteString]] = []
     var gaps = try await source.changes(selection) { [selection] change in
       guard selection.matches(change.seconds, change.author) else { return true }
+      let seconds = unseen.hideTime(of: change.revision) ? nil : change.seconds
       rows.append([
-        change.seconds.map(Timestamp.text) ?? "<unknown>", ByteString(change.revision.rawValue),
-        change.action, change.namespace ?? "-", change.title, change.author.cell,
+        seconds.map(Timestamp.text) ?? "<unknown>", ByteString(change.revision.rawValue),
+        change.action, change.namespace ?? "-", change.title,
+        change.author.cell(isMirrored: !unseen.isEmpty),
       ])
       return rows.count < Self.changesMax
     }
@@ -165,6 +174,7 @@ struct KubeHistory: AsyncParsableCommand {
       Output.write(
         layout.lines(rows.reversed().map { $0.map(TerminalText.printable) }, withTitles: true))
     }
+    unseen.report(since: selection.since, after: gaps.compacted)
     gaps.report(of: "changes")
   }
 
@@ -195,13 +205,31 @@ extension HistoryGaps {
 }
 
 extension ChangeAuthor? {
-  fileprivate var cell: ByteString { map { ByteString($0.description) } ?? "-" }
+  fileprivate func cell(isMirrored: Bool) -> ByteString {
+    map { ByteString($0.description) } ?? (isMirrored ? "<unknown>" : "-")
+  }
+}
+
+extension [UnseenPeriod] {
+  fileprivate func hideTime(of revision: Revision) -> Bool {
+    contains { $0.hidesTime(of: revision) }
+  }
+
+  /// Warns of the periods that reach into the history that was shown.
+  fileprivate func report(since: Duration?, after compacted: Revision) {
+    let start = since?.components.seconds ?? 0
+    for period in self {
+      if let end = period.end, end.revision < compacted || end.time.seconds < start { continue }
+      Output.writeError("Warning: \(period.warning)\n")
+    }
+  }
 }
 
 /// Prints an object's versions in order.
 private struct VersionPrinter {
   let style: KubeHistory.Style
   let keepsManagedFields: Bool
+  let unseen: [UnseenPeriod]
   var count = 0
   var before: (text: String, revision: Revision)?
   var rows: [[String]] = []
@@ -211,7 +239,8 @@ private struct VersionPrinter {
     // Beside an author, a time from the object would pass for that of the change, even for a recovered object.
     let fallback =
       version.author == nil ? object?.stored.object?.changeTime(isFirst: version.number == 1) : nil
-    let time = version.seconds.map(Timestamp.text) ?? fallback
+    let recorded = version.seconds.map(Timestamp.text) ?? fallback
+    let time = unseen.hideTime(of: version.revision) ? nil : recorded
     var text = ""
     if let object {
       text =
@@ -225,7 +254,7 @@ private struct VersionPrinter {
       rows.append([
         version.revision.description, version.number == 0 ? "-" : String(version.number),
         version.change.rawValue, String(time ?? "<unknown>"), String(object?.byteCount ?? 0),
-        String(TerminalText.printable(version.author.cell)),
+        String(TerminalText.printable(version.author.cell(isMirrored: !unseen.isEmpty))),
       ])
     case .yaml:
       Output.write("\(count > 1 ? "---\n" : "")# \(title(version, time.map(String.init)))\n\(text)")

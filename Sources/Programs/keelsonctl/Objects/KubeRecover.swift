@@ -103,6 +103,13 @@ struct KubeRecover: AsyncParsableCommand {
     }
     let store = try await KeelsonStore(
       global, source.server.encryption.keys(), for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
+    if let mirror = try await store.mirrorState() {
+      throw Failure(
+        .error,
+        "this store is a mirror's copy, and no cluster reads it. Recover into the source: give"
+          + " --endpoints \(TerminalText.printable(mirror.source)) with its credentials,"
+          + " and --target with the copy's backup target")
+    }
     var recovery = StoreRecovery(
       try await selecting(request, in: StoreSource(store)), in: store, history: EtcdHistory(store),
       keys: store.keys, olderStates: "--target or --snapshot")

@@ -83,6 +83,9 @@ struct SourceOptions: ParsableArguments {
     guard archive.target != nil else { return nil }
     let opened = try archive.open().caching
     let plan = try opened.plan(to: RestorePoint(moment), in: archive.timelineID())
+    if let warning = plan.lagWarning {
+      Output.writeError("warning: \(warning)\n")
+    }
     return (BackupHistory(plan, in: opened), nil)
   }
 }

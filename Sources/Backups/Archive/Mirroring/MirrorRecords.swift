@@ -1,0 +1,39 @@
+internal import KeelsonMember
+internal import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import KeelsonSnapshotFile
+
+/// Picks a mirror's own records out of those of its copy.
+struct MirrorRecords {
+  /// Nil if the store is not a copy.
+  private(set) var state: MirrorState?
+  /// A deletion in place of the last record, if that is the mirror's. A store takes its revision
+  /// from its last record.
+  var finalDeletion: SnapshotRecord?
+
+  /// A record starts with the field tag of its key and, for these short keys, one byte of length.
+  private static let keyOffset = 2
+
+  /// Takes note of the next record, and returns whether it is the mirror's.
+  mutating func note(_ record: SnapshotRecord) -> Bool {
+    finalDeletion = nil
+    guard record.stored.dropFirst(Self.keyOffset).starts(with: MirrorKeys.prefix),
+      let decoded = try? Record.decode(revision: record.revision, stored: record.stored),
+      decoded.key == MirrorKeys.state || decoded.key == MirrorKeys.periods
+    else { return false }
+
+    if decoded.key == MirrorKeys.state {
+      state = MirrorState(decoded.value)
+    }
+    let keyField = Bytes(record.stored.prefix(Self.keyOffset + decoded.key.count))
+    finalDeletion = SnapshotRecord(revision: record.revision, isTombstone: true, stored: keyField)
+    return true
+  }
+
+  /// Returns a lease with the TTL that it has in the source.
+  func original(_ lease: SnapshotLease) -> SnapshotLease {
+    let added = MirrorState.leaseExtensionSeconds
+    guard state != nil, lease.timeToLive > added else { return lease }
+    return SnapshotLease(id: lease.id, timeToLive: lease.timeToLive - added)
+  }
+}

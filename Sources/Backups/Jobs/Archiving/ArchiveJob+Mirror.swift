@@ -1,0 +1,47 @@
+internal import KeelsonMember
+package import KeelsonArchive
+internal import KeelsonEnvironment
+package import KeelsonMVCC
+internal import KeelsonPrimitives
+internal import Synchronization
+
+extension Store {
+  /// Nil unless the store is a mirror's copy. A state that cannot be decoded has seen nothing.
+  package func mirrorState() throws -> MirrorState? {
+    try currentValue(of: MirrorKeys.state).map { MirrorState($0) ?? MirrorState() }
+  }
+
+  fileprivate func currentValue(of key: Bytes) throws -> Bytes? {
+    // Most stores are not copies, and this test does not count as a read in the metrics.
+    guard unsafe value(of: key, maySatisfy: { _ in true }) else { return nil }
+    return try range(RangeOperation(KeyRange(key))).records.first?.value
+  }
+}
+
+extension ArchiveJob {
+  /// What was last marked in the target.
+  struct MarkedPeriods: Equatable {
+    let timeline: TimelineID
+    let epoch: Int
+    let periods: [UnseenPeriod]
+  }
+
+  /// Marks the periods that a mirror did not see. It precedes each upload, so that the target never
+  /// offers such a period.
+  /// - Parameter always: whether to look at the target even if the periods are unchanged.
+  func markUnseenPeriods(in timeline: TimelineID, always: Bool = false) throws {
+    try markedPeriods.withLock { marked in
+      guard let mirror = try member.store.mirrorState() else { return }
+      let ended = try member.store.currentValue(of: MirrorKeys.periods)
+      let wanted = MarkedPeriods(
+        timeline: timeline, epoch: state.withLock { $0.epoch },
+        periods: mirror.periods(ended, at: now))
+      guard always || wanted != marked else { return }
+
+      // A request that fails may still have written its mark.
+      marked = nil
+      try archive().publish(wanted.periods, seen: mirror.seen, in: timeline)
+      marked = wanted
+    }
+  }
+}

@@ -1,0 +1,33 @@
+internal import ArgumentParser
+internal import KeelsonClient
+
+struct MirrorCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "mirror",
+    abstract: "Gives any etcd continuous backups, through a copy in a member.",
+    usage: "keelsonctl mirror [options] <destination>",
+    discussion: """
+      The command only reads the source, which --endpoints names. The destination is a new member \
+      with a backup target, and without the Kubernetes API.
+
+      It runs until you stop it, waits while either store is down, and resumes where it has \
+      stopped. It records the periods that it has not seen, and no command offers them.
+      """,
+    examples: ["keelsonctl --endpoints 10.0.0.1:2379 mirror 127.0.0.1:2479"])
+
+  @OptionGroup var destination: DestinationOptions
+
+  @Argument(help: ArgumentHelp("The destination's endpoints.", valueName: "destination"))
+  var words: [String] = []
+
+  @OptionGroup(title: "Global options") var global: GlobalOptions
+
+  func run() async throws {
+    try words.require(count: 1, or: "mirror takes one destination argument")
+    let session = try Session(global)
+    let mirror = ContinuousMirror(
+      source: session.client, named: session.settings.endpoints.joined(separator: ","),
+      destination: try destination.client(at: words[0], global))
+    try await mirror.run()
+  }
+}

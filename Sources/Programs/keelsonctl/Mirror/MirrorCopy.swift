@@ -1,0 +1,172 @@
+internal import KeelsonMember
+internal import KeelsonArchive
+internal import KeelsonClient
+internal import KeelsonEnvironment
+internal import KeelsonLinuxEnvironment
+internal import KeelsonPrimitives
+
+/// Writes to a mirror's copy. Each write stores the `MirrorState` too, and requires the previous one.
+///
+/// After an error, the outcome of the last write is unknown: open the copy again.
+struct MirrorCopy {
+  /// The number of operations on each level of nested transactions. Three such levels stay within
+  /// the default of `--max-txn-ops`.
+  private static let fanOut = 32
+  static let operationsMax = fanOut * fanOut * fanOut
+  /// The TTL of a lease that had ended in the source before the mirror could ask for it.
+  private static let unknownLeaseSeconds: Int64 = 60
+  /// How many leases one call of `revokeUnusedLeases` looks at, besides as many as were granted.
+  private static let leasesAtOnce = 8
+
+  let client: StoreClient
+  private let source: StoreClient
+  private(set) var state: MirrorState
+  /// The revision of the mirror's last write.
+  private var revision: Revision
+  private var leases: Set<LeaseID>
+  private var uncheckedLeases: [LeaseID] = []
+  private var recentGrants = 0
+
+  init(_ client: StoreClient, of source: StoreClient, named name: String) async throws {
+    self.client = client
+    self.source = source
+    let record = try await client.get(MirrorKeys.state)
+    if let record {
+      guard let stored = MirrorState(record.value) else {
+        throw Failure(.error, "\(record.keyText) in the copy is damaged, or from a later release")
+      }
+      state = stored
+    } else {
+      try await Self.checkIsNew(client)
+      state = MirrorState()
+    }
+    revision = record?.modRevision ?? .zero
+    leases = Set(try await client.leases().leases)
+    state.source = name
+    state.isBehind = true
+    if hasForeignWrites {
+      state.lostAfter = state.lostAfter ?? state.previous
+    }
+  }
+
+  private static func checkIsNew(_ client: StoreClient) async throws {
+    var request = RangeRequest(.all)
+    request.countOnly = true
+    let count = try await client.range(request).count
+    guard count == 0 else {
+      throw Failure(
+        .error,
+        "the destination has \(counted(Int(count), "key")), and is not a mirror's copy:"
+          + " start a member with a new data directory, and without --listen-kube-urls")
+    }
+    do throws(KeelsonError) {
+      _ = try await client.timeline()
+    } catch {
+      guard error.code == .unimplemented else { throw error }
+      throw Failure(.error, "the destination must be a Keelson member; make-mirror copies to etcd")
+    }
+  }
+
+  private var hasForeignWrites: Bool { state.previous != .zero && revision != state.previous.next }
+
+  /// Records that the following revisions may be states that the source never had.
+  mutating func startComparison() async throws {
+    state.isBehind = true
+    state.lostAfter = state.lostAfter ?? revision
+    try await write([], reaching: .zero)
+  }
+
+  /// Records that the copy has everything that the source had at a time.
+  /// - Returns: the unseen period that this ends.
+  mutating func confirm(_ time: WallTime) async throws -> UnseenPeriod? {
+    let now = LinuxClock().wallTime()
+    var ended: UnseenPeriod?
+    var operations: [Operation] = []
+    if state.isBehind(at: now) {
+      // A mirror that is barely in time would start the next period at once.
+      guard time > now.earlier(by: MirrorState.lagMax / 2) else { return nil }
+      // The member dates a revision a little after its write, and no earlier time leads to it.
+      let written = try await client.time(of: revision) ?? .zero
+      let dated = WallTime(nanoseconds: (written + .milliseconds(1)).saturatingNanoseconds)
+      var period = state.period
+      period.end = .init(revision, at: max(now, dated))
+      let earlier = try await client.get(MirrorKeys.periods)?.value
+      let periods = MirrorState.appending(period, to: earlier)
+      operations = [.put(PutRequest(MirrorKeys.periods, periods))]
+      ended = period
+    }
+    state.seen = .init(revision, at: time)
+    state.isBehind = false
+    state.lostAfter = nil
+    try await write(operations, reaching: state.position)
+    return ended
+  }
+
+  /// Makes changes in one revision.
+  /// - Parameter position: the source's revision that the copy then equals, or zero.
+  mutating func write(_ operations: [Operation], reaching position: Revision) async throws {
+    for case .put(let put) in operations where put.lease != .none && !leases.contains(put.lease) {
+      try await grant(put.lease)
+    }
+    state.position = position
+    state.previous = revision
+    state.isBehind = state.isBehind(at: LinuxClock().wallTime())
+
+    var transaction = Transaction().when(.modified(MirrorKeys.state, .equal, revision))
+    // The member recognizes a mirror by the last operation, and records no author.
+    transaction.success =
+      Self.nested(operations) + [.put(PutRequest(MirrorKeys.state, state.encoded))]
+    transaction.purpose = .maintenance
+    let response = try await client.commit(transaction)
+    guard response.succeeded else {
+      throw MirrorInterruption("the copy's state has changed; does a second mirror write to it?")
+    }
+    revision = response.header.revision
+    if hasForeignWrites { throw MirrorInterruption("another client has written to the copy") }
+  }
+
+  /// One revision of the source can delete far more keys than a flat transaction may.
+  private static func nested(_ operations: [Operation]) -> [Operation] {
+    guard operations.count > fanOut else { return operations }
+    let groups = stride(from: 0, to: operations.count, by: fanOut).map { start in
+      var group = Transaction()
+      group.success = Array(operations[start...].prefix(fanOut))
+      return Operation.transaction(group)
+    }
+    return nested(groups)
+  }
+
+  private mutating func grant(_ lease: LeaseID) async throws {
+    let granted = try await source.timeToLive(of: lease, includingKeys: false).grantedSeconds
+    let added = MirrorState.leaseExtensionSeconds
+    let seconds = granted > 0 ? min(granted, added) : Self.unknownLeaseSeconds
+    _ = try await client.grantLease(seconds: added + seconds, lease: lease)
+    leases.insert(lease)
+    recentGrants += 1
+  }
+
+  /// Looks at the next few leases, and revokes those without keys, since none expires in the copy.
+  mutating func revokeUnusedLeases() async throws {
+    if uncheckedLeases.isEmpty {
+      uncheckedLeases = Array(leases)
+    }
+    let count = Self.leasesAtOnce + 2 * recentGrants
+    let deadline = ContinuousClock.now + MirrorState.lagMax / 10
+    recentGrants = 0
+    for _ in 0..<count {
+      guard ContinuousClock.now < deadline, let lease = uncheckedLeases.popLast() else { return }
+      guard try await client.timeToLive(of: lease, includingKeys: true).keys.isEmpty else {
+        continue
+      }
+      try await client.revokeLease(lease)
+      leases.remove(lease)
+    }
+  }
+}
+
+/// A reason for a mirror to start again from the state in its copy.
+struct MirrorInterruption: Error, CustomStringConvertible {
+  let description: String
+
+  init(_ description: String) { self.description = description }
+}
