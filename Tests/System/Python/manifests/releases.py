@@ -139,12 +139,38 @@ class Releases(Case):
         control(*words, stdin=text(release[:1]))
         assert self.outcomes() == ["failed"]
 
-    def test_ten_failures_leave_no_version_to_return_to(self):
-        for number, outcome in enumerate(["ready"] + ["failed"] * 9, start=1):
-            self.apply(config_map("settings", k=str(number)))
-            self.apply(query=f"applySet=shop&version={number}&outcome={outcome}")
+    def release(self, outcome, value):
+        response = self.apply(config_map("settings", k=value))
+        self.apply(query=f"applySet=shop&version={response['version']}&outcome={outcome}")
+        return response
+
+    def assert_returns_to(self, version):
         words = ["apply", "-f", "-", "--applyset=shop", "--prune", "--wait", "--timeout=1ms", "--rollback-on-failure", self.api]
-        assert "no earlier version that did not fail" in control(*words, stdin=text([job("migrate", "i")]), code=1)
+        self.assertIn(f"rolled back to version {version}\n", control(*words, stdin=text([job("migrate", "i")]), code=1))
+
+    def test_failures_never_displace_the_last_good_version(self):
+        self.release("ready", "good")
+        self.release("failed", "a")
+        self.release("failed", "b")
+        # This version repeats a failure, even when version 2 has gone.
+        self.roll_back(2)
+        for number in range(10):
+            self.release("failed", str(number))
+        self.assertEqual(self.outcomes(), ["ready"] + ["failed"] * 9)
+        self.assert_returns_to(1)
+        self.assertEqual(self.member.get(f"{MAPS}/settings")["data"], {"k": "good"})
+        self.apply(config_map("settings", k="next"))
+        self.assertEqual(self.outcomes(), ["failed"] * 8 + ["unknown"] * 2)
+
+    def test_a_budget_never_displaces_the_last_good_version(self):
+        self.apply(quota(**{"keelson.dev/storage": "190k"}), query="")
+        probe = config_map("probe", k="x" * 200_000)
+        until(lambda: self.member.status(f"{MAPS}?dryRun=All", "POST", probe) != 201, "the budget")
+        self.release("ready", "a" * 40_000)
+        self.release("failed", "b" * 40_000)
+        self.assertIn("version 1 stays", messages(self.release("failed", "c" * 40_000)))
+        self.assertEqual(self.outcomes(), ["ready", "failed"])
+        self.assert_returns_to(1)
 
     def test_a_wait_takes_no_credit_for_a_newer_version(self):
         def order(ready):

@@ -44,6 +44,7 @@ class Model(Case):
         self.rng = random.Random(os.environ["SEED"])
         self.member = Member(self, "--unsafe-no-fsync").start()
         self.versions = []
+        self.stored_numbers = []
         # The value of each hook that exists, and the version that has created it.
         self.hooks = {}
         self.uids = {}
@@ -56,13 +57,13 @@ class Model(Case):
             wanted = replace(wanted, has_note=True)
             self.counts["CRD left"] += 1
         if wanted != current.release or (current.outcome == "failed" and number != len(self.versions)):
-            self.versions.append(Version(wanted, number))
+            self.add(Version(wanted, number))
 
     def apply(self, release, waits):
         is_new = not self.versions or release != self.versions[-1].release
         strips = self.has_theirs and self.versions[-1].release.has_note and not release.has_note
         if is_new:
-            self.versions.append(Version(release))
+            self.add(Version(release))
             for name in "both", "upgrade" if len(self.versions) > 1 else "install":
                 self.hooks[name] = (release.hook_value, len(self.versions))
 
@@ -71,7 +72,7 @@ class Model(Case):
                              f"--kubeconfig={self.member.kubeconfig}", stdin=text(release.objects()), code=int(release.is_broken))
             self.versions[-1].outcome = "failed" if release.is_broken else "ready"
             self.counts[self.versions[-1].outcome] += 1
-            good = [number for number in self.stored_numbers() if not self.has_failed(number)]
+            good = self.good_numbers()
             if release.is_broken and good:
                 assert f"rolled back to version {good[-1]}\n" in output, output
                 self.expect_rollback(good[-1])
@@ -79,12 +80,18 @@ class Model(Case):
             output = str(must_apply(self.member, release.objects(), SET))
         assert ("theirs in default loses note" in output) == strips, output
 
-    def stored_numbers(self):
-        return range(1, len(self.versions) + 1)[-10:]
+    def add(self, version):
+        if len(self.stored_numbers) == 10:
+            self.stored_numbers.remove(min(set(self.stored_numbers) - set(self.good_numbers()[-1:])))
+        self.versions.append(version)
+        self.stored_numbers.append(len(self.versions))
+
+    def good_numbers(self):
+        return [number for number in self.stored_numbers if not self.has_failed(number)]
 
     def has_failed(self, number):
         version = self.versions[number - 1]
-        return version.outcome == "failed" or (version.restores in self.stored_numbers() and self.has_failed(version.restores))
+        return version.outcome == "failed" or ((version.restores or 0) >= self.stored_numbers[0] and self.has_failed(version.restores))
 
     def disturb(self):
         name = self.rng.choice(["settings", "both", "upgrade", "theirs", "theirs"])
@@ -109,14 +116,14 @@ class Model(Case):
             assert self.uids.setdefault((name, number), live[name]["metadata"]["uid"]) == live[name]["metadata"]["uid"]
         assert len(set(self.uids.values())) == len(self.uids)
         recorded = {version["version"]: version["outcome"] for version in self.member.get(f"{APPLY}?applySet=shop")["versions"]}
-        assert recorded == {number: self.versions[number - 1].outcome for number in self.stored_numbers()}
+        assert recorded == {number: self.versions[number - 1].outcome for number in self.stored_numbers}
 
     def test_random_history(self):
         rng = self.rng
         for _ in range(3 * int(os.environ["ROUNDS"])):
             action = rng.choice(["release", "release", "repeat", "rollback"]) if self.versions else "release"
             if action == "rollback":
-                number = rng.choice(self.stored_numbers())
+                number = rng.choice(self.stored_numbers)
                 must_apply(self.member, [], f"{SET}&rollbackTo={number}")
                 self.expect_rollback(number)
             elif action == "repeat":

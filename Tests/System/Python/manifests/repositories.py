@@ -9,7 +9,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import yaml
 from harness import PEERS, Case, Member, must_run
-from support import ORDERS, binding, config_map, control, manifest, text
+from support import ORDERS, binding, config_map, control, manifest, orders_with, text
 
 ADMISSION = {"apiVersion": "admissionregistration.k8s.io/v1"}
 ORDER_SCHEMA = {"type": "object", "properties": {"spec": {
@@ -341,7 +341,7 @@ class Reading(Repository):
 
     def test_access_names_what_it_has_not_seen(self):
         secret = binding("ann", "shop", "view", "ENC[AES256_GCM,data:YQ==,type:str]", "ClusterRole") | {"sops": {"mac": "ENC[a]"}}
-        self.write({"one/app.yaml": [application("a", "a")], "two/app.yaml": [application("b", "b")],
+        self.write({"one/app.yaml": [application("a", "a")], "two/app.yaml": [application("a", "b")],
                     "a/all.yaml": [secret], "b/all.yaml": [config_map("b")]})
         report = str(self.access(0))
         self.assertIn("SOPS", report)
@@ -368,22 +368,58 @@ class Reading(Repository):
         self.write({"pod.yaml": [pod("a")], "d/" * 70 + "file": ""})
         self.assertIn("nested deeper", str(self.report("pod.yaml")["warnings"]))
 
-    def test_pod_security_of_another_part_is_reported(self):
-        self.write({"one/app.yaml": [application("base", "base")], "two/app.yaml": [application("shop", "shop")],
-                    "base/all.yaml": [namespace("shop", "restricted")], "shop/pod.yaml": [pod("a")]})
-        self.assertIn("namespace shop", str(self.report("-R", ".")["warnings"]))
-        self.assert_errors(["-R", ".", "--with", "base"], {"shop/pod.yaml": "PodSecurity"})
+    def write_unconnected_applications(self):
+        """Returns the errors that they have as one cluster."""
+        limits = manifest("LimitRange", "small", "small", spec={"limits": [{"type": "Pod", "max": {"cpu": "1"}}]})
+        self.write({
+            "one/app.yaml": [application("base", "base")], "two/app.yaml": [application("shop", "shop")],
+            "base/all.yaml": [limits, namespace("safe", "baseline"), *policy("object.metadata.name != 'denied'")],
+            "shop/policy.yaml": [pod("denied")], "shop/limit.yaml": [pod("a", "small")],
+            "shop/security.yaml": [pod("a", "safe", hostPID=True)]})
+        return {"shop/policy.yaml": "denied", "shop/limit.yaml": "maximum cpu", "shop/security.yaml": "PodSecurity"}
 
-    def test_rules_of_another_part_apply_when_named(self):
-        limits = manifest("LimitRange", "small", "shop", spec={"limits": [{"type": "Pod", "max": {"cpu": "1"}}]})
-        self.write({"one/app.yaml": [application("base", "base")], "two/app.yaml": [application("shop", "shop")],
-                    "base/policy.yaml": policy("false"), "base/limits.yaml": [limits], "shop/pod.yaml": [pod("a")]})
+    def test_applications_with_one_destination_share_their_rules(self):
+        errors = self.write_unconnected_applications()
+        self.assert_errors(["-R", "."], errors)
+        self.assert_errors(["shop/limit.yaml"], {"shop/limit.yaml": "maximum cpu"})
+        self.report("-R", ".", "--exclude=one")
+        self.write({"one/app.yaml": [application("base", "base", server="https://far.example.test")]})
         self.report("-R", ".")
-        self.assert_errors(["-R", ".", "--with", "base/policy.yaml"], {"shop/pod.yaml": "denied"})
-        self.assert_errors(["-R", ".", "--with", "base/limits.yaml"], {"shop/pod.yaml": "maximum cpu"})
+        self.write({"two/app.yaml": [application("shop", "shop", server="https://far.example.test")]})
+        self.assert_errors(["-R", "."], errors)
+
+    def test_applications_that_overlap_stay_apart(self):
+        errors = self.write_unconnected_applications()
+        self.write({"copy/pod.yaml": [pod("denied", "shop")], "other/pod.yaml": [pod("other")]})
+        for name, path in ("shop", "other"), ("staging", "shop"), ("staging", "copy"):
+            self.write({"three/app.yaml": [application(name, path)]})
+            warnings = str(self.report("-R", ".")["warnings"])
+            self.assertIn("LimitRanges were not applied", warnings)
+            self.assertIn("namespace safe", warnings)
+        self.report("shop/policy.yaml")
+        self.assert_errors(["-R", ".", "--with", "base"], errors | {"copy/pod.yaml": "denied"})
 
 
 class Schemas(Repository):
+    def test_a_field_may_be_newer_than_the_catalog(self):
+        location = "--schema-location=../schemas"
+        self.write({"../schemas/example.test/order_v1.json": ORDER_SCHEMA, "new.yaml": [manifest("Order", "a", spec={"courier": {}})]})
+        report = self.report("new.yaml", location)
+        self.assertIn('no field "courier"', report["warnings"][0]["message"])
+        self.assertEqual([group["cause"] for group in report["unchecked"]], ["unlisted-field"])
+        self.command("validate", "new.yaml", location, code=1)
+        self.command("validate", "new.yaml", location, "--ignore-missing-schemas", "--fail-on-unchecked", code=1)
+
+        mistakes = {
+            "sizes": {"spec": {"sizes": 1}}, "szie": {"spec": {"szie": 1}}, "labels": {"spec": {"labels": {}}},
+            "size=1000": {"spec": {"size=1000": 1}}, "beside": {"beside": 1}, "inside": {"metadata": {"name": "a", "inside": 1}},
+            "large": {"spec": {"courier": {}, "size": 6}}}
+        self.write({f"{word}.yaml": [manifest("Order", "a") | fields] for word, fields in mistakes.items()})
+        self.assert_errors([".", location], {f"{word}.yaml": word for word in mistakes})
+
+        self.write({"../crd.yaml": [orders_with({"spec": {"type": "object", "properties": {"size": {"type": "integer"}}}})]})
+        self.assert_errors(["new.yaml", location, "--with=../crd.yaml"], {"new.yaml": "courier"})
+
     def test_folders_and_templates(self):
         self.write({
             "../schemas/example.test/order_v1.json": ORDER_SCHEMA, "../schemas/example.test/unused_v1.json": "[", "../order_v1.json": "[",
