@@ -160,7 +160,8 @@ final class ClusterReader {
     let isSelected = step.isSelected || sources.hasSelectedVariables(of: sync)
     let root = reader.index.kustomization(for: sync, in: folder)
     noteSources(of: step, root)
-    return try reader.render(root, isSelected: isSelected && !reader.isExcluded(folder))
+    return try reader.render(
+      root, isSelected: isSelected && !reader.isExcluded(folder), isForFlux: sync.isFlux)
   }
 
   private func noteSources(of step: Step, _ root: Kustomization) {

@@ -7,6 +7,11 @@ extension RepositoryReader {
     var object: RenderedObject
     /// Whether a file of the input has a part in it.
     var isSelected: Bool
+
+    fileprivate var hasOnlyStringAnnotations: Bool {
+      let annotations = object.value[path: "metadata", "annotations"]?.object?.members ?? []
+      return annotations.allSatisfy { $0.value.string != nil }
+    }
   }
 
   /// Returns the objects of a file as they are written.
@@ -28,7 +33,10 @@ extension RepositoryReader {
 
   /// Returns the objects of a kustomization, and reports what keeps it from being rendered.
   /// - Parameter isSelected: whether all its objects are part of the input.
-  func render(_ root: Kustomization, isSelected: Bool = false) throws(Failure) -> [Item] {
+  /// - Parameter isForFlux: Flux runs kustomize even for a folder without a kustomization.
+  func render(_ root: Kustomization, isSelected: Bool = false, isForFlux: Bool = false)
+    throws(Failure) -> [Item]
+  {
     let parts = index.parts(of: root)
     consumed.formUnion(parts.all)
     let touched = isSelected ? Set(parts.all + [root.path]) : affectedFiles(of: root, parts)
@@ -41,9 +49,12 @@ extension RepositoryReader {
     if affected.isEmpty, !result.options.fetchesRemoteBases, !index.affectsOthers(parts) {
       return []
     }
-    // A mere list of files needs no kustomize.
+    // A mere list of files needs no kustomize, unless that would turn annotations into strings.
     let isList = parts.settings.isEmpty && root.content.object?.count == 1
-    if isList, parts.resources.count == root.content.list("resources").count { return unrendered() }
+    if isList, parts.resources.count == root.content.list("resources").count {
+      let items = unrendered()
+      if !isForFlux || items.allSatisfy(\.hasOnlyStringAnnotations) { return items }
+    }
     if root.isComponent {
       result.skip(root.path, Omission(.unusedComponent, result.name(of: root.folder)))
       return unrendered()

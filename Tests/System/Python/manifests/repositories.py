@@ -195,6 +195,13 @@ class Reading(Repository):
         self.assert_errors(["apps/policy.yaml"], {"apps/policy.yaml": "denied"})
         self.report("-R", ".", "--exclude=apps")
 
+    def test_only_kustomize_turns_annotations_into_strings(self):
+        numbered = config_map("a") | {"metadata": {"name": "a", "annotations": {"port": 80}}}
+        self.write({"cluster/all.yaml": [flux("shop", "shop")], "shop/a.yaml": [numbered]})
+        self.assertEqual(self.rendered()["a"]["metadata"]["annotations"], {"port": "80"})
+        self.write({"cluster/all.yaml": [application("shop", "shop")]})
+        self.assert_errors(["-R", "."], {"shop/a.yaml": "must hold strings"})
+
     def test_argo_cd(self):
         self.write({
             "root.yaml": [application("root", "apps")],
