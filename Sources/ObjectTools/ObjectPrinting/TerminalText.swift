@@ -9,6 +9,9 @@ public enum TerminalText {
   /// Escapes control characters, so that an object cannot inject terminal escape sequences,
   /// or reorder the text around it.
   public static func printable(_ text: ByteString) -> ByteString {
+    // A diff may have megabytes, nearly all of them ASCII.
+    if text.utf8.allSatisfy({ $0 >= UInt8(ascii: " ") && $0 <= UInt8(ascii: "~") }) { return text }
+
     var printable = ""
     for scalar in text {
       if YAMLText.isPrintable(scalar), scalar != "\n", !scalar.properties.isBidiControl {

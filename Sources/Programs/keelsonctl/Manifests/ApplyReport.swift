@@ -42,7 +42,7 @@ final class ApplyReport {
 
   func take(_ result: ApplyResult) {
     for object in result.objects {
-      take(String(object.title), object.action, String(object.difference))
+      take(String(object.title), object.action, object.difference)
     }
     applied? += result.objects
     accessChanges += result.accessChanges
@@ -53,11 +53,11 @@ final class ApplyReport {
   func take(_ event: ImportEvent) {
     switch event {
     case .imported(let manifest, let action, let difference):
-      take(String(manifest.title), action, String(difference))
+      take(String(manifest.title), action, difference)
       applied?.append(
         .init(title: manifest.title, namespace: manifest.namespace, action: action, difference: ""))
     case .pruned(let object, let difference):
-      take(String(object.title), .pruned, String(difference))
+      take(String(object.title), .pruned, difference)
     case .changedAccess(let change): accessChanges.append(change)
     case .failed(let error):
       objects += 1
@@ -74,13 +74,13 @@ final class ApplyReport {
     }
   }
 
-  private func take(_ title: String, _ action: ImportAction, _ difference: String) {
+  private func take(_ title: String, _ action: ImportAction, _ difference: ByteString) {
     objects += 1
     if listsObjects { line("\(TerminalText.printable(title)) \(action.rawValue)\(suffix)\n") }
     if difference.isEmpty { return }
     hasDifferences = true
     for part in difference.split(separator: "\n") {
-      line(TerminalText.printable(String(part)) + "\n")
+      line(String(TerminalText.printable(ByteString(part))) + "\n")
     }
   }
 
