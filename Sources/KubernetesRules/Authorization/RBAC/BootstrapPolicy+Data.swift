@@ -131,14 +131,12 @@ extension BootstrapPolicy {
      get,list,watch core nodes,pods,services
      update core services/finalizers
      create,delete,get,list,update,watch discovery.k8s.io endpointslices
-     create discovery.k8s.io endpointslices/restricted
      create,patch,update core,events.k8s.io events
     system:controller:endpointslicemirroring-controller
      get,list,watch core endpoints,services
      update core services/finalizers
      update core endpoints/finalizers
      create,delete,get,list,update,watch discovery.k8s.io endpointslices
-     create discovery.k8s.io endpointslices/restricted
      create,patch,update core,events.k8s.io events
     system:controller:ephemeral-volume-controller
      get,list,watch core pods
