@@ -31,6 +31,7 @@ tests:
       - {series: 'keelson_archive_active{job="keelson", instance="a"}', values: '1x300'}
       - {series: 'keelson_archive_active{job="keelson", instance="c"}', values: '0x300'}
       - {series: 'keelson_archive_restorable_age_seconds{job="keelson", instance="a"}', values: '4x300'}
+      - {series: 'keelson_mirror_lag_seconds{job="keelson", instance="a"}', values: '1x300'}
       - {series: 'keelson_archive_gaps_total{job="keelson", instance="a"}', values: '1x300'}
       - {series: 'keelson_archive_last_gap_timestamp_seconds{job="keelson", instance="a"}', values: '60x300'}
       - {series: 'keelson_archive_check_age_seconds{job="keelson", instance="a"}', values: '60x300'}
@@ -72,6 +73,7 @@ tests:
       - {series: 'keelson_archive_enabled{job="keelson", instance="a"}', values: '1x300'}
       - {series: 'keelson_archive_active{job="keelson", instance="a"}', values: '0x300'}
       - {series: 'keelson_archive_restorable_age_seconds{job="keelson", instance="a"}', values: '0+60x300'}
+      - {series: 'keelson_mirror_lag_seconds{job="keelson", instance="a"}', values: '0+60x300'}
       - {series: 'keelson_archive_gaps_total{job="keelson", instance="a"}', values: '0+1x300'}
       - {series: 'keelson_archive_last_gap_timestamp_seconds{job="keelson", instance="b"}', values: '14000x300'}
       - {series: 'keelson_archive_check_age_seconds{job="keelson", instance="a"}', values: '0+60x300'}
@@ -99,6 +101,7 @@ tests:
           - {labels: '{alertname="KeelsonSlowWatchers"}', value: 1}
           - {labels: '{alertname="KeelsonFileDescriptorsRunOut"}', value: 1}
           - {labels: '{alertname="KeelsonArchiveLags"}', value: 1}
+          - {labels: '{alertname="KeelsonMirrorLags"}', value: 1}
           - {labels: '{alertname="KeelsonArchiveIsOff"}', value: 1}
           - {labels: '{alertname="KeelsonArchiveHasGap"}', value: 2}
           - {labels: '{alertname="KeelsonArchiveIsNotChecked"}', value: 1}

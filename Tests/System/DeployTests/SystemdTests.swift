@@ -19,14 +19,20 @@ struct SystemdTests {
   func analyze() async throws {
     let folder = try TemporaryDirectory()
     var paths: [String] = []
-    for name in ["keelson.service", "keelson-backup.service", "keelson-backup.timer"] {
+    for name in [
+      "keelson.service", "keelson-backup.service", "keelson-backup.timer", "keelson-mirror.service",
+      "keelson-mirror-copy.service",
+    ] {
       // The programs are not installed where tests run.
       let unit = try Self.text(name)
         .replacingOccurrences(
           of: "/usr/local/lib/keelson/keelson-backup", with: Self.folder + "keelson-backup"
         )
         .replacingOccurrences(
-          of: "/usr/local/bin/keelson\n", with: try Programs.ours("keelson") + "\n")
+          of: "/usr/local/bin/keelson\n", with: try Programs.ours("keelson") + "\n"
+        )
+        .replacingOccurrences(
+          of: "/usr/local/bin/keelsonctl", with: try Programs.ours("keelsonctl"))
       paths.append(folder.path + "/" + name)
       try unit.write(toFile: paths.last!, atomically: true, encoding: .utf8)
     }

@@ -177,6 +177,15 @@ groups:
         annotations:
           summary: The newest restorable moment of Keelson at {{ $labels.instance }} is {{ $value | humanizeDuration }} old.
           description: The leader's log says why changes do not reach the backup target.
+      - alert: KeelsonMirrorLags
+        # A kube-apiserver compacts changes after five minutes, and the mirror then loses them.
+        expr: keelson_mirror_lag_seconds{job=~".*keelson.*"} > 60
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The copy at {{ $labels.instance }} is {{ $value | humanizeDuration }} behind its source.
+          description: The source's changes are not backed up. `journalctl -u keelson-mirror` says why.
       - alert: KeelsonArchiveIsOff
         expr: >-
           keelson_archive_enabled{job=~".*keelson.*"} == 1

@@ -1,0 +1,238 @@
+"""Runs `keelsonctl mirror` and the history commands against a real etcd."""
+
+import base64
+import json
+import re
+import shutil
+import signal
+import time
+import unittest
+
+from harness import PEERS, PORTS, PROGRAMS, Word, must_run, run, until
+from http_client import request
+from mirror_case import KEELSONCTL, MirrorCase, read, read_copy, stamp
+
+MAP_KEYS = "/registry/configmaps/default/"
+UNKNOWN = "that state is not known: the mirror did not see its source"
+
+
+class EtcdCase(MirrorCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.source_url = f"http://127.0.0.1:{next(PORTS)}"
+        self.copy_url = f"http://127.0.0.1:{next(PORTS)}"
+        self.source = f"--endpoints={self.source_url}"
+        self.copy = f"--endpoints={self.copy_url}"
+        self.login: list[str] = []
+        self.start_source()
+        self.control("put", "/registry/namespaces/default", json.dumps({
+            "apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "default", "uid": "1"}, "status": {"phase": "Active"}}))
+
+    def start_source(self) -> None:
+        self.etcd, _ = self.start_etcd(
+            PEERS / "bin/etcd", f"--data-dir={self.folder}/source", "--bcrypt-cost=4", "--max-txn-ops=5000", "--unsafe-no-fsync=false",
+            url=self.source_url)
+
+    def start_copy(self, *flags: str) -> None:
+        self.member, _ = self.start_etcd(
+            PROGRAMS / "keelson", f"--backup-target={self.target_url}", "--backup-upload-interval=200ms", *flags, url=self.copy_url)
+
+    def start_mirror(self, *flags: str) -> None:
+        self.mirror = self.start(KEELSONCTL, self.source, "mirror", "--command-timeout=60s", *flags, self.copy_url)
+
+    def control(self, *words: Word) -> str:
+        return must_run(KEELSONCTL, self.source, *self.login, *words)
+
+    def put(self, name: str, value: str = "1") -> None:
+        self.control("put", MAP_KEYS + name, json.dumps({
+            "apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name, "namespace": "default", "uid": name},
+            "data": {"v": value}}))
+
+    def compact(self) -> None:
+        self.control("compaction", str(read(self.source, *self.login)[0]))
+
+    def add_reader(self, prefix: str) -> str:
+        """Enables authentication, and returns the flag of a user who can only read a prefix."""
+        for name in ("root", "reader"):
+            self.control("user", "add", f"{name}:word")
+            self.control("role", "add", name)
+            self.control("user", "grant-role", name, name)
+        self.control("role", "grant-permission", "reader", "read", prefix, "--prefix")
+        self.control("auth", "enable")
+        self.login = ["--user=root:word"]
+        return "--user=reader:word"
+
+    def assert_equal_again(self) -> str:
+        moment = self.archived()
+        self.assertEqual(read_copy(self.copy), read(self.source, *self.login)[1])
+        return moment
+
+    def lag(self) -> float:
+        page = request(self.copy_url, "GET", "/metrics")[1]
+        return float(re.findall(r"\nkeelson_mirror_lag_seconds (\S+)", page)[0])
+
+    def assert_unknown(self, moment: str) -> None:
+        for where in (self.copy, self.target):
+            self.refused(UNKNOWN, KEELSONCTL, "kube", "get", "cm", where, "--at", moment)
+        self.refused(UNKNOWN, PROGRAMS / "keelson", "open", self.target, "--at", moment, "--", "true")
+        self.refused(UNKNOWN, KEELSONCTL, "backup", "export", self.target, "--to-time", moment, self.folder / "never.db")
+        self.assertEqual([part for part in self.listing()["ranges"] if part["fromTime"] <= moment <= part["toTime"]], [])
+
+
+class Basics(EtcdCase):
+    def test_kill_and_compaction(self) -> None:
+        reader = self.add_reader("")
+        lease = self.control("lease", "grant", "3600").split()[1]
+        self.control("put", "leased", "x", f"--lease={lease}")
+        self.put("lost")
+        self.start_copy()
+        self.start_mirror(reader)
+        first = self.assert_equal_again()
+        first_state = read_copy(self.copy)
+
+        self.mirror.kill()
+        self.put("late")
+        down = stamp(time.time())
+        self.control("del", MAP_KEYS + "late")
+        self.start_mirror(reader)
+        self.assert_equal_again()
+        self.assertNotIn("comparing", self.mirror.log.read_text())
+        self.assert_unknown(down)
+        for where in (self.copy, self.target):
+            history = run(KEELSONCTL, "kube", "history", "cm/late", "-o", "table", where)
+            self.assertRegex(history.stdout, r"created +<unknown> +\d+ +<unknown>\n.*deleted +<unknown> +0 +<unknown>\n")
+            self.assertIn("the mirror did not see its source from", history.stderr)
+        self.assertRegex(must_run(KEELSONCTL, self.copy, "kube", "history", "--since=1h"), r"\n<unknown> +\d+ +deleted.*late +<unknown>")
+        self.assertIn("1 object would be", self.control("kube", "recover", "cm/late", self.target, "--dry-run"))
+        self.refused(f"--endpoints {self.source_url} .*--target", KEELSONCTL, self.copy, "kube", "recover", "cm/late", "--yes")
+
+        self.mirror.kill()
+        self.put("lost", "2")
+        self.control("del", MAP_KEYS + "lost")
+        self.compact()
+        self.start_mirror(reader)
+        self.assert_equal_again()
+        recover = ["kube", "recover", "cm/lost", self.target, "--dry-run"]
+        error = self.refused("a later version may be lost", KEELSONCTL, self.source, *self.login, *recover)
+        last = int(re.findall(r"--revision (\d+)", error)[0])
+        self.assertIn("1 object would be", self.control(*recover, f"--revision={last}"))
+        for where in (self.copy, self.target):
+            self.refused(UNKNOWN, KEELSONCTL, "kube", "get", "cm", where, f"--revision={last + 1}")
+
+        restored = self.folder / "restored"
+        must_run(KEELSONCTL, "backup", "restore", self.target, "--to-time", first, "--data-dir", restored)
+        _, url = self.start_etcd(PROGRAMS / "keelson", f"--data-dir={restored}")
+        for store in (self.exported("--to-time", first)[1], f"--endpoints={url}"):
+            self.assertEqual(read(store)[1], first_state)
+            self.assertIn("TTL(3600s)", must_run(KEELSONCTL, store, "lease", "timetolive", lease))
+
+        self.refused("is not a mirror's copy", KEELSONCTL, self.source, reader, "mirror", url)
+        self.refused("the source is a mirror's copy", KEELSONCTL, self.copy, "mirror", self.source_url)
+        self.mirror.kill()
+        self.member.stop()
+        self.start_copy(f"--listen-kube-urls=https://127.0.0.1:{next(PORTS)}")
+        self.member.wait_until(lambda: "the store is a mirror's copy" in self.member.log.read_text())
+        self.assertEqual(read_copy(self.copy), read(self.source, *self.login)[1])
+
+        for mark in self.folder.glob("target/*/marks/unseen_*"):
+            mark.unlink(missing_ok=True)
+        self.refused(UNKNOWN, KEELSONCTL, "kube", "get", "cm", self.target, f"--revision={last + 1}")
+
+
+class Faults(EtcdCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.start_copy()
+        self.start_mirror()
+        self.archived()
+
+    def test_kills_and_restores(self) -> None:
+        self.member.kill()
+        self.put("a")
+        self.control("snapshot", "save", self.folder / "old.db")
+        self.start_copy()
+        self.assert_equal_again()
+        self.etcd.kill()
+        self.start_source()
+        self.put("b")
+        self.assert_equal_again()
+        self.assertEqual(self.mirror.log.read_text().count("comparing"), 1)
+
+        # The source first overtakes the mirror's position with another history, and then stays behind it.
+        for names, reason in (("cde", "the copy differs"), ("", "has gone back")):
+            self.mirror.child.send_signal(signal.SIGSTOP)
+            self.etcd.kill()
+            shutil.rmtree(self.folder / "source")
+            must_run(PEERS / "bin/etcdutl", "snapshot", "restore", self.folder / "old.db", "--data-dir", self.folder / "source")
+            self.start_source()
+            for name in names:
+                self.put(name)
+            self.mirror.child.send_signal(signal.SIGCONT)
+            self.assert_equal_again()
+            self.assertIn(reason, self.mirror.log.read_text())
+
+    def test_stalled_mirror(self) -> None:
+        lease = self.control("lease", "grant", "5").split()[1]
+        renewal = self.start(KEELSONCTL, self.source, "lease", "keep-alive", lease)
+        self.control("put", "leased", "x", f"--lease={lease}")
+        self.archived()
+        self.mirror.child.send_signal(signal.SIGSTOP)
+        renewal.kill()
+        until(lambda: self.lag() > 6 and self.listing()["unseen"][-1]["toTime"] is None, "the lag", interval=0.5)
+        self.assertIn(b"leased", read_copy(self.copy))
+
+        # A later full backup does not make the time before it known.
+        stalled = stamp(time.time())
+        must_run(KEELSONCTL, self.copy, "backup", "create", self.target)
+        self.assert_unknown(stalled)
+        self.assertIn("did not see its source after", run(KEELSONCTL, "kube", "get", "cm", self.target).stderr)
+        self.mirror.child.send_signal(signal.SIGCONT)
+        until(lambda: "found 0 leases" in must_run(KEELSONCTL, self.copy, "lease", "list"), "the end of the lease", interval=0.5)
+        self.assert_equal_again()
+        self.assert_unknown(stalled)
+        until(lambda: self.lag() < 5, "the end of the lag")
+
+    def test_large_revisions_and_foreign_writes(self) -> None:
+        def put_at_once(count: int, size: int) -> None:
+            value = base64.b64encode(b"v" * size).decode()
+            puts = [{"requestPut": {"key": base64.b64encode(b"many/%d" % n).decode(), "value": value}} for n in range(count)]
+            self.assertEqual(request(self.source_url, "POST", "/v3/kv/txn", {"success": puts}).status, 200)
+
+        put_at_once(3_000, 1)
+        self.assert_equal_again()
+        found = json.loads(must_run(KEELSONCTL, self.copy, "get", "many/", "--prefix", "-w", "json"))
+        self.assertEqual(len({pair["mod_revision"] for pair in found["kvs"]}), 1)
+        self.control("del", "many/", "--prefix")
+        self.assert_equal_again()
+        self.assertEqual(self.mirror.log.read_text().count("comparing"), 1)
+        put_at_once(2, 600_000)
+        self.assert_equal_again()
+
+        revision = json.loads(must_run(KEELSONCTL, self.copy, "put", "foreign", "x", "-w", "json"))["header"]["revision"]
+        self.mirror.wait_until(lambda: "another client" in self.mirror.log.read_text())
+        self.assert_equal_again()
+        self.refused(UNKNOWN, KEELSONCTL, "kube", "get", "cm", self.target, f"--revision={revision}")
+
+
+class OldEtcd(EtcdCase):
+    """The tests' etcd is older than 3.5.13, so its progress notifications overtake old events."""
+
+    def test_history(self) -> None:
+        self.put("kept")
+        for name in "ab":
+            self.put(name)
+            self.control("del", MAP_KEYS + name)
+        self.assertIn("2 objects would be", self.control("kube", "recover", "cm/a", "cm/b", "--dry-run"))
+        self.assertIn("2 objects would be", self.control("kube", "recover", "cm", "--all", "--dry-run"))
+        self.assertRegex(self.control("kube", "history", "cm/a", "-o", "table"), "created.*\n.*deleted")
+        self.refused("has no deletion", KEELSONCTL, self.source, "kube", "recover", "cm/never", "--dry-run")
+
+        self.compact()
+        self.control("del", MAP_KEYS + "kept")
+        self.assertIn("1 object would be", self.control("kube", "recover", "cm/kept", "--dry-run"))
+        reader = self.add_reader("/registry/")
+        self.refused(r"the history of etcd 3\.5\.\d+ needs", KEELSONCTL, self.source, reader, "kube", "history", "cm/kept")
+
+
+if __name__ == "__main__":
+    unittest.main()
