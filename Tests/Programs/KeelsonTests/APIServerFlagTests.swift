@@ -122,7 +122,7 @@ struct APIServerFlagTests {
       ("word", "word"),
       ("--tls-min-version=VersionTLS10", "VersionTLS10"),
       ("--tls-cert-file=a", "--tls-private-key-file"),
-      ("--enable-admission-plugins=AlwaysPullImages", "AlwaysPullImages is not supported"),
+      ("--enable-admission-plugins=PodNodeSelector", "PodNodeSelector is not supported"),
       ("--disable-admission-plugins=ServiceAcount", "did you mean ServiceAccount"),
       ("--runtime-config=api/beta=true", "api/beta"),
       ("--feature-gates=PodLevelResources=false", "PodLevelResources=false"),

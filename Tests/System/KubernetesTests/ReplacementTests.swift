@@ -26,6 +26,9 @@ struct ReplacementTests {
     try await runScript("endpoints", wrapper: ["/usr/bin/unshare", "--net"])
   }
 
+  @Test("a member inherits objects without defaults, a retired role, and kube-apiserver's flags")
+  func inheritance() async throws { try await runScript("inheritance") }
+
   @Test(
     "a cluster moves from etcd and kube-apiserver to Keelson, and back", .release,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))

@@ -17,7 +17,7 @@ struct DefaultRoleTests {
   @Test("a new cluster has them, with their aggregated rules")
   func start() throws {
     let cluster = try ControlledCluster()
-    #expect(cluster.names(in: "clusterroles").count == 75)
+    #expect(cluster.names(in: "clusterroles").count == 74)
     #expect(cluster.names(in: "roles").count == 7)
     #expect(cluster.refusals == [])
     let view = PolicyRule.all(of: try Self.role(cluster, "view"))
@@ -81,6 +81,26 @@ struct DefaultRoleTests {
     #expect(PolicyRule.all(of: try Self.role(cluster, "system:basic-user")) == [])
     #expect(try cluster.get(binding)?.list("subjects").count == 2)
     _ = try Self.role(cluster, "system:node")
+  }
+
+  @Test(
+    "the retired role and its binding are deleted, unless one of them was changed",
+    arguments: [
+      (0, "{}"), (0, #"{"rules": []}"#), (0, #"{"metadata": {"annotations": {"a": "b"}}}"#),
+      (1, #"{"subjects": [{"kind": "User", "name": "bob"}]}"#),
+    ] as [(Int, ByteString)])
+  func retired(_ index: Int, _ change: ByteString) throws {
+    var cluster = try ControlledCluster()
+    let objects = BootstrapPolicy.retiredItems.map {
+      $0.object.with("apiVersion", .string(Self.group)).with("kind", .string($0.type.kind))
+    }
+    for object in objects { try cluster.create(object.jsonText) }
+    try cluster.patch(objects[index], change)
+
+    cluster.changeLeader()
+    try cluster.settle()
+    let remaining = try objects.compactMap { try cluster.get($0) }
+    #expect(remaining.count == (change == "{}" ? 0 : 2))
   }
 
   @Test("an aggregated role follows the roles that it selects")

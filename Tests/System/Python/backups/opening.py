@@ -1,5 +1,6 @@
 """`keelson open` shows a backup as it was, and neither changes nor contacts anything."""
 
+import base64
 import gzip
 import json
 import os
@@ -7,6 +8,7 @@ import re
 import select
 import shlex
 import socket
+import subprocess
 import time
 import unittest
 from pathlib import Path
@@ -29,6 +31,8 @@ from harness import (
     pod,
     run,
 )
+from http_client import request
+from sparse_objects import SparseObjects
 
 OPEN = [PROGRAMS / "keelson", "open"]
 KUBECTL = PEERS / "bin/kubectl"
@@ -159,26 +163,65 @@ class OwnBackups(Opening):
 
 
 class OtherCluster(Opening):
+    maxDiff = None
+
+    def start_apiserver(self, files, peer, flags):
+        server = self.start(
+            PEERS / "kubernetes/bin/kube-apiserver", *files.flags(peer.port, self.endpoint), *flags, "--advertise-address=127.0.0.1",
+            "--endpoint-reconciler-type=none", "--watch-cache=false", "--feature-gates=ImageVolume=true,MaxUnavailableStatefulSet=true")
+        server.wait_until(lambda: peer.status("/api/v1/namespaces/default") == 200 and peer.status("/readyz") == 200, interval=0.25)
+        return server
+
+    def etcd(self, method, **fields):
+        body = {name: base64.b64encode(value).decode() for name, value in fields.items()}
+        self.assertEqual(request(self.endpoint, "POST", f"/v3/kv/{method}", body).status, 200)
+
+    def store_without_defaults(self, generator):
+        """Stores objects of each kind: one as protobuf, and the others as JSON, which both servers also read."""
+        keys = []
+        for kind in generator.kinds:
+            for number, (key, content) in enumerate(generator.objects(kind, 5)):
+                value = json.dumps(content).encode()
+                if number == 0:
+                    value = subprocess.run([PROGRAMS / "keelsonctl", "kube", "encode"], input=value, capture_output=True, check=True).stdout
+                keys.append(f"/tenant{key}".encode())
+                self.etcd("put", key=keys[-1], value=value)
+        return keys
+
     def test_same_objects_as_kube_apiserver(self):
         _, self.endpoint = self.start_etcd(PEERS / "bin/etcd")
         files = EnvtestFiles(self.folder)
         peer = files.client(next(PORTS))
-        flags = [encryption(self.folder / "keys", ["secrets"], "a"), "--etcd-prefix=/tenant"]
-        server = self.start(
-            PEERS / "kubernetes/bin/kube-apiserver", *files.flags(peer.port, self.endpoint), *flags, "--advertise-address=127.0.0.1",
-            "--endpoint-reconciler-type=none")
-        server.wait_until(lambda: peer.status("/api/v1/namespaces/default") == 200 and peer.status("/readyz") == 200)
+        flags = [encryption(self.folder / "keys", ["secrets"], "a", reads_plain=True), "--etcd-prefix=/tenant"]
+        server = self.start_apiserver(files, peer, flags)
         peer.create(SECRETS, named("prices", data={"tea": "b25l"}))
         # An Event has a lease.
         peer.create("/api/v1/namespaces/default/events", named("started", involvedObject={"namespace": "default"}))
+        peer.define("widgets", "Widget")
+        generator = SparseObjects(peer, seed=1)
+        self.assertGreater(len(generator.kinds), 50)
+
+        # The generated objects are not valid, so kube-apiserver must see them only in the history, where it does not act on them.
+        server.kill()
+        keys = self.store_without_defaults(generator)
         snapshot = self.save()
+        for key in keys:
+            self.etcd("deleterange", key=key)
+        self.start_apiserver(files, peer, flags)
 
         self.assertIn("use --etcd-prefix /tenant", run(*OPEN, snapshot, "--", "/bin/true").stderr)
         api = self.open(snapshot, *flags)
-        for path in (SECRETS, "/api/v1/events", "/api/v1/namespaces", "/api/v1/services", "/api/v1/configmaps", f"{RBAC}/clusterroles"):
-            shown = api.get(path)
+        for kind in generator.kinds:
+            shown = api.get(kind.path)
             moment = f"?resourceVersion={shown['metadata']['resourceVersion']}&resourceVersionMatch=Exact"
-            self.assertEqual(shown["items"], peer.get(path + moment)["items"])
+            for item, expected in zip(shown["items"], peer.get(kind.path + moment)["items"], strict=True):
+                # These defaults are newer than the kube-apiserver of the tests.
+                if kind.name == "CSIDriver":
+                    expected["spec"]["preventPodSchedulingIfMissing"] = False
+                if kind.name == "CSINode":
+                    expected["status"] = {}
+                with self.subTest(kind.path):
+                    self.assertEqual(item, expected)
 
 
 if __name__ == "__main__":

@@ -247,12 +247,12 @@ def kubeconfig(path: Path, port: int, ca: Path, pair: Pair) -> Path:
     return path
 
 
-def encryption(path: Path, resources: Sequence[str], *letters: str) -> str:
+def encryption(path: Path, resources: Sequence[str], *letters: str, reads_plain: bool = False) -> str:
     """Writes a configuration with an AES-GCM key for each letter, and returns its flag."""
     keys = [{"name": letter, "secret": base64.b64encode(letter.encode() * 32).decode()} for letter in letters]
     path.write_text(json.dumps({
         "apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration",
-        "resources": [{"resources": resources, "providers": [{"aesgcm": {"keys": keys}}]}]}))
+        "resources": [{"resources": resources, "providers": [{"aesgcm": {"keys": keys}}] + [{"identity": {}}] * reads_plain}]}))
     return f"--encryption-provider-config={path}"
 
 

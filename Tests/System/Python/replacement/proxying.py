@@ -209,7 +209,7 @@ class Flags(NodeCase):
         self.assertEqual({self.member.status(f"{self.pod}/{name}") for name in ("log", "exec", "attach", "portforward", "proxy/")}, {501})
 
     def test_errors(self) -> None:
-        for flag, text in {"--etcd-servers=x": "its own store", "--secure-port=1": "--listen-kube-urls",
+        for flag, text in {"--etcd-servers=x": "its own store", "--insecure-port=1": "--listen-kube-urls",
                            "--kubelet-client-key=x": "must be given together", "--requestheader-client-ca-file=x": "can't be read"}.items():
             self.assertIn(text, run(PROGRAMS / "keelson", flag, f"--data-dir={self.folder}/data").stderr)
 

@@ -204,7 +204,7 @@ class Hardening(Case):
             ({"exemptions": {"namespaces": ["kube-*"]}}, "is no valid name"),
         ]:
             self.assert_refused(message, self.admission({"name": "PodSecurity", "configuration": POD_SECURITY | change}))
-        self.assert_refused("supported: PodSecurity", self.admission({"name": "EventRateLimit", "path": "limits.yaml"}))
+        self.assert_refused("supported: PodSecurity", self.admission({"name": "ImagePolicyWebhook", "path": "limits.yaml"}))
         self.assert_refused("missing.yaml", self.admission({"name": "PodSecurity", "path": "missing.yaml"}))
 
 
