@@ -5,12 +5,19 @@ internal import KeelsonPrimitives
 /// The fields that an old object gets on a read from the fields that preceded them. They are no
 /// defaults of a request: there the allocator or the strategy sets them, and no manager owns them.
 struct DerivedFields: Sendable {
-  private typealias Rule = @Sendable (DerivedFields, _ spec: Value) -> Value
+  private typealias Rule = @Sendable (DerivedFields, _ object: Value, _ stored: Value) -> Value
 
   /// By `ResourceType.builtInIndex`.
   private static let rules: [Int?: Rule] = [
-    ResourceType.builtIn("services").builtInIndex: { $0.withAddressFamilies($1) },
-    ResourceType.builtIn("persistentvolumeclaims").builtInIndex: { $0.withBothDataSources($1) },
+    ResourceType.builtIn("services").builtInIndex: { fields, service, _ in
+      service.with("spec", service["spec"].map(fields.withAddressFamilies))
+    },
+    ResourceType.builtIn("persistentvolumeclaims").builtInIndex: { fields, claim, _ in
+      claim.with("spec", claim["spec"].map(fields.withBothDataSources))
+    },
+    ResourceType.builtIn("customresourcedefinitions").builtInIndex: {
+      $0.withStatus($1, stored: $2)
+    },
   ]
 
   /// Both IP families, the cluster's primary one first.
@@ -20,9 +27,9 @@ struct DerivedFields: Sendable {
     families = serviceCIDRs.first.map(Self.family) == "IPv6" ? ["IPv6", "IPv4"] : ["IPv4", "IPv6"]
   }
 
-  func added(to object: Value, _ type: ResourceType) -> Value {
-    guard let rule = Self.rules[type.builtInIndex], let spec = object["spec"] else { return object }
-    return object.with("spec", rule(self, spec))
+  /// - Parameter stored: the object before it got its defaults.
+  func added(to object: Value, stored: Value, _ type: ResourceType) -> Value {
+    Self.rules[type.builtInIndex]?(self, object, stored) ?? object
   }
 
   private static func family(of address: ByteString) -> Value {
@@ -36,8 +43,9 @@ struct DerivedFields: Sendable {
 
     var spec = stored
     let address = spec.string("clusterIP")
-    if address.isEmpty { return spec }
     if spec.list("clusterIPs").isEmpty {
+      if address.isEmpty { return spec }
+
       spec = spec.with("clusterIPs", .array([.string(address)]))
     }
     guard spec.list("ipFamilies").isEmpty else { return spec }
@@ -51,6 +59,26 @@ struct DerivedFields: Sendable {
     }
     return spec.with("ipFamilies", .array(own))
       .with("ipFamilyPolicy", own.count == 1 ? "SingleStack" : "RequireDualStack")
+  }
+
+  /// A CRD from before Kubernetes 1.11 has no `storedVersions`.
+  private func withStatus(_ crd: Value, stored: Value) -> Value {
+    guard var status = crd["status"] else { return crd }
+
+    // A name that is missing here has a conflict, and must not look accepted.
+    if var names = status["acceptedNames"] {
+      for field: ByteString in ["singular", "listKind"]
+      where stored.string("status", "acceptedNames", field).isEmpty {
+        names = names.with(field, nil)
+      }
+      status = status.with("acceptedNames", names)
+    }
+
+    let version = crd.list("spec", "versions").first { $0["storage"]?.boolValue == true }
+    if status.list("storedVersions").isEmpty, let name = version?["name"] {
+      status = status.with("storedVersions", .array([name]))
+    }
+    return crd.with("status", status)
   }
 
   /// A claim from before Kubernetes 1.24 has only `dataSource`.

@@ -1,5 +1,5 @@
 internal import KeelsonAPIMachinery
-package import KeelsonDocuments
+internal import KeelsonDocuments
 internal import KeelsonKinds
 package import KeelsonPrimitives
 package import KeelsonSerialization
@@ -50,13 +50,16 @@ package struct ReadDefaults: Sendable {
     return .completed(encoded.bytes, keepsForm: isInStorageVersion && stored.issues.isEmpty)
   }
 
-  /// Decodes a record, with its defaults.
-  @Sendable package static func object(of record: StoredRecord) -> Value? {
-    guard let object = StoredValue(record.value).object else { return nil }
-    guard let type = ResourceTable.kubernetes.type(ofKey: record.key), !type.isCustom else {
-      return object
-    }
-    return ReadDefaults().completed(stored: object, type) ?? object
+  /// Returns a record with its defaults.
+  /// - Parameter isReplaced: whether a write replaces it. A record that would change its form then
+  ///   stays, so that the write sees an old version or an unknown field.
+  package func completed(_ record: StoredRecord, isReplaced: Bool = false) -> StoredRecord {
+    guard case .completed(let value, let keepsForm) = apply(to: record.value, at: record.key),
+      keepsForm || !isReplaced
+    else { return record }
+    var completed = record
+    completed.value = value
+    return completed
   }
 
   /// Like `completed`, for an object in any version that may be stored.
@@ -72,8 +75,8 @@ package struct ReadDefaults: Sendable {
   private func completed(_ object: Value, _ type: ResourceType, _ schema: SchemaType) -> Value? {
     // A default time must be the same in each read.
     let time = object[path: "metadata", "creationTimestamp"] ?? .null
-    let owned = type.strategy.withOwnedDefaults(object, now: time)
-    let result = derived.added(to: ObjectDefaults.defaulted(owned, schema), type)
+    let owned = type.strategy.withOwnedDefaults(type.strategy.normalize(object), now: time)
+    let result = derived.added(to: ObjectDefaults.defaulted(owned, schema), stored: object, type)
 
     // Defaulting also adds and drops zero values, which responses do by themselves.
     let isSame = result == object || result == ObjectDefaults.normalized(object, schema)

@@ -63,7 +63,7 @@ public struct WriteRequest: Sendable {
   /// The authorizer for privilege escalation checks; nil skips them.
   public var authorizer: (any Authorizer)?
   /// Decodes a record. Callers may cache the result, because most writes read the same few records.
-  public var read: StoredRecord.Reader = ReadDefaults.object(of:)
+  public var read: StoredRecord.Reader = { StoredValue($0.value).object }
   /// Reads further records while planning, and may block. Set it if `needsLookUp`.
   public var lookUp: RecordLookUp?
   public var auditAnnotations: AuditAnnotations?

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
 package import KeelsonPrimitives
 package import KeelsonRegistry
 package import KeelsonSerialization
@@ -114,6 +115,10 @@ package struct ObjectWriter: Sendable {
       }
     } catch { throw .store(error) }
     (progress.current, progress.others) = (records.current, records.others)
+    // Policies and webhooks also select by the labels of the old object, which may be defaults.
+    if !request.policies.isEmpty {
+      records.current = records.current.map { ReadDefaults().completed($0, isReplaced: true) }
+    }
 
     if let crds, request.type.isCustom {
       records.crd = try await crds.revision(

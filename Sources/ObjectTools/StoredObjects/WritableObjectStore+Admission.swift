@@ -7,12 +7,12 @@ package import KeelsonRegistry
 package import KeelsonSerialization
 
 extension WritableObjectStore {
-  /// Reads the records at `requiredKeys`, and adds the implied system objects that are missing.
+  /// Reads the records at `requiredKeys` with their defaults, and adds the implied system objects that are missing.
   package func admissionRecords(_ requiredKeys: [Bytes]) async throws(StoreFailure) -> [Bytes:
     StoredRecord]
   {
     if requiredKeys.isEmpty { return [:] }
-    var others = try await recordsByKey(at: requiredKeys)
+    var others = try await recordsByKey(at: requiredKeys).mapValues { ReadDefaults().completed($0) }
     ImpliedObjects.add(to: &others, for: requiredKeys)
     return others
   }

@@ -44,7 +44,8 @@ package final class RecordDefaulter: Sendable {
   package func completed(_ record: Record) -> Record {
     if isComplete(record) { return record }
     let key = record.key
-    switch outcome(for: record.value, at: key) {
+    let stored = record.value
+    switch isProposal(stored) ? .complete : defaults.apply(to: stored, at: key) {
     case .complete: noteComplete(record.revision)
     case .undecodable: break
     case .completed(let value, _): return record.replacing(key: key, value: value)
@@ -62,11 +63,8 @@ package final class RecordDefaulter: Sendable {
   // MARK: Writes
 
   /// Completes the record that a write replaces, because a partial update copies some of its bytes.
-  /// A record in another form stays, so that the write sees an old version or an unknown field.
   package func complete(replaced record: inout StoredRecord) {
-    if case .completed(let value, keepsForm: true) = outcome(for: record.value, at: record.key) {
-      record.value = value
-    }
+    if !isProposal(record.value) { record = defaults.completed(record, isReplaced: true) }
   }
 
   /// Notes a value that has got its defaults from the plan of a write.
@@ -82,10 +80,9 @@ package final class RecordDefaulter: Sendable {
     }
   }
 
-  private func outcome(for value: Bytes, at key: Bytes) -> ReadDefaults.Outcome {
+  private func isProposal(_ value: Bytes) -> Bool {
     let checksum = Self.checksum(value)
-    let isOwn = proposals.withLock { $0[Self.slot(checksum)] == checksum }
-    return isOwn ? .complete : defaults.apply(to: value, at: key)
+    return proposals.withLock { $0[Self.slot(checksum)] == checksum }
   }
 
   private static func contains(_ revision: SubRevision, in blocks: [Block: UInt64]) -> Bool {

@@ -49,7 +49,7 @@ final class ObjectImport: Sendable {
   let now: @Sendable () -> Int64
   private let random: @Sendable () -> UInt64
   /// Caches decoded Namespaces and other objects that admission reads for most manifests.
-  private let cache = ObjectCache(decode: ReadDefaults.object(of:))
+  private let cache = ObjectCache()
   let writer: ObjectWriter
   let isStaged: Bool
   /// In an apply set, the keys of the objects whose stored UIDs the input's dependents have got.
