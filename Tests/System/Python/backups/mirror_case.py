@@ -10,6 +10,7 @@ from typing import Any
 from harness import PEERS, PROGRAMS, Case, Process, Word, must_run, run, until
 
 KEELSONCTL = PROGRAMS / "keelsonctl"
+ETCDCTL = PEERS / "bin/etcdctl"
 # The value and the lease of each key.
 State = dict[bytes, tuple[str, int]]
 
@@ -22,11 +23,14 @@ def seconds(text: str) -> float:
     return datetime.fromisoformat(text).timestamp()
 
 
+def decode(response: dict[str, Any]) -> State:
+    return {base64.b64decode(pair["key"]): (pair.get("value", ""), int(pair.get("lease", 0))) for pair in response.get("kvs", [])}
+
+
 def read(*flags: Word) -> tuple[int, State]:
     """Returns the revision and the keys of a store."""
-    found = json.loads(must_run(KEELSONCTL, "get", *flags, "", "--prefix", "-w", "json", "--command-timeout=60s"))
-    state = {base64.b64decode(pair["key"]): (pair.get("value", ""), pair.get("lease", 0)) for pair in found.get("kvs", [])}
-    return found["header"]["revision"], state
+    found = json.loads(must_run(ETCDCTL, "get", *flags, "", "--prefix", "-w", "json", "--dial-timeout=60s", "--command-timeout=60s"))
+    return found["header"]["revision"], decode(found)
 
 
 def read_copy(*flags: Word) -> State:
@@ -51,7 +55,7 @@ class MirrorCase(Case):
     def await_seen(self, moment: float) -> None:
         """Waits until the mirror has confirmed that it has everything up to a time."""
         def has_seen() -> bool:
-            fields = run(KEELSONCTL, self.copy, "get", "/keelson/kubernetes/mirror/state", "--print-value-only").stdout.split()
+            fields = run(ETCDCTL, self.copy, "get", "/keelson/kubernetes/mirror/state", "--print-value-only").stdout.split()
             return bool(fields) and fields[4] == "current" and int(fields[5].split("_")[1]) > moment * 1e9
 
         self.mirror.wait_until(has_seen, interval=0.4)

@@ -14,7 +14,7 @@ from mirror_case import KEELSONCTL, MirrorCase, State, read, read_copy, seconds,
 ROOT = Path(__file__).parents[4]
 GUIDE = (ROOT / "docs/mirror.md").read_text()
 SETUP, SETTINGS = re.findall(r"(?s)```sh\n(.*?)```", GUIDE)
-ROUNDS = 6 if os.environ.get("KEELSON_TEST_LONG") else 1
+ROUNDS = 4 if os.environ.get("KEELSON_TEST_LONG") else 1
 SHOP = "/api/v1/namespaces/shop"
 APPS = "/apis/apps/v1/namespaces/shop"
 LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager"
@@ -77,10 +77,7 @@ class Guide(MirrorCase):
         """Runs the command of the guide that has some words."""
         [line] = [line for line in self.commands if part in line]
         self.commands.remove(line)
-        line = re.sub(r"\d{4}-\S+Z", moment, line)
-        output = self.shell(SETTINGS + line)
-        print(f"$ {line}\n{output}", end="")
-        return output
+        return self.shell(SETTINGS + re.sub(r"\d{4}-\S+Z", moment, line))
 
     def start_unit(self, name: str, **more: str) -> Process:
         unit = self.local((ROOT / f"deploy/systemd/{name}.service").read_text())

@@ -172,14 +172,13 @@ class Faults(EtcdCase):
             self.assertIn(reason, self.mirror.log.read_text())
 
     def test_stalled_mirror(self) -> None:
-        lease = self.control("lease", "grant", "5").split()[1]
-        renewal = self.start(KEELSONCTL, self.source, "lease", "keep-alive", lease)
+        lease = self.control("lease", "grant", "3600").split()[1]
         self.control("put", "leased", "x", f"--lease={lease}")
         self.archived()
         self.mirror.child.send_signal(signal.SIGSTOP)
-        renewal.kill()
+        self.control("lease", "revoke", lease)
         until(lambda: self.lag() > 6 and self.listing()["unseen"][-1]["toTime"] is None, "the lag", interval=0.5)
-        self.assertIn(b"leased", read_copy(self.copy))
+        self.assertIn("TTL(3000003600s)", must_run(KEELSONCTL, self.copy, "lease", "timetolive", lease))
 
         # A later full backup does not make the time before it known.
         stalled = stamp(time.time())
