@@ -95,8 +95,8 @@ class SparseObjects:
 
 def without_contradictions(fields: dict[str, Any], type_name: str) -> dict[str, Any]:
     """Repairs the combinations that kube-apiserver never stores, and reads differently from a member."""
-    if type_name == "apps.v1.StatefulSetUpdateStrategy" and fields.get("type") == "OnDelete":
-        return {"type": "OnDelete"}
+    if type_name.endswith("Strategy") and fields.get("type") in ("OnDelete", "Recreate"):
+        return {"type": fields["type"]}
     if type_name in ("autoscaling.v2.MetricSpec", "autoscaling.v2.MetricStatus"):
         amount = {"target": {"type": "AverageValue", "averageValue": "2"}} if "Spec" in type_name else {"current": {"averageValue": "2"}}
         return {"type": "Resource", "resource": {"name": "memory"} | amount}

@@ -111,7 +111,8 @@ class Inheritance(Case):
             {"apiGroups": ["", "events.k8s.io"], "resources": ["events"], "verbs": ["create", "patch", "update"]}]
         account = {"kind": "ServiceAccount", "namespace": "kube-system", "name": "service-ca-cert-publisher"}
         member.create(f"{RBAC}/clusterroles", {"metadata": metadata, "rules": rules})
-        member.create(f"{RBAC}/clusterrolebindings", {"metadata": metadata, "roleRef": {"kind": "ClusterRole", "name": name}, "subjects": [account]})
+        member.create(f"{RBAC}/clusterrolebindings", {
+            "metadata": metadata, "roleRef": {"kind": "ClusterRole", "name": name}, "subjects": [account]})
         member.restart()
         until(lambda: [member.status(role), member.status(binding)] == [404, 404], "the deletion")
 
@@ -142,7 +143,8 @@ class Inheritance(Case):
         self.assertIn("8 problems", refused.stderr, refused.stdout)
         for text in ("audit-webhook", "typo", "AlwaysDeny", "PodNodeSelector", "CBOR", "ABAC", "variable", "qps"):
             self.assertRegex(refused.stdout, f"problem: .*{text}")
-        for text in ("warning: --request-timeout", "--enable-admission-plugins=Priority\n", "--disable-admission-plugins=NodeRestriction\n"):
+        self.assertIn("warning: --request-timeout", refused.stdout)
+        for text in ("--enable-admission-plugins=Priority\n", "--disable-admission-plugins=NodeRestriction\n"):
             self.assertIn(text, refused.stdout)
         self.assertIn("runs kube-apiserver directly", self.preflight("etcd").stderr)
 
