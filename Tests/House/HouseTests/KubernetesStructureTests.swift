@@ -21,6 +21,7 @@ struct KubernetesStructureTests {
     "PodTopologyLabelsPlugin": "`target.kind`",
     "AdmissionSettings": "none: plugins are named after kinds",
     "AuthorizationConfiguration": "none: an authorizer is named after a kind",
+    "EventRateLimit": "none: a type of limit is named after a kind",
     "NodeTokenRules": "`boundObjectRef.kind`", "TokenRequest": "`boundObjectRef.kind`",
     "Webhook": "the configuration's own `kind`", "ObjectDifference": "the manifest's own `kind`",
     "ReleaseHook": "the manifest's own `kind`",
@@ -138,7 +139,7 @@ struct KubernetesStructureTests {
     "types outside the schema":
       "AuditRecord HPAConversion ServiceAccountClaims StorageVersion WebhookCall WebhookVerdict",
     "configuration files":
-      "AuditPolicy AuditRule AuthenticationConfiguration AuthorizationConfiguration AuthorizationWebhookRules Kubeconfig PodSecurityConfiguration",
+      "AdmissionSettings+Configuration AuditPolicy AuditRule AuthenticationConfiguration AuthorizationConfiguration AuthorizationWebhookRules EventRateLimit Kubeconfig",
     "Keelson's own records": "IssuedCertificate ServerRecord StoredCA",
   ]
 

@@ -40,6 +40,7 @@ enum APIServerSpellings {
         flags[flag] = try listenURL(
           host: given["bind-address"] ?? "0.0.0.0", port: given["secure-port"] ?? "6443")
       case "logging-format": flags[flag] = value == "text" ? "console" : value
+      case "tls-cipher-suites": flags[flag] = configurableSuites(value)
       case "v": flags[flag] = try logLevel(verbosity: value)
       default: flags[flag] = value
       }
@@ -53,6 +54,16 @@ enum APIServerSpellings {
         description: "--secure-port is \"\(port)\"; a number from 1 to 65535 is expected")
     }
     return "https://\(host.contains(":") ? "[\(host)]" : host):\(number)"
+  }
+
+  /// Leaves out the suites of TLS 1.3, which are always on, and which the CIS benchmark lists too.
+  private static func configurableSuites(_ list: String) -> String {
+    let fixed: [Substring] = [
+      "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256",
+    ]
+    let others = list.split(separator: ",").filter { !fixed.contains($0) }
+    // An empty list would allow all suites of TLS 1.2, so the member must refuse the original.
+    return others.isEmpty ? list : others.joined(separator: ",")
   }
 
   /// Kubernetes' conventions reserve the levels from 4 for debugging.

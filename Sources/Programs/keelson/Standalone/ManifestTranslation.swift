@@ -87,6 +87,9 @@ struct ManifestTranslation {
   private mutating func translate(_ name: String, _ value: String, among given: [String: String]) {
     // The address is translated together with the port.
     if name == "bind-address" { return }
+    // Without TLS 1.2, kube-apiserver ignores the suites, and a member refuses them.
+    if name == "tls-cipher-suites", given["tls-min-version"] == "VersionTLS13" { return }
+
     var group = [name: value]
     if name == "secure-port" { group["bind-address"] = given["bind-address"] }
 

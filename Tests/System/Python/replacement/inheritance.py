@@ -152,7 +152,7 @@ class Inheritance(Case):
             "kube-apiserver", "--authorization-mode=Node,RBAC", "--bind-address=127.0.0.1", f"--secure-port={member.port}",
             "--enable-admission-plugins=NodeRestriction,AlwaysPullImages,DenyServiceExternalIPs,EventRateLimit",
             "--etcd-servers=https://127.0.0.1:1", "--profiling=false", "--service-cluster-ip-range=10.96.0.0/12",
-            "--tls-min-version=VersionTLS12", "--tls-cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", "--v=2",
+            "--tls-min-version=VersionTLS12", "--tls-cipher-suites=TLS_AES_128_GCM_SHA256,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", "--v=2",
             self.limits({"type": "Namespace", "qps": 1, "burst": 2}))
         self.assertEqual(accepted.returncode, 0, accepted.stdout + accepted.stderr)
         member.restart(*(shlex.split(line)[0] for line in accepted.stdout.splitlines() if line.startswith("  --")))
