@@ -28,7 +28,12 @@ package struct ApplySetHistory: Sendable {
     /// Whether members were pruned after it, when there was no space for a further version.
     package var isPruned = false
     package var outcome = Outcome.unknown
+    /// Whether the version in `restores` has failed. It is stored, because that one is dropped first.
+    fileprivate var restoresFailure = false
     fileprivate var chunks: Int64 = 0
+
+    /// A return to a failed version repeats its failure, unless a wait has shown otherwise.
+    fileprivate var hasFailed: Bool { outcome == .failed || outcome == .unknown && restoresFailure }
   }
 
   /// What a version holds.
@@ -185,7 +190,8 @@ package struct ApplySetHistory: Sendable {
       number: nextNumber, time: Timestamp.text(seconds), user: user,
       objects: Int64(contents.manifests.count), restores: restoring, chunks: Int64(chunks.count))
     let dropped = surplus
-    let kept = versions.filter { !dropped.contains($0) } + [new]
+    let kept = Self.markingRestoredFailures(in: versions + [new])
+      .filter { !dropped.map(\.number).contains($0.number) }
     let index = Value.object([
       "format": Self.format, "uid": try await readParent()?[path: "metadata", "uid"] ?? .null,
       "versions": .array(kept.map { $0.value.with("chunks", .integer($0.chunks)) }),
@@ -202,18 +208,19 @@ package struct ApplySetHistory: Sendable {
 
   /// Returns the version to which a set returns if a version after these fails.
   package static func lastWithoutFailure(among versions: [Version]) -> Version? {
-    guard let oldest = versions.first else { return nil }
-    var good: [Version] = []
-    for version in versions where version.outcome != .failed {
-      // A return to a failed version repeats its failure. Only failed versions leave gaps.
-      if version.outcome == .unknown, let restored = version.restores, restored >= oldest.number,
-        !good.contains(where: { $0.number == restored })
-      {
-        continue
+    markingRestoredFailures(in: versions).last { !$0.hasFailed }
+  }
+
+  /// Sets `restoresFailure` from the outcomes of these versions.
+  private static func markingRestoredFailures(in versions: [Version]) -> [Version] {
+    var marked: [Version] = []
+    for var version in versions {
+      if let restored = marked.first(where: { $0.number == version.restores }) {
+        version.restoresFailure = restored.hasFailed
       }
-      good.append(version)
+      marked.append(version)
     }
-    return good.last
+    return marked
   }
 
   /// The version that always stays beside a new one, so that the set has a way back.
@@ -221,8 +228,8 @@ package struct ApplySetHistory: Sendable {
 
   /// All other versions, oldest first.
   private var unprotected: [Version] {
-    let protected = fallback
-    return versions.filter { $0 != protected }
+    let protected = fallback?.number
+    return versions.filter { $0.number != protected }
   }
 
   /// The versions that `append` drops. The fallback and the new version take two places.
@@ -322,7 +329,8 @@ extension ApplySetHistory.Version {
       number: value.number("version"), time: value.string("time"), user: value.string("user"),
       objects: value.number("objects"), restores: value["restores"]?.integerValue,
       isPruned: value["pruned"] == true,
-      outcome: .init(rawValue: value.string("outcome")) ?? .unknown, chunks: value.number("chunks"))
+      outcome: .init(rawValue: value.string("outcome")) ?? .unknown,
+      restoresFailure: value["restoresFailure"] == true, chunks: value.number("chunks"))
   }
 
   package var value: Value {
@@ -331,6 +339,7 @@ extension ApplySetHistory.Version {
       "user": .string(user),
       "version": .integer(number),
     ]).with("restores", restores.map(Value.integer)).with("pruned", isPruned ? .bool(true) : nil)
+      .with("restoresFailure", restoresFailure ? .bool(true) : nil)
   }
 }
 

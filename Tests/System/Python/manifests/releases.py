@@ -162,6 +162,14 @@ class Releases(Case):
         self.apply(config_map("settings", k="next"))
         self.assertEqual(self.outcomes(), ["failed"] * 8 + ["unknown"] * 2)
 
+    def test_a_restored_failure_is_remembered(self):
+        self.release("failed", "bad")
+        self.release("ready", "good")
+        self.roll_back(1)
+        for number in range(9):
+            self.release("failed", str(number))
+        self.assert_returns_to(2)
+
     def test_a_budget_never_displaces_the_last_good_version(self):
         self.apply(quota(**{"keelson.dev/storage": "190k"}), query="")
         probe = config_map("probe", k="x" * 200_000)

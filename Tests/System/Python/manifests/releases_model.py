@@ -91,7 +91,7 @@ class Model(Case):
 
     def has_failed(self, number):
         version = self.versions[number - 1]
-        return version.outcome == "failed" or ((version.restores or 0) >= self.stored_numbers[0] and self.has_failed(version.restores))
+        return version.outcome == "failed" or (bool(version.restores) and self.has_failed(version.restores))
 
     def disturb(self):
         name = self.rng.choice(["settings", "both", "upgrade", "theirs", "theirs"])
