@@ -1,6 +1,8 @@
 import Foundation
+import KeelsonEtcdProtocol
 import KeelsonProcessHarness
 import KeelsonTestSupport
+import SwiftProtobuf
 import Testing
 
 /// An import that is killed at any moment and run again has the same result as an uninterrupted one.
@@ -56,14 +58,23 @@ struct InterruptedImportTests {
     try await withServer(.keelson) { server in
       let program = try Programs.ours("keelsonctl")
       let file = server.folder.path + "/objects.yaml"
+      let client = try await WireClient(port: server.clientPort, connectSeconds: 30)
+      func revision() async throws -> Int64 {
+        try await client.range(.with { $0.key = Data("absent".utf8) }).header.revision
+      }
+
       for version in 1...TestSettings.size(2, long: 4) {
         try Self.manifests(version: version).write(
           toFile: file, atomically: true, encoding: .utf8)
         for attempt in 0..<4 {
+          // After a fixed time, a fast program has ended, and a slow one has not begun to write.
+          let target = try await revision() + Int64.random(in: 1...40, using: &random)
           let child = try ChildProcess(
             program, ["--endpoints", server.endpoint, "apply", "-f", file],
             in: server.folder.path)
-          try await Task.sleep(for: .milliseconds(Int.random(in: 5...600, using: &random)))
+          while !child.hasEnded, try await revision() < target {
+            try await Task.sleep(for: .milliseconds(1))
+          }
           child.signal(attempt.isMultiple(of: 2) ? SIGKILL : SIGINT)
           _ = try await child.wait(seconds: 30)
         }
