@@ -30,11 +30,9 @@ struct Page {
       blocks += ["## Not measured: \(workload)", "This part of the run has failed: \(reason)."]
     }
 
-    let replacements = Bench.replacements.map { "- `\($0.key)`: \($0.value)" }
     let list = runs.enumerated().map { "\($0.offset + 1). \($0.element)" }
     blocks += ["## Method", Self.method]
-    blocks += ["## Other loads", "`--only` no longer takes these names. Use instead:"]
-    blocks += [replacements.joined(separator: "\n"), "## Runs", list.joined(separator: "\n")]
+    blocks += ["## Runs", list.joined(separator: "\n")]
     return blocks.joined(separator: "\n\n") + "\n"
   }
 
