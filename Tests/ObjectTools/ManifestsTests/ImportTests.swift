@@ -282,7 +282,7 @@ struct ImportTests {
     for action in ["configured", "unchanged"] {
       let (lines, summary) = try await importing(text(300_000), into: store)
       #expect(lines.count == 2)
-      #expect(lines[0].hasPrefix("Warning: test.yaml:1:1: configmap/a: it is too long to be kept"))
+      #expect(lines[0].hasPrefix("Warning: test.yaml:1:1: configmap/a: the manifest is too large"))
       #expect(lines[1] == "configmap/a \(action)")
       #expect(summary.hasSuffix(" 0 failed"))
       #expect(try annotations() == ["own"])

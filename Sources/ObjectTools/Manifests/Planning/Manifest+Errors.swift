@@ -75,7 +75,7 @@ extension Manifest {
   /// The warning for an object that is too large for the last-applied annotation.
   var untracked: ManifestError {
     errorMessage(
-      "it is too long to be kept in an annotation as well; what the manifest gives up later will "
-        + "stay, and pruning spares it")
+      "the manifest is too large for the last-applied annotation, so fields that you later remove "
+        + "from it will stay in the object, and --prune will not delete the object")
   }
 }
