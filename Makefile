@@ -34,7 +34,7 @@ PREFIX ?= $(or $(prefix),/usr/local)
 SYSCONFDIR ?= $(or $(sysconfdir),$(if $(filter /usr /usr/local,$(PREFIX)),/etc,$(PREFIX)/etc))
 INSTALL := PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' DESTDIR='$(DESTDIR)' scripts/install-programs
 
-.PHONY: help run quick-headers quick-build build install uninstall package check test test-release test-long test-build release-test-build lint \
+.PHONY: help run quick-headers quick-build build install uninstall package release release-check check test test-release test-long test-build release-test-build lint \
   library-docs fuzz bench bench-quick bench-build check-instructions differential simulate torture clean
 # Each step uses all processors, and several install packages.
 .NOTPARALLEL:
@@ -45,6 +45,7 @@ help:
 	@echo "make install          install the built programs below PREFIX (/usr/local), and the settings in /etc/keelson"
 	@echo "make uninstall        remove them again, but not settings and data"
 	@echo "make package          build a .deb and a tarball for machines without Swift, in $(RELEASE)/packages"
+	@echo "make release          build the packages, the image and the chart from a clean checkout, in $(RELEASE)/publish"
 	@echo "make check FILTER=…   build in debug, and run the tests that match a regular expression"
 	@echo "make test             lint, and test every feature; FILTER selects some tests"
 	@echo "make test-release     test the release programs: a real node, packages, a browser, soaks, instruction counts"
@@ -89,6 +90,14 @@ uninstall:
 
 package: build
 	@scripts/package $(RELEASE)/release $(RELEASE)/packages
+
+release: release-check build
+	@rm -rf $(RELEASE)/publish
+	@scripts/release $(RELEASE)/release $(RELEASE)/publish
+
+release-check:
+	@scripts/install-host-packages
+	@scripts/check-release
 
 run: $(if $(RELEASE_IS_CURRENT),,quick-build)
 	@scripts/run-with-samples $(if $^,$(QUICK),$(RELEASE))/release $(DATA)

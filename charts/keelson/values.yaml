@@ -29,7 +29,7 @@ peer:
     caKey: ca.crt
 
 image:
-  # The project publishes no image: build it with deploy/Dockerfile.
+  # The image is in no registry: load a release's archive, or build deploy/Dockerfile.
   repository: keelson
   # Empty: the chart's appVersion.
   tag: ""

@@ -23,6 +23,7 @@ struct ControlPlaneTests {
       "examples/kube-apiserver/control-plane", "examples/clients/shell/settings.sh",
       "scripts/run-with-samples", "scripts/install-host-packages", "deploy/systemd/keelson-backup",
       "scripts/install-programs", "scripts/package",
+      "scripts/check-release", "scripts/release", "scripts/merge-releases",
       "deploy/debian/postinst", "deploy/debian/prerm", "deploy/debian/postrm",
       "deploy/container-start",
     ]

@@ -13,6 +13,9 @@ struct CommandLineTests {
   @Test("the make targets and scripts of the manual start")
   func entryPoints() async throws { try await runPythonTests("commands/entry_points") }
 
+  @Test("the version changes with the feature level and the chart, and a release is dated")
+  func releases() async throws { try await runPythonTests("commands/releases") }
+
   @Test("every command of the plugin needs only a kubeconfig and RBAC")
   func plugin() async throws {
     try await runPythonTests(

@@ -1,0 +1,99 @@
+"""A version means one feature level and one chart, and only a dated version is released."""
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[4]
+VERSION = "Sources/Base/Primitives/Version.swift"
+LEVEL = "Sources/Base/Primitives/FeatureLevel.swift"
+PAGES = ["CHANGELOG.md", "docs/upgrading.md"]
+GIT = "git -c user.name=test -c user.email=test@example.com"
+
+
+class Repository(unittest.TestCase):
+    def test_version(self):
+        done = subprocess.run([ROOT / "scripts/check-version"], text=True, capture_output=True, timeout=120)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+
+class Scripts(unittest.TestCase):
+    """Runs the scripts in a small project, whose version 1.10.0 is not released yet."""
+
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.write("scripts/released-versions", "1.9.0 1 2.0.0 digest\n")
+        for name in ("check-version", "check-release", "merge-releases"):
+            shutil.copy(ROOT / "scripts" / name, self.root / "scripts")
+        self.set_level(1)
+        self.set_version("1.10.0", chart="2.1.0")
+
+    def write(self, name, text):
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / name).write_text(text)
+
+    def set_level(self, level):
+        self.write(LEVEL, f"static let some = FeatureLevel(rawValue: {level})\nstatic let newest = some\n")
+
+    def set_version(self, version, chart, date="unreleased"):
+        self.write(VERSION, f'static let keelson = "{version}"\n')
+        self.write("charts/keelson/Chart.yaml", f'version: {chart}\nappVersion: "{version}"\n')
+        for page in PAGES:
+            self.write(page, f"## {version} ({date})\n")
+
+    def shell(self, command, error=""):
+        environment = {"PATH": os.environ["PATH"], "DOCKER": "true"}
+        done = subprocess.run(command, shell=True, cwd=self.root, env=environment, text=True, capture_output=True, timeout=120)
+        self.assertEqual(done.returncode, 1 if error else 0, done.stderr)
+        self.assertIn(error, done.stderr)
+
+    def release(self):
+        self.set_version("1.10.0", chart="2.1.0", date="2027-01-02")
+        self.shell("scripts/check-version", error="not recorded")
+        self.shell("scripts/check-version --record")
+
+    def test_changes_need_a_new_version(self):
+        self.release()
+        self.write("charts/keelson/templates/new.yaml", "kind: Service\n")
+        self.shell("scripts/check-version --record", error="the chart has changed")
+        self.set_level(2)
+        self.shell("scripts/check-version", error="the feature level has changed")
+
+        self.set_version("1.11.0", chart="2.1.0")
+        self.shell("scripts/check-version", error="must be above 2.1.0")
+        self.set_version("1.11.0", chart="2.2.0")
+        self.shell("scripts/check-version")
+
+    def test_a_tag_needs_dates_and_an_address(self):
+        self.shell(f"git init && git add . && {GIT} commit -m first && scripts/check-release")
+        self.shell("TAG=v1.9.0 scripts/check-release", error="is v1.10.0, not v1.9.0")
+        self.shell("git tag v1.10.0 && scripts/check-release", error="no date in CHANGELOG.md and docs/upgrading.md")
+
+        self.release()
+        self.shell("scripts/check-release", error="clean checkout")
+        self.shell(f"{GIT} commit -am second && TAG=v1.10.0 scripts/check-release", error="does not have the tag")
+        self.shell("git tag -f v1.10.0 && scripts/check-release", error="set DOWNLOAD_URL")
+        self.shell("DOWNLOAD_URL=https://example.com scripts/check-release")
+
+    def test_merging_architectures(self):
+        template = (ROOT / "deploy/krew.yaml").read_text()
+        for architecture in ("amd64", "arm64"):
+            self.write(f"{architecture}/keelson.yaml", template.replace("@ARCHITECTURE@", architecture))
+            self.write(f"{architecture}/{architecture}.deb", architecture)
+            self.write(f"{architecture}/chart.tgz", "chart")
+            self.shell(f"cd {architecture} && sha256sum *.* > SHA256SUMS")
+
+        self.shell("scripts/merge-releases all amd64 arm64 && cd all && sha256sum --check SHA256SUMS")
+        self.assertEqual((self.root / "all/SHA256SUMS").read_text().split()[1::2], ["amd64.deb", "arm64.deb", "chart.tgz", "keelson.yaml"])
+        manifest = (self.root / "all/keelson.yaml").read_text()
+        for line in ("platforms:", "arch: amd64", "arch: arm64"):
+            self.assertEqual(manifest.count(line), 1)
+
+        self.write("arm64/arm64.deb", "damaged")
+        self.shell("scripts/merge-releases damaged amd64 arm64", error="did NOT match")
+
+
+if __name__ == "__main__":
+    unittest.main()
