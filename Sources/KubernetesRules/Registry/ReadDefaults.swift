@@ -41,6 +41,8 @@ package struct ReadDefaults: Sendable {
     let stored = StoredValue(value)
     guard let decoded = stored.object else { return .undecodable }
     guard let object = completed(stored: decoded, type) else { return .complete }
+    // Protobuf can hold a deeper CRD than could be read back from JSON.
+    guard type.isStoredAsProtobuf || DocumentLimits().allow(object) else { return .undecodable }
 
     var extensions = RawExtensions()
     if RawExtensions.occur(in: type) { extensions.add(from: value, type.storageSchema) }

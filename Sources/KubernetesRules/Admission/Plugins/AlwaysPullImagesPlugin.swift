@@ -46,7 +46,8 @@ struct AlwaysPullImagesPlugin: AdmissionPlugin {
     }
     for (index, volume) in spec.volumes.enumerated() {
       guard let image = volume.image else { continue }
-      try require(image.text(\.pullPolicy), at: "volumes[\(index)].image.pullPolicy")
+      let path: ByteString = "\((\PodSpec.volumes).fieldPath)[\(index)].image.pullPolicy"
+      try require(image.text(\.pullPolicy), at: path)
     }
     return []
   }

@@ -8,15 +8,11 @@ public final class ObjectCache: Sendable {
   /// The maximum size of a record that is cached.
   private static let bytesMax = 8_192
 
-  private let decode: StoredRecord.Reader
-
-  public init(decode: @escaping StoredRecord.Reader = { StoredValue($0.value).object }) {
-    self.decode = decode
-  }
+  public init() {}
 
   /// Returns the object of a record, or nil if it cannot be decoded. Thread-safe.
   public func object(of record: StoredRecord) -> Value? {
-    if record.value.count > Self.bytesMax { return decode(record) }
-    return objects.result(for: Hasher(record)) { decode(record) }
+    if record.value.count > Self.bytesMax { return StoredValue(record.value).object }
+    return objects.result(for: Hasher(record)) { StoredValue(record.value).object }
   }
 }
