@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Compares docs/limits.md with the constants that it documents.
+/// Compares docs/reference/limits.md with the constants that it documents.
 @Suite("The limits page")
 struct LimitsPageTests {
   private static func text(_ path: String) throws -> String {
@@ -38,7 +38,7 @@ struct LimitsPageTests {
     let constants = try Self.constants()
     #expect(constants.count > 50)
     var rest = constants
-    let rows = try Self.text("docs/limits.md").matches(
+    let rows = try Self.text("docs/reference/limits.md").matches(
       of: /(?m)^\|[^|]+\| ([^|]+) \|[^|]*\| `(\w+)` \|$/)
     for row in rows {
       let name = String(row.output.2)
@@ -46,6 +46,6 @@ struct LimitsPageTests {
       #expect(expected != nil, "\(name) is no constant, or comes twice")
       #expect(Self.value(row.output.1) == expected, "\(name) is \(row.output.1)")
     }
-    #expect(rest.isEmpty, "not in docs/limits.md: \(rest.keys.sorted())")
+    #expect(rest.isEmpty, "not in docs/reference/limits.md: \(rest.keys.sorted())")
   }
 }

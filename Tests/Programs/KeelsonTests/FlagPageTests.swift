@@ -3,11 +3,11 @@ import Testing
 
 @testable import keelson
 
-/// Compares docs/flags.md with the flag table. `KEELSON_REWRITE=1` regenerates the page.
+/// Compares docs/reference/flags.md with the flag table. `KEELSON_REWRITE=1` regenerates the page.
 @Suite("The reference page of the server's flags")
 struct FlagPageTests {
   private static let file = URL(filePath: #filePath).deletingLastPathComponent()
-    .appending(path: "../../../docs/flags.md").standardized
+    .appending(path: "../../../docs/reference/flags.md").standardized
 
   private static let introduction = """
     # Server flags
@@ -17,7 +17,7 @@ struct FlagPageTests {
 
     Each flag can also be set by an environment variable: for `--data-dir`, `KEELSON_DATA_DIR` or `ETCD_DATA_DIR`.
     The settings of a kube-apiserver have only the `KEELSON_` form.
-    [operating.md](operating.md#flags-environment-configuration-file) explains precedence and the configuration file.
+    [operating.md](../operating.md#flags-environment-configuration-file) explains precedence and the configuration file.
     Durations use Go's syntax, such as `1h30m`. Lists are separated by commas.
 
     """
@@ -67,6 +67,7 @@ struct FlagPageTests {
     let stored = try String(contentsOf: Self.file, encoding: .utf8)
     let changes = Array(
       page.components(separatedBy: "\n").difference(from: stored.components(separatedBy: "\n")))
-    #expect(changes.isEmpty, "docs/flags.md is out of date. KEELSON_REWRITE=1 regenerates it")
+    #expect(
+      changes.isEmpty, "docs/reference/flags.md is out of date. KEELSON_REWRITE=1 regenerates it")
   }
 }

@@ -8,7 +8,8 @@ import Testing
 
 @Suite("metrics", .serialized)
 struct MetricsTests {
-  @Test("/metrics is well formed, and has the families and help strings of docs/metrics.md")
+  @Test(
+    "/metrics is well formed, and has the families and help strings of docs/reference/metrics.md")
   func table() async throws {
     let documented = try MetricTable()
     try await withServer(.keelson) { server in
@@ -16,7 +17,7 @@ struct MetricsTests {
       let families = try Exposition.parse(try await page(server)).families
       for (name, family) in families {
         guard let row = documented.served[name] else {
-          Issue.record("\(name) is not in docs/metrics.md")
+          Issue.record("\(name) is not in docs/reference/metrics.md")
           continue
         }
         #expect(family.type == row.type, "\(name)")
@@ -28,7 +29,7 @@ struct MetricsTests {
       }
       #expect(
         Set(documented.served.keys).subtracting(families.keys) == [],
-        "listed in docs/metrics.md and not served")
+        "listed in docs/reference/metrics.md and not served")
     }
   }
 
@@ -76,7 +77,7 @@ struct MetricsTests {
   }
 
   @Test(
-    "what etcd serves is served as well, with the same type, or docs/metrics.md says why not",
+    "what etcd serves is served as well, with the same type, or docs/reference/metrics.md says why not",
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func besideEtcd() async throws {
     let documented = try MetricTable()
@@ -90,7 +91,9 @@ struct MetricsTests {
             #expect(row.labels == sample.labels.keys.sorted(), "\(name)")
           }
         } else {
-          #expect(documented.omitted.contains(name), "docs/metrics.md does not speak of \(name)")
+          #expect(
+            documented.omitted.contains(name), "docs/reference/metrics.md does not speak of \(name)"
+          )
         }
       }
     }
@@ -176,14 +179,14 @@ struct MetricsTests {
   }
 }
 
-/// The tables of docs/metrics.md: `| name | type | labels | meaning |`, and `| name | reason |`.
+/// The tables of docs/reference/metrics.md: `| name | type | labels | meaning |`, and `| name | reason |`.
 private struct MetricTable {
   var served: [String: (type: String, labels: [String], meaning: String)] = [:]
   var omitted: Set<String> = []
 
   init() throws {
     let text = try String(
-      contentsOfFile: Programs.packageRoot + "/docs/metrics.md", encoding: .utf8)
+      contentsOfFile: Programs.packageRoot + "/docs/reference/metrics.md", encoding: .utf8)
     for line in text.split(separator: "\n") where line.hasPrefix("| `") {
       let cells = line.split(separator: "|").map {
         $0.trimmingCharacters(in: .whitespaces).replacingOccurrences(of: "`", with: "")

@@ -35,7 +35,7 @@ enum APIServerFlagHints {
       ]
     ),
     (
-      "remove it, because users take turns within fixed limits (docs/limits.md)",
+      "remove it, because users take turns within fixed limits (docs/reference/limits.md)",
       [
         "enable-priority-and-fairness", "max-requests-inflight", "max-mutating-requests-inflight",
         "max-connection-bytes-per-sec", "http2-max-streams-per-connection",

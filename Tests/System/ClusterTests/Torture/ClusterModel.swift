@@ -1,4 +1,4 @@
-/// What the campaign has done to a cluster. It decides which faults stay within the assumptions of docs/replication.md, and
+/// What the campaign has done to a cluster. It decides which faults stay within the assumptions of docs/internals/replication.md, and
 /// which members must serve. Machines are identified by their index in `TestCluster.nodes`.
 struct ClusterModel {
   enum Role {

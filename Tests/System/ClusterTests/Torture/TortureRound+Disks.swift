@@ -1,7 +1,7 @@
 import Foundation
 import KeelsonProcessHarness
 
-/// Lost, damaged and rolled-back disks, within the assumptions of docs/replication.md and ADR 15.
+/// Lost, damaged and rolled-back disks, within the assumptions of docs/internals/replication.md and ADR 15.
 extension TortureRound {
   /// Gives a minority new disks at the same time. It favours the oldest members, which include the founders. The same outage may
   /// take down another member, which keeps its disk.

@@ -8,7 +8,7 @@ import SwiftProtobuf
 /// Membership changes, also while members are down or partitioned.
 ///
 /// Each change ends with a liveness check. Until a majority has applied a change, the cluster needs the old majority as well
-/// (docs/replication.md), and the model knows only one set of voters.
+/// (docs/internals/replication.md), and the model knows only one set of voters.
 extension TortureRound {
   func add() async throws -> Bool {
     guard let quorum = model.quorum else { return false }

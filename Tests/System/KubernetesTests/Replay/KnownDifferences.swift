@@ -43,7 +43,7 @@ struct KnownDifference {
   var inUpdates: [Place] = []
   var examples: [Example] = []
 
-  /// The deliberate differences, worded as in docs/kubernetes-api.md.
+  /// The deliberate differences, worded as in docs/reference/kubernetes-api.md.
   static let deliberate = [
     KnownDifference(
       what: "a new CustomResourceDefinition is established at once",
