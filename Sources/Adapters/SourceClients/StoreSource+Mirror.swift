@@ -9,15 +9,22 @@ internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 
 extension KeelsonStore {
-  /// Returns nil unless the store is a mirror's copy, and the user may read its state.
+  /// Returns nil unless the store is a mirror's copy.
   package func mirrorState(at revision: Revision = .zero) async throws -> MirrorState? {
     do throws(KeelsonError) {
       let record = try await client.get(MirrorKeys.state, revision: revision)
       return record.map { MirrorState($0.value) ?? MirrorState() }
     } catch {
       guard error.code == .permissionDenied else { throw error }
-      return nil
     }
+
+    // Only a copy refuses this call to a user who cannot read the state.
+    do throws(KeelsonError) {
+      _ = try await client.time(of: MirrorKeys.firstRevision)
+    } catch {
+      guard error.code == .unimplemented || error.code == .permissionDenied else { throw error }
+    }
+    return nil
   }
 
   fileprivate func unseenPeriods() async throws -> [UnseenPeriod] {

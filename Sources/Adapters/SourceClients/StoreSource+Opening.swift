@@ -1,6 +1,7 @@
 internal import KeelsonMember
 internal import KeelsonAPIMachinery
 internal import KeelsonAccess
+internal import KeelsonArchive
 internal import KeelsonAuthentication
 internal import KeelsonClient
 package import KeelsonEncryption
@@ -56,6 +57,9 @@ extension StoreSource {
     ]
     let records = try backup.records(at: wanted.map(keys.prefix.stored), revision: revision) { _ in
       true
+    }
+    if let state = records.first(where: { $0.key == MirrorKeys.state }) {
+      try MirrorState(state.value)?.checkIsComplete()
     }
     let source = StoreSource(
       StagedStore(holding: records.map(keys.readable)), at: revision ?? .zero)

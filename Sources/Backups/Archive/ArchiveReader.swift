@@ -1,3 +1,4 @@
+internal import KeelsonMember
 public import KeelsonEnvironment
 public import KeelsonPrimitives
 internal import KeelsonReplicaCore
@@ -51,8 +52,8 @@ public final class ArchiveReader {
   /// The leases, users and roles so far. They are final once `next` has returned nil.
   public var snapshotState: SnapshotState {
     var result = state.snapshotState(compacted: compacted ?? .zero, index: position.index)
-    if detachesCopy {
-      result.leases = result.leases.map(mirror.original)
+    if detachesCopy, mirror.state != nil {
+      result.leases = result.leases.map(MirrorLeases.original)
     }
     return result
   }
@@ -82,8 +83,8 @@ public final class ArchiveReader {
     }
 
     // Anyone with access to the target can delete a mark, but the state is among the records.
-    if plan.isRequested, let state = mirror.state, state.position == .zero {
-      throw BackupFailure(description: state.period.refusal)
+    if plan.isRequested {
+      try mirror.state?.checkIsComplete()
     }
     return detachesCopy ? mirror.finalDeletion.take() : nil
   }

@@ -51,6 +51,8 @@ final class APIContext: Sendable {
   let streams = OpenStreams()
   let meters = ServiceCounters()
   let openSnapshots = Atomic<Int>(0)
+  /// Whether the store is known not to be a mirror's copy.
+  let isOrdinaryStore = Atomic<Bool>(false)
   /// The number of calls waiting for a lock or an election.
   let waitingCalls = Atomic<Int>(0)
   /// The maximum number of keys in a range that is read on the event loop. Larger ranges use a reader thread.
@@ -139,7 +141,10 @@ final class APIContext: Sendable {
     _ completion: @escaping @Sendable (CommandResult) -> Void
   ) {
     var author = author
-    if command.changesObjects(in: member.store) {
+    if isMirrorCopy {
+      // A mirror does not know the authors of its changes, so none is recorded.
+      if isForeignWrite(command) { return call.finish(.foreignWrite) }
+    } else if command.changesObjects(in: member.store) {
       let user =
         author.caller.map { ByteString(decoding: $0.user.bytes) } ?? access.identity(of: call)?.user
         ?? ""

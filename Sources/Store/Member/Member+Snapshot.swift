@@ -47,8 +47,12 @@ extension Member {
   public func pinSnapshot() throws -> PinnedSnapshot {
     let pinned = try pinState()
     let sizes = RecordPages(pinned.view)
+    var state = pinned.state
+    if store.isMirrorCopy {
+      state.leases = state.leases.map(MirrorLeases.original)
+    }
     let writer = try SnapshotWriter(
-      state: pinned.state,
+      state: state,
       nextSize: {
         try sizes.next().map {
           SnapshotRecordSize(isTombstone: $0.isTombstone, storedCount: $0.byteCount)

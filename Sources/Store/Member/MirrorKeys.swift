@@ -3,7 +3,7 @@ package import KeelsonPrimitives
 /// The keys that `keelsonctl mirror` keeps in its copy. They are among the `RootKeys`.
 package enum MirrorKeys {
   package static let prefix = Bytes("/keelson/kubernetes/mirror/".utf8)
-  /// A store that has this key is a copy.
+  /// A store that has started with this key is a copy.
   package static let state = prefix + "state".utf8
   /// The unseen periods that have ended, one on each line.
   package static let periods = prefix + "unseen".utf8

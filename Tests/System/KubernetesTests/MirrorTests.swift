@@ -6,7 +6,7 @@ import Testing
   "keelsonctl mirror", .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
 struct MirrorTests {
   @Test("offers only what it has seen, and nothing acts on its copy")
-  func basics() async throws { try await runPythonTests("backups/mirroring", ["Basics"]) }
+  func basics() async throws { try await runPythonTests("backups/mirroring", ["Basics", "Copy"]) }
 
   @Test("the history of an old etcd is complete")
   func oldEtcd() async throws { try await runPythonTests("backups/mirroring", ["OldEtcd"]) }

@@ -1,12 +1,12 @@
 internal import KeelsonMember
 internal import KeelsonMVCC
 internal import KeelsonPrimitives
-internal import KeelsonSnapshotFile
+package import KeelsonSnapshotFile
 
 /// Picks a mirror's own records out of those of its copy.
-struct MirrorRecords {
+package struct MirrorRecords {
   /// Nil if the store is not a copy.
-  private(set) var state: MirrorState?
+  package private(set) var state: MirrorState?
   /// A deletion in place of the last record, if that is the mirror's. A store takes its revision
   /// from its last record.
   var finalDeletion: SnapshotRecord?
@@ -14,8 +14,11 @@ struct MirrorRecords {
   /// A record starts with the field tag of its key and, for these short keys, one byte of length.
   private static let keyOffset = 2
 
+  package init() {}
+
   /// Takes note of the next record, and returns whether it is the mirror's.
-  mutating func note(_ record: SnapshotRecord) -> Bool {
+  @discardableResult
+  package mutating func note(_ record: SnapshotRecord) -> Bool {
     finalDeletion = nil
     guard record.stored.dropFirst(Self.keyOffset).starts(with: MirrorKeys.prefix),
       let decoded = try? Record.decode(revision: record.revision, stored: record.stored),
@@ -28,12 +31,5 @@ struct MirrorRecords {
     let keyField = Bytes(record.stored.prefix(Self.keyOffset + decoded.key.count))
     finalDeletion = SnapshotRecord(revision: record.revision, isTombstone: true, stored: keyField)
     return true
-  }
-
-  /// Returns a lease with the TTL that it has in the source.
-  func original(_ lease: SnapshotLease) -> SnapshotLease {
-    let added = MirrorState.leaseExtensionSeconds
-    guard state != nil, lease.timeToLive > added else { return lease }
-    return SnapshotLease(id: lease.id, timeToLive: lease.timeToLive - added)
   }
 }

@@ -9,8 +9,6 @@ package struct MirrorState: Hashable, Sendable {
   package static let periodsMax = 1_000
   /// The lag beyond which a period counts as unseen.
   package static let lagMax = Duration.seconds(5)
-  /// What the copy adds to the TTL of each lease, so that only the source's deletions remove keys.
-  package static let leaseExtensionSeconds: Int64 = 3_000_000_000
 
   /// The endpoints of the source.
   package var source = ""
@@ -52,6 +50,11 @@ package struct MirrorState: Hashable, Sendable {
 
   /// The period since the copy was last up to date.
   package var period: UnseenPeriod { UnseenPeriod(start: seen, end: nil, lostAfter: lostAfter) }
+
+  /// Throws during a comparison, when the copy may be in a state that the source never had.
+  package func checkIsComplete() throws {
+    if position == .zero { throw BackupFailure(description: period.refusal) }
+  }
 
   /// A mirror that was killed has recorded nothing, so the time decides too.
   package func isBehind(at time: WallTime) -> Bool {

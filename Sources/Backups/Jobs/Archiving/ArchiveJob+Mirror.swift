@@ -8,13 +8,12 @@ internal import Synchronization
 extension Store {
   /// Nil unless the store is a mirror's copy. A state that cannot be decoded has seen nothing.
   package func mirrorState() throws -> MirrorState? {
-    try currentValue(of: MirrorKeys.state).map { MirrorState($0) ?? MirrorState() }
+    guard isMirrorCopy else { return nil }
+    return try currentValue(of: MirrorKeys.state).map { MirrorState($0) ?? MirrorState() }
   }
 
   fileprivate func currentValue(of key: Bytes) throws -> Bytes? {
-    // Most stores are not copies, and this test does not count as a read in the metrics.
-    guard unsafe value(of: key, maySatisfy: { _ in true }) else { return nil }
-    return try range(RangeOperation(KeyRange(key))).records.first?.value
+    try range(RangeOperation(KeyRange(key))).records.first?.value
   }
 }
 

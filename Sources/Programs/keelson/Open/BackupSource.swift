@@ -103,13 +103,16 @@ struct BackupSource: ParsableArguments, Sendable {
     // A compaction can remove the last deletions.
     var revision = try reader.state().compacted
     var bytesRead: Int64 = 0
+    var mirror = MirrorRecords()
     try reader.forEachRecord { record in
+      mirror.note(record)
       try collector.add(record)
       revision = max(revision, record.revision.main)
       bytesRead += Int64(record.stored.count)
       meter.show(bytesRead, of: access.byteCount)
       return true
     }
+    try mirror.state?.checkIsComplete()
     return try collector.finish(at: revision, seconds: nil)
   }
 

@@ -64,7 +64,10 @@ struct ContinuousMirror {
   }
 
   private static let sourceIsCopy = Failure(
-    .error, "the source is a mirror's copy: --endpoints names the source, and the argument the copy"
+    .error,
+    "the source is a mirror's copy: --endpoints names the source, and the argument the copy."
+      + " If it was restored from a snapshot of the copy,"
+      + " run `del --prefix /keelson/kubernetes/mirror/` on it"
   )
 
   private func log(_ line: String) { Output.writeError(line + "\n") }

@@ -50,13 +50,11 @@ struct MirrorCopy {
   }
 
   private static func checkIsNew(_ client: StoreClient) async throws {
-    var request = RangeRequest(.all)
-    request.countOnly = true
-    let count = try await client.range(request).count
-    guard count == 0 else {
+    let response = try await client.range(RangeRequest(.key(MirrorKeys.state)))
+    guard response.header.revision < MirrorKeys.firstRevision else {
       throw Failure(
         .error,
-        "the destination has \(counted(Int(count), "key")), and is not a mirror's copy:"
+        "the destination has been written to, and is not a mirror's copy:"
           + " start a member with a new data directory, and without --listen-kube-urls")
     }
     do throws(KeelsonError) {
@@ -113,7 +111,7 @@ struct MirrorCopy {
     state.isBehind = state.isBehind(at: LinuxClock().wallTime())
 
     var transaction = Transaction().when(.modified(MirrorKeys.state, .equal, revision))
-    // The member recognizes a mirror by the last operation, and records no author.
+    // The member recognizes a mirror by the last operation, and refuses other writes.
     transaction.success =
       Self.nested(operations) + [.put(PutRequest(MirrorKeys.state, state.encoded))]
     transaction.purpose = .maintenance
@@ -138,7 +136,7 @@ struct MirrorCopy {
 
   private mutating func grant(_ lease: LeaseID) async throws {
     let granted = try await source.timeToLive(of: lease, includingKeys: false).grantedSeconds
-    let added = MirrorState.leaseExtensionSeconds
+    let added = MirrorLeases.addedSeconds
     let seconds = granted > 0 ? min(granted, added) : Self.unknownLeaseSeconds
     _ = try await client.grantLease(seconds: added + seconds, lease: lease)
     leases.insert(lease)

@@ -1,4 +1,3 @@
-internal import KeelsonMember
 internal import KeelsonMVCC
 internal import KeelsonPrimitives
 internal import KeelsonReplicaCore
@@ -11,7 +10,7 @@ extension Command {
     case .store(.put(let put)): put.changesObject(in: store)
     case .store(.deleteRange(let deletion)): deletion.keys.mayHoldObjects
     case .store(.transaction(let transaction)), .cleanup(let transaction):
-      transaction.changesObjects(in: store) && !transaction.isMirrored
+      transaction.changesObjects(in: store)
     // A lease can have too many keys to look at.
     case .store(.revokeLease): true
     default: false
@@ -20,14 +19,6 @@ extension Command {
 }
 
 extension TransactionOperation {
-  /// Whether a mirror repeats a change of its source, whose author it does not know.
-  fileprivate var isMirrored: Bool {
-    guard failure.isEmpty, success.count > 1, case .put(let put) = success.last else {
-      return false
-    }
-    return put.key == MirrorKeys.state
-  }
-
   fileprivate func changesObjects(in store: Store) -> Bool {
     func changes(_ step: Step) -> Bool {
       switch step {

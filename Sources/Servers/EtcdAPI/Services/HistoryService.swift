@@ -25,6 +25,7 @@ struct HistoryService: Sendable {
   }
 
   private func revision(_ request: Google_Protobuf_Timestamp, _ call: ServerCall) {
+    if context.hidesUnseenPeriods(from: call) { return call.finish(.unseenPeriodsHidden) }
     let nanoseconds = Int128(request.seconds) * 1_000_000_000 + Int128(request.nanos)
     let time = WallTime(nanoseconds: Int64(clamping: nanoseconds))
     context.member.linearizableRead { result in
@@ -55,6 +56,7 @@ struct HistoryService: Sendable {
   }
 
   private func time(_ request: Google_Protobuf_Int64Value, _ call: ServerCall) {
+    if context.hidesUnseenPeriods(from: call) { return call.finish(.unseenPeriodsHidden) }
     let nanoseconds = context.member.time(of: Revision(request.value))?.nanoseconds ?? 0
     call.respond(
       Google_Protobuf_Timestamp(

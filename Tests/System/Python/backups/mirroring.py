@@ -191,7 +191,7 @@ class Faults(EtcdCase):
         self.assert_unknown(stalled)
         until(lambda: self.lag() < 5, "the end of the lag")
 
-    def test_large_revisions_and_foreign_writes(self) -> None:
+    def test_large_revisions(self) -> None:
         def put_at_once(count: int, size: int) -> None:
             value = base64.b64encode(b"v" * size).decode()
             puts = [{"requestPut": {"key": base64.b64encode(b"many/%d" % n).decode(), "value": value}} for n in range(count)]
@@ -207,10 +207,62 @@ class Faults(EtcdCase):
         put_at_once(2, 600_000)
         self.assert_equal_again()
 
-        revision = json.loads(must_run(KEELSONCTL, self.copy, "put", "foreign", "x", "-w", "json"))["header"]["revision"]
-        self.mirror.wait_until(lambda: "another client" in self.mirror.log.read_text())
-        self.assert_equal_again()
-        self.refused(UNKNOWN, KEELSONCTL, "kube", "get", "cm", self.target, f"--revision={revision}")
+
+class Copy(EtcdCase):
+    def follow(self) -> str:
+        """Mirrors a source with a leased key, kills the mirror, and returns the lease."""
+        lease = self.control("lease", "grant", "3600").split()[1]
+        self.control("put", "leased", "x", f"--lease={lease}")
+        self.start_copy("--bcrypt-cost=4")
+        self.start_mirror()
+        self.await_seen(time.time())
+        self.mirror.kill()
+        return lease
+
+    def transact(self, values: dict[str, str]) -> int:
+        puts = [{"requestPut": {"key": base64.b64encode(key.encode()).decode(), "value": base64.b64encode(value.encode()).decode()}}
+                for key, value in values.items()]
+        return request(self.copy_url, "POST", "/v3/kv/txn", {"success": puts}).status
+
+    def test_other_clients_cannot_write(self) -> None:
+        lease = self.follow()
+        self.member.kill()
+        self.start_copy()
+        for words in (["put", "a", "b"], ["del", "", "--prefix"], ["lease", "revoke", lease]):
+            self.refused("write to its source", KEELSONCTL, self.copy, *words)
+        self.assertNotEqual(self.transact({"a": "b"}), 200)
+        self.assertEqual(read_copy(self.copy), read(self.source)[1])
+
+    def test_snapshot(self) -> None:
+        lease = self.follow()
+        snapshot = self.folder / "copy.db"
+        must_run(KEELSONCTL, self.copy, "snapshot", "save", snapshot)
+        with self.subTest("a revision of the first comparison"):
+            self.refused(UNKNOWN, KEELSONCTL, "kube", "get", "ns", "--snapshot", snapshot, "--revision=2")
+        restored = f"--data-dir={self.folder}/restored"
+        must_run(KEELSONCTL, "snapshot", "restore", snapshot, restored)
+        store = "--endpoints=" + self.start_etcd(PROGRAMS / "keelson", restored)[1]
+        self.assertIn("TTL(3600s)", must_run(KEELSONCTL, store, "lease", "timetolive", lease))
+        advice = self.refused("restored from a snapshot", KEELSONCTL, store, "put", "a", "b")
+        must_run(KEELSONCTL, store, *advice.split("`")[1].split())
+        self.assertEqual(read(store)[1], read(self.source)[1])
+        must_run(KEELSONCTL, store, "put", "a", "b")
+
+    def test_user_who_cannot_read_the_periods(self) -> None:
+        self.follow()
+        self.source = self.copy
+        reader = self.add_reader("/registry/")
+        for words in (["get", "ns", "--revision=2"], ["get", "ns", "--at", stamp(time.time())], ["history", "ns/default"]):
+            self.refused("its history needs read access", KEELSONCTL, self.copy, reader, "kube", *words)
+
+    def test_store_in_use_does_not_become_a_copy(self) -> None:
+        self.start_copy()
+        self.source = self.copy
+        self.put("a")
+        value = self.control("get", MAP_KEYS + "a", "--print-value-only")
+        self.assertEqual(self.transact({MAP_KEYS + "a": value, "/keelson/kubernetes/mirror/state": "x"}), 200)
+        self.put("a", "2")
+        self.assertEqual(self.control("kube", "history", "cm/a", "-o", "table").count("system:anonymous"), 3)
 
 
 class OldEtcd(EtcdCase):
