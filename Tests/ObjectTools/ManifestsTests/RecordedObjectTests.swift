@@ -18,8 +18,9 @@ import Testing
   "Recordings of kube-apiserver",
   .enabled(if: TestSettings.dataFolder("apiserver") != nil, "\(TestSettings.dataReason)"))
 struct RecordedObjectTests {
-  /// The deliberate differences. docs/import.md gives the reasons.
+  /// The deliberate differences.
   private static let differences: Set = [
+    // An import refuses `generateName`, which would create another object each time.
     "Pod/generate name",
     // The requesting user differs here.
     "CertificateSigningRequest/minimal", "CertificateSigningRequest/client",
