@@ -66,6 +66,7 @@ struct DefaultRoles: ObjectController {
   }
 
   /// Deletes the retired role and its binding, unless a change to either shows that they are in use.
+  /// The role also stays for the sake of any other binding.
   private func dropRetired(in view: some StoreView, _ pass: inout ControllerPass)
     throws(StoreFailure)
   {
@@ -76,7 +77,30 @@ struct DefaultRoles: ObjectController {
       else { return }
       copies.append((record, item.type))
     }
-    for copy in copies { pass.delete(copy.record, copy.type, .background) }
+    for copy in copies {
+      let isRole = copy.record.key == BootstrapPolicy.retiredItems[0].key
+      if isRole, try Self.isRetiredRoleBound(in: view) { continue }
+      pass.delete(copy.record, copy.type, .background)
+    }
+  }
+
+  /// Returns whether a binding besides the retired one refers to the role, or cannot be read.
+  private static func isRetiredRoleBound(in view: some StoreView) throws(StoreFailure) -> Bool {
+    let retired = BootstrapPolicy.retiredItems[1]
+    let name = ClusterRoleBinding(retired.object).roleRef.name
+
+    for type in [ResourceType.clusterRoleBindings, .roleBindings] {
+      var nextKey: Bytes? = type.prefix()
+      while let key = nextKey {
+        let page = try view.records(prefix: type.prefix(), from: key, limit: 1_000)
+        for record in page.records where record.key != retired.key {
+          guard let binding = StoredValue(record.value).object else { return true }
+          if ClusterRoleBinding(binding).roleRef.name == name { return true }
+        }
+        nextKey = page.nextKey
+      }
+    }
+    return false
   }
 
   private static func isCopy(_ stored: Value, of original: Value) -> Bool {

@@ -25,7 +25,10 @@ struct ObjectRemoval: Sendable {
   private func attempt(_ current: StoredRecord?) throws(APIError) -> WritePlan {
     let strategy = target.type.strategy
     guard let current else { throw .notFound(target.type, target.name) }
-    let stored = try target.read(current, readAs: partial?.value)
+    let stored =
+      if let partial { try target.read(current, readAs: partial.value) } else {
+        try target.read(replaced: current)
+      }
     try checkPreconditions(stored)
     let object = isEviction ? disrupted(stored) : stored
     let context = DeletionContext(

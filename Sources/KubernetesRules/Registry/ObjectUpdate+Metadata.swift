@@ -24,8 +24,8 @@ extension ObjectUpdate {
     var warnings: [ByteString] = []
     if admission.needsSlowAdmission(.update) {
       let record = StoredRecord(key: current.key, value: bytes, modRevision: current.modRevision)
-      let before = part(of: try target.read(current, readAs: stored))
-      let after = part(of: try target.read(record))
+      let before = part(of: try target.read(replaced: current, readAs: stored))
+      let after = part(of: try target.read(replaced: record))
       _ = try admission.mutateDynamically(after, by: .update, replacing: before)
       warnings = try admission.validateDynamically(.update, after, replacing: before)
     }

@@ -74,6 +74,8 @@ extension WriteMachine {
     public var isAllocatorCached = false
     /// Whether `current` is not encrypted with the key that writes.
     public var hasOldEncryptionKey = false
+    /// Whether `current` lacks a default, so that a value with some of its bytes may lack it too.
+    package var lacksDefaults = false
 
     public init(current: StoredRecord?, others: [Bytes: StoredRecord]) {
       self.current = current

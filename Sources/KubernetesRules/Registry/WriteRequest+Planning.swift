@@ -159,7 +159,9 @@ extension WriteRequest {
     _ change: ObjectUpdate, of current: StoredRecord, _ stored: StoredValue
   ) throws(APIError) -> WritePlan {
     let (old, shown, new) = try change.admission.once("proposed") { () throws(APIError) in
-      let old = try target.read(current, readAs: stored)
+      let old =
+        try change.partial == nil
+        ? target.read(replaced: current, readAs: stored) : target.read(current, readAs: stored)
       let shown = change.part(of: old)
       var new = try proposed(old, shown, isPartial: change.partial != nil)
       if change.partial != nil, new.object[path: "metadata", "managedFields"] != nil {

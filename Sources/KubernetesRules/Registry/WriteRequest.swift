@@ -223,7 +223,7 @@ public struct WriteRequest: Sendable {
 
   /// Returns a stored object in the form of this request's response.
   public func shown(_ record: StoredRecord) throws(APIError) -> Value {
-    target.inResponseForm(try target.read(record))
+    target.inResponseForm(try target.read(replaced: record))
   }
 
   /// Whether the object is written even without a change, if it is not encrypted with the current key. Clients rotate keys so.

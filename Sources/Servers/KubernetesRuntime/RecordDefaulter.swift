@@ -63,8 +63,16 @@ package final class RecordDefaulter: Sendable {
   // MARK: Writes
 
   /// Completes the record that a write replaces, because a partial update copies some of its bytes.
-  package func complete(replaced record: inout StoredRecord) {
-    if !isProposal(record.value) { record = defaults.completed(record, isReplaced: true) }
+  /// Returns false if it must stay incomplete, because it would change its form.
+  package func complete(replaced record: inout StoredRecord) -> Bool {
+    if isProposal(record.value) { return true }
+    switch defaults.apply(to: record.value, at: record.key) {
+    case .complete: return true
+    case .undecodable: return false
+    case .completed(let value, let keepsForm):
+      if keepsForm { record.value = value }
+      return keepsForm
+    }
   }
 
   /// Notes a value that has got its defaults from the plan of a write.

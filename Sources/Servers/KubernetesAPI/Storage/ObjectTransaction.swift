@@ -51,6 +51,7 @@ final class ObjectTransaction: @unchecked Sendable {
   /// The first `commit` effect, between `admit` and `commit`.
   private var admitted: WriteMachine.Effect?
   private var isCommitting = false
+  private var replacesIncompleteRecord = false
   /// The result, once `commit` has resumed.
   private(set) var outcome = Outcome.failure(.requestTimeout)
 
@@ -237,6 +238,7 @@ final class ObjectTransaction: @unchecked Sendable {
       return end(.failure(error))
     }
     records.crd = crd
+    replacesIncompleteRecord = records.lacksDefaults
 
     // The server's own writes have no work budget, but skip an object that has crashed the member.
     let guardedKey = threads.client == nil ? machine.request.key : []
@@ -308,7 +310,7 @@ final class ObjectTransaction: @unchecked Sendable {
   private func announceDefaults(in changes: RecordTransaction) -> RecordDefaulter? {
     // A controller's change of metadata does not apply defaults.
     guard !type.isCustom, threads.client != nil, case .write(let value)? = machine.plan?.change,
-      changes.writes.first?.value == value
+      changes.writes.first?.value == value, !replacesIncompleteRecord
     else { return nil }
     context.store.defaulter?.noteProposal(of: value)
     return context.store.defaulter

@@ -69,7 +69,7 @@ extension WriteContext {
 
   private func applyDefaults(to records: inout WriteMachine.Records, for write: WriteRequest) {
     guard write.type.isStoredAsProtobuf, var current = records.current else { return }
-    store.defaulter?.complete(replaced: &current)
+    records.lacksDefaults = store.defaulter?.complete(replaced: &current) == false
     records.current = current
   }
 

@@ -31,13 +31,13 @@ POLICIES = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic"
 
 
 class Inheritance(Case):
-    def store(self, key, kind, content):
-        """Writes an object as protobuf, past the Kubernetes API. Returns its revision."""
+    def store(self, key, kind, content, as_json=False):
+        """Writes an object as protobuf or JSON, past the Kubernetes API. Returns its revision."""
         content["metadata"] |= {"uid": key, "creationTimestamp": "2020-06-01T00:00:00Z"}
         if "/default/" in key:
             content["metadata"]["namespace"] = "default"
         text = json.dumps({"apiVersion": "v1", "kind": kind} | content).encode()
-        value = subprocess.run([CONTROL, "kube", "encode"], input=text, capture_output=True, check=True).stdout
+        value = text if as_json else subprocess.run([CONTROL, "kube", "encode"], input=text, capture_output=True, check=True).stdout
         body = {"key": base64.b64encode(f"/registry/{key}".encode()).decode(), "value": base64.b64encode(value).decode()}
         return self.member.etcd("/v3/kv/put", body)[1]["header"]["revision"]
 
@@ -76,6 +76,13 @@ class Inheritance(Case):
         deletion = run(CONTROL, "--endpoints", member.endpoint, "kube", "delete", "namespace", "old")
         self.assertIn("denied request", deletion.stderr)
 
+        # A record in another form reaches a write as it is stored.
+        self.store("namespaces/old", "Namespace", named("old"), as_json=True)
+        self.assertEqual(member.status("/api/v1/namespaces/old", "DELETE"), 422)
+        self.store("namespaces/ending", "Namespace", {"metadata": {"name": "ending", "finalizers": ["example.com/a"]}}, as_json=True)
+        member.must("DELETE", "/api/v1/namespaces/ending")
+        self.assertEqual(self.names("/api/v1/namespaces?labelSelector=kubernetes.io/metadata.name=ending"), ["ending"])
+
         # The second Secret is too large for an event loop.
         opaque = self.watch("/api/v1/namespaces/default/secrets?fieldSelector=type=Opaque")
         for name, data in {"small": {"a": "YWJj"}, "large": {"a": "YWJj" * 40_000}}.items():
@@ -113,6 +120,13 @@ class Inheritance(Case):
         member.create(f"{RBAC}/clusterroles", {"metadata": metadata, "rules": rules})
         member.create(f"{RBAC}/clusterrolebindings", {
             "metadata": metadata, "roleRef": {"kind": "ClusterRole", "name": name}, "subjects": [account]})
+        own = f"{RBAC}/namespaces/default/rolebindings"
+        member.create(own, named("own", roleRef={"kind": "ClusterRole", "name": name}, subjects=[{"kind": "User", "name": "bob"}]))
+        member.restart()
+        until(lambda: member.status(binding) == 404, "the deletion of the binding")
+        self.assertEqual(member.status(role), 200)
+
+        member.must("DELETE", f"{own}/own")
         member.restart()
         until(lambda: [member.status(role), member.status(binding)] == [404, 404], "the deletion")
 
