@@ -74,7 +74,9 @@ struct ManifestTranslation {
   private static func withDefaults(_ flags: [String: String]) -> [String: String] {
     var defaults = APIServerFlags.defaults
     if flags["authorization-config"] != nil { defaults["authorization-mode"] = nil }
-    if flags["authentication-config"] != nil { defaults["anonymous-auth"] = nil }
+    if let path = flags["authentication-config"], mayConfigureAnonymous(path) {
+      defaults["anonymous-auth"] = nil
+    }
 
     var all = flags.merging(defaults) { given, _ in given }
     let plugins = ["enable-admission-plugins", "disable-admission-plugins", "admission-control"]
@@ -82,6 +84,14 @@ struct ManifestTranslation {
       all["disable-admission-plugins", default: ""] += ",NodeRestriction"
     }
     return all
+  }
+
+  /// If the file is silent, kube-apiserver still admits anonymous requests, which `kubeadm join` needs.
+  private static func mayConfigureAnonymous(_ path: String) -> Bool {
+    do throws(FlagError) {
+      let values = try FlagValues(["--authentication-config=\(path)"], environment: [:])
+      return try AuthenticationFile(values, besides: [])?.anonymous != nil
+    } catch { return true }
   }
 
   private mutating func translate(_ name: String, _ value: String, among given: [String: String]) {

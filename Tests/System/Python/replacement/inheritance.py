@@ -162,6 +162,13 @@ class Inheritance(Case):
             self.assertIn(text, refused.stdout)
         self.assertIn("runs kube-apiserver directly", self.preflight("etcd").stderr)
 
+        sign_in = self.folder / "authentication.json"
+        empty = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "AuthenticationConfiguration", "jwt": []}
+        for content in ({}, {"anonymous": {"enabled": False}}):
+            sign_in.write_text(json.dumps(empty | content))
+            report = self.preflight("kube-apiserver", f"--authentication-config={sign_in}").stdout
+            self.assertEqual("--anonymous-auth=true" in report, not content, report)
+
         accepted = self.preflight(
             "kube-apiserver", "--authorization-mode=Node,RBAC", "--bind-address=127.0.0.1", f"--secure-port={member.port}",
             "--enable-admission-plugins=NodeRestriction,AlwaysPullImages,DenyServiceExternalIPs,EventRateLimit",
