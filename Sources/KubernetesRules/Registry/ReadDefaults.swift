@@ -15,11 +15,11 @@ package struct ReadDefaults: Sendable {
     case completed(Bytes, keepsForm: Bool)
   }
 
-  private let derived: DerivedFields
+  private let prefersIPv6: Bool
 
   /// - Parameter serviceCIDRs: the cluster's Service ranges, the primary one first.
   package init(serviceCIDRs: [ByteString] = []) {
-    derived = DerivedFields(serviceCIDRs: serviceCIDRs)
+    prefersIPv6 = serviceCIDRs.first?.contains(":") ?? false
   }
 
   /// Cost: it decodes the value, and encodes it again if it lacks a default.
@@ -78,7 +78,8 @@ package struct ReadDefaults: Sendable {
     // A default time must be the same in each read.
     let time = object[path: "metadata", "creationTimestamp"] ?? .null
     let owned = type.strategy.withOwnedDefaults(type.strategy.normalize(object), now: time)
-    let result = derived.added(to: ObjectDefaults.defaulted(owned, schema), stored: object, type)
+    let defaulted = ObjectDefaults.defaulted(owned, schema)
+    let result = type.strategy.prepareForRead(defaulted, stored: object, prefersIPv6: prefersIPv6)
 
     // Defaulting also adds and drops zero values, which responses do by themselves.
     let isSame = result == object || result == ObjectDefaults.normalized(object, schema)

@@ -20,6 +20,10 @@ package protocol ResourceStrategy<Object>: Sendable {
   func normalize(_ object: Object) -> Object
   /// Sets the defaults that the schema cannot express, and that the request's field manager owns, before admission.
   func withOwnedDefaults(_ object: Object, now: ByteString) -> Object
+  /// Gives an old object, when it is read, the fields that follow from those that preceded them.
+  /// - Parameter stored: the object before it got its defaults.
+  /// - Parameter prefersIPv6: whether the cluster's primary Service range is IPv6.
+  func prepareForRead(_ object: inout Object, stored: Object, prefersIPv6: Bool)
   /// Sets server-owned fields of a new object, after defaulting and mutating admission.
   func prepareForCreate(_ object: inout Object, now: ByteString)
   /// Sets or restores server-owned fields of an updated object, after defaulting and mutating admission.
@@ -44,6 +48,7 @@ extension ResourceStrategy {
   package static var typeRules: [TypeRule] { [] }
   package func normalize(_ object: Object) -> Object { object }
   package func withOwnedDefaults(_ object: Object, now: ByteString) -> Object { object }
+  package func prepareForRead(_ object: inout Object, stored: Object, prefersIPv6: Bool) {}
   package func prepareForCreate(_ object: inout Object, now: ByteString) {}
   package func prepareForUpdate(_ object: inout Object, from old: Object, now: ByteString) {}
   package static var immutableFields: [Object.Field] { [] }

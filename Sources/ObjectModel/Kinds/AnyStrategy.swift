@@ -23,6 +23,15 @@ package final class AnyStrategy: Sendable {
     return call(base)
   }
 
+  package func prepareForRead(_ object: Value, stored: Value, prefersIPv6: Bool) -> Value {
+    func call<Kind: ResourceStrategy>(_ kind: Kind) -> Value {
+      var view = Kind.Object(object)
+      kind.prepareForRead(&view, stored: .init(stored), prefersIPv6: prefersIPv6)
+      return view.raw
+    }
+    return call(base)
+  }
+
   package func withOwnedDefaults(_ object: Value, now: Value) -> Value {
     func call(_ kind: some ResourceStrategy) -> Value {
       kind.withOwnedDefaults(.init(object), now: ByteString(raw: now)).raw

@@ -17,6 +17,19 @@ struct CustomResourceDefinitionStrategy: DeletionStrategy {
     $0.generation = .countsChanges
   }
 
+  func prepareForRead(_ crd: inout CRD, stored: CRD, prefersIPv6: Bool) {
+    guard crd.status.isPresent else { return }
+    // A name that is missing here has a conflict, so a default must not make it look accepted.
+    if crd.status.acceptedNames.isPresent {
+      crd.status.acceptedNames.singular = stored.status.acceptedNames.singular
+      crd.status.acceptedNames.listKind = stored.status.acceptedNames.listKind
+    }
+    // A CRD from before Kubernetes 1.11 has no `storedVersions`.
+    if crd.status.storedVersions.isEmpty, let version = storageVersion(of: crd) {
+      crd.status.storedVersions = [version]
+    }
+  }
+
   func prepareForCreate(_ crd: inout CRD, now: ByteString) { establish(&crd, now: now) }
 
   func prepareForUpdate(_ crd: inout CRD, from old: CRD, now: ByteString) {

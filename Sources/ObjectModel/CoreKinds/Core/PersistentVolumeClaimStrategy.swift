@@ -11,6 +11,14 @@ struct PersistentVolumeClaimStrategy: SubresourceStrategy {
     $0.warnsOnEveryUpdate = true
   }
 
+  /// A claim from before Kubernetes 1.24 has only `dataSource`.
+  func prepareForRead(
+    _ claim: inout PersistentVolumeClaim, stored: PersistentVolumeClaim, prefersIPv6: Bool
+  ) {
+    guard claim.spec.isPresent else { return }
+    claim.spec = claim.spec.withBothDataSources
+  }
+
   func prepareForCreate(_ claim: inout PersistentVolumeClaim, now: ByteString) {
     prepareForUpdate(&claim, from: Object(), now: now)
   }

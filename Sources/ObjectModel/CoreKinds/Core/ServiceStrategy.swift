@@ -15,6 +15,30 @@ struct ServiceStrategy: SubresourceStrategy, SelectorStrategy {
     $0.allocatesAddresses = true
   }
 
+  /// A Service from before Kubernetes 1.20 has only `clusterIP`.
+  func prepareForRead(_ service: inout Service, stored: Service, prefersIPv6: Bool) {
+    if service.spec.type == .externalName {
+      // Some releases stored this policy, which an ExternalName cannot have.
+      service.spec.internalTrafficPolicy = nil
+      return
+    }
+    if service.spec.clusterIPs.isEmpty {
+      guard !service.spec.clusterIP.isEmpty else { return }
+      service.spec.clusterIPs = [service.spec.clusterIP]
+    }
+    guard service.spec.ipFamilies.isEmpty else { return }
+
+    let families: [ByteString]
+    if service.spec.clusterIP == "None" {
+      let both: [ByteString] = prefersIPv6 ? ["IPv6", "IPv4"] : ["IPv4", "IPv6"]
+      families = service.spec.selector.isEmpty ? both : [both[0]]
+    } else {
+      families = service.spec.clusterIPs.map { $0.contains(":") ? "IPv6" : "IPv4" }
+    }
+    service.spec.ipFamilies = ListView(families)
+    service.spec.ipFamilyPolicy = families.count == 1 ? .singleStack : .requireDualStack
+  }
+
   func prepareForCreate(_ service: inout Service, now: ByteString) {
     guard service.spec.isPresent else { return }
     if service.spec.clusterIPs.isEmpty, !service.spec.clusterIP.isEmpty {
