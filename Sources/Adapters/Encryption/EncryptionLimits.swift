@@ -10,7 +10,7 @@ public enum EncryptionLimits {
   public static let kmsSeedSeconds = 86_400
   /// The interval between status requests to a healthy KMS plugin.
   public static let kmsStatusSeconds = 60
-  /// The interval between requests after a failure.
+  /// The time after a failure until a plugin's status is requested again, and failed seeds are retried.
   public static let kmsRetrySeconds = 2
   /// How long writes continue after the last healthy status.
   public static let kmsWriteSeconds = 180

@@ -1,6 +1,7 @@
 /// The limits of backup archives. A target is untrusted, so readers enforce them too.
 public enum ArchiveLimits {
-  /// The uncompressed size of one frame, which is the unit of compression and encryption.
+  /// The uncompressed size of one frame, which is the unit of compression and encryption. An object with a larger frame
+  /// counts as damaged.
   public static let frameBytes = 1_048_576
   /// The size of one record, or of the changes to leases, users and roles in one log entry.
   public static let archiveEntryBytes = 256 * 1024 * 1024
@@ -8,7 +9,7 @@ public enum ArchiveLimits {
   public static let segmentBytes = 8 * 1024 * 1024
   /// The uncompressed size of a segment that a reader accepts, and of the leases, users and roles that it holds.
   public static let segmentBytesMax = 2 * 1024 * 1024 * 1024
-  /// The stored size up to which segments are merged into one.
+  /// The stored size up to which segments are merged into one. At the limit, another one starts.
   public static let mergedSegmentBytes = 64 * 1024 * 1024
   /// The number of full backups that a recovery searches for a deleted object.
   public static let searchedBackups = 32

@@ -1,6 +1,6 @@
 /// The server's default limits in release 0.1.0, kept for source compatibility.
 ///
-/// The values are frozen, and the server does not read them. docs/reference/limits.md explains each name and has its current value.
+/// The values are frozen, and the server does not read them. docs/reference/limits.md has the current limits.
 public enum Limits {
   public static let requestBytes = 1_572_864
   public static let messageOverheadBytes = 524_288

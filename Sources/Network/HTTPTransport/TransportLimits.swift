@@ -24,9 +24,9 @@ public enum TransportLimits {
   /// The number of file descriptors reserved for the member's files, at most a quarter of the process limit.
   /// Connections that would use them are rejected.
   public static let reservedDescriptors = 256
-  /// The HTTP/2 receive window of a stream, reduced on low-memory hosts.
+  /// The HTTP/2 receive window of a stream, reduced on low-memory hosts. When it is full, the sender waits.
   public static let streamWindowBytes = 262_144
-  /// The HTTP/2 receive window of a connection.
+  /// The HTTP/2 receive window of a connection. When it is full, the sender waits.
   public static let connectionWindowBytes = 8_388_608
   /// The maximum total size of a connection's incomplete requests of up to 16 KiB. Beyond it, they fail with
   /// ResourceExhausted.
@@ -35,7 +35,8 @@ public enum TransportLimits {
   public static let headerListBytes = 65_536
   /// The maximum size of a client's frame on the WebSocket of a watch or a log. A larger one ends it.
   public static let webSocketFrameBytes = 524_288
-  /// The maximum size of a percent-encoded gRPC status message, because many clients accept only 8 KiB of metadata.
+  /// The maximum size of a percent-encoded gRPC status message, because many clients accept only 8 KiB of metadata. A
+  /// longer one is truncated, and ends with `...`.
   public static let statusMessageBytes = 4_096
   /// The maximum number of probes waiting for one health check. Further ones get the previous result.
   public static let waitingProbes = 1_024
@@ -46,7 +47,8 @@ public enum TransportLimits {
   /// The maximum number of intermediate certificates that a listener caches for resumed TLS sessions. At the limit the
   /// oldest is evicted, and sessions that need it are rejected.
   public static let intermediateCertificates = 64
-  /// The maximum number of distinct rejected certificates that a listener logs per minute.
+  /// The maximum number of distinct rejected certificates that a listener logs per minute. Further ones are not logged.
+  /// The same limit applies to refused members.
   public static let certificateNotices = 100
   /// The interval at which an idle listener checks its certificate files for changes.
   public static let certificateCheckSeconds = 5

@@ -11,13 +11,15 @@ public enum EtcdLimits {
   public static let waitingCalls = 10_000
   /// The maximum number of lease renewals in flight on one stream. At the limit, the member stops reading the stream.
   public static let renewalsUnderWay = 256
-  /// The number of metric samples retained for the web page, which cover half an hour.
+  /// The number of metric samples retained for the web page, which cover half an hour. At the limit, the oldest is
+  /// dropped.
   public static let recentSamples = 360
   /// The interval between two metric samples.
   public static let recentSampleSeconds = 5
-  /// The maximum number of series in a metric sample. A cluster of three has about seventy.
+  /// The maximum number of series in a metric sample. A cluster of three has about seventy. Further ones are left out.
   public static let recentSeries = 512
-  /// The number of keys in the first chunk of a streamed range.
+  /// The number of keys in the first chunk of a streamed range. Further keys follow in later chunks. A range with a
+  /// sort target other than the key has only one chunk.
   public static let rangeStreamFirstKeys = 10
   /// The maximum number of concurrent snapshot streams. More fail with ResourceExhausted.
   public static let openSnapshots = 4

@@ -26,19 +26,20 @@ public enum KubernetesLimits {
   public static let queuedApplyBytes = 128 * 1024 * 1024
   /// How long an atomic apply may wait and plan. It then gets 504, and nothing is written.
   public static let applySeconds: Int64 = 240
-  /// The maximum number of objects in one page of a paginated list.
+  /// The maximum number of objects in one page of a paginated list. The rest follows in further pages.
   public static let listPageObjects: Int64 = 10_000
-  /// The maximum stored size of the objects in one page.
+  /// The maximum stored size of the objects in one page. The rest follows in further pages.
   public static let listPageBytes = 32 * 1024 * 1024
   /// The maximum number of selector indexes, and of those for one resource or one of its namespaces. Further selectors
   /// scan, except field selectors across all namespaces.
   public static let selectorIndexes = 64
   public static let selectorIndexesOfOnePrefix = 8
-  /// How long an unused selector index is kept.
+  /// How long an unused selector index is kept. After that, the next list builds it again.
   public static let selectorIndexIdleSeconds = 3_600
   /// The maximum number of journals for resumed watches. At the limit, the least recently used one is dropped.
   public static let changeJournals = 16
-  /// The maximum size of one journal. A larger one is dropped.
+  /// The maximum size of one journal. A larger one is dropped. A resumed watch then reads all changes that it has
+  /// missed.
   public static let changeJournalBytes = 4 * 1024 * 1024
   /// The maximum number of webhook calls in flight. More get 429.
   public static let webhookCalls = 1_024
@@ -59,7 +60,7 @@ public enum KubernetesLimits {
   public static let waitingWebhookReviews = 4_096
   /// The maximum size of a response of these webhooks.
   public static let webhookReviewBytes = 256 * 1024
-  /// The size of each one's cache. At the limit, the older half is dropped.
+  /// The size of the cache of a token or authorization webhook. At the limit, the older half is dropped.
   public static let cachedReviewBytes = 16 * 1024 * 1024
   /// The number of items at which a response for history or search ends.
   public static let inspectionItems = 100

@@ -3,11 +3,13 @@ public enum StoreLimits {
   public static let leaseSeconds: Int64 = 9_000_000_000
   /// The size of the cache of recent records that all watches share. Slower watches read history from the engine.
   public static let recentRecordBytes = 32 * 1024 * 1024
-  /// The number of revisions whose authors stay in memory, where backups find them even after a compaction.
+  /// The number of revisions whose authors stay in memory, where backups find them even after a compaction. Older
+  /// authors are read from disk.
   public static let recentAuthors = 16_384
   /// The maximum number of watches on one stream. Further ones are canceled with a reason.
   public static let watchesPerStream = 100_000
-  /// The maximum size of the events in one response, for watches that requested fragmentation.
+  /// The maximum size of the events in one response, for watches that requested fragmentation. The rest follows in
+  /// further fragments.
   public static let watchFragmentBytes = 1_572_864
   /// The size of compacted versions in the engine above which its files are rewritten. In a large store, the threshold
   /// is half the size of the uncompacted versions.
@@ -27,6 +29,6 @@ public enum StoreLimits {
   public static let countedPrefixes = 4_096
   /// The number of namespaces whose usage is counted separately.
   public static let countedNamespaces = 100_000
-  /// The number of groups of keys whose history is counted.
+  /// The number of groups of keys whose history is counted. Further groups show no history, and are not throttled.
   public static let groupsWithHistory = 500_000
 }

@@ -32,7 +32,7 @@ public enum ReplicaLimits {
   /// The size of the changes of leases, users and roles that a member with a backup target keeps: about 70,000 leases.
   /// An archive that falls further behind gets a gap.
   public static let journalBytes = 4 * 1024 * 1024
-  /// The size of one chunk of a snapshot that is sent to another member.
+  /// The size of one chunk of a snapshot that is sent to another member. The rest follows in further chunks.
   public static let stateChunkBytes = 262_144
   /// The maximum number of removed members' IDs that a cluster stores. At the limit, the oldest is dropped.
   public static let removedMembers = 1_000

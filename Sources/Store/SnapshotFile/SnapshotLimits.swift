@@ -1,4 +1,4 @@
 public enum SnapshotLimits {
-  /// The size of one chunk of a snapshot that is streamed to a client.
+  /// The size of one chunk of a snapshot that is streamed to a client. The rest follows in further chunks.
   public static let snapshotChunkBytes = 32 * 1024
 }

@@ -24,7 +24,7 @@ public struct ResponseEncoder: Sendable {
   /// The writer of `Table` responses; nil unless the client requested a table.
   let table: TableWriter?
 
-  /// What scans of custom resources have found. A full cache takes 3 MiB.
+  /// What scans of custom resources have found. A full cache takes 3 MiB, and is cleared.
   private static let scanned = ResultCache<StoredJSON.Edits?>(countMax: 49_152)
 
   /// Creates an encoder for the version in the request path. `now` is the Unix time for the ages in tables.

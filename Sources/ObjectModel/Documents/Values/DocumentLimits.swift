@@ -12,6 +12,7 @@ public struct DocumentLimits: Hashable, Sendable {
   public var repeatedBytes = 8 * 1024 * 1024
 
   public init() {}
-  /// The total size of the `%TAG` directives of a YAML document. It is checked after every 16 KiB.
+  /// The total size of the `%TAG` directives of a YAML document. It is checked after every 16 KiB. A document with more
+  /// is rejected.
   public static let tagDirectiveBytes = 1_024
 }
