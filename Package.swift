@@ -418,8 +418,8 @@ let package = Package(
       "Adapters/Recovery",
       [
         "APIMachinery", "Archive", "Documents", "Encryption", "Environment", "EtcdProtocol",
-        "LinuxEnvironment", "StoredObjects", "ObjectRecovery", "Primitives", "Serialization",
-        "SnapshotFile", protobuf,
+        "LinuxEnvironment", "Member", "ObjectRecovery", "Primitives", "Serialization",
+        "SnapshotFile", "StoredObjects", protobuf,
       ], settings: unoptimized),
     module(
       "Adapters/SourceClients",

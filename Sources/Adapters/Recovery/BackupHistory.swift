@@ -1,6 +1,7 @@
 package import KeelsonArchive
 internal import KeelsonEnvironment
 internal import KeelsonEtcdProtocol
+internal import KeelsonMember
 package import KeelsonPrimitives
 package import KeelsonSerialization
 package import KeelsonSnapshotFile
@@ -104,6 +105,10 @@ package struct BackupHistory: RecordHistory {
       if let last, record.revision.main > last { return false }
       let pair = try Mvccpb_KeyValue(serializedBytes: record.stored)
       let key = Bytes(pair.key)
+      // A `StoredRecord` cannot show that this key came too late to make the store a mirror's copy.
+      if key == MirrorKeys.state, pair.createRevision > MirrorKeys.firstRevision.rawValue {
+        return true
+      }
       let isBelowPrefix = lengths.contains {
         $0 < key.count && key[$0 - 1] == Self.slash && wanted.contains(key[..<$0])
       }

@@ -13,7 +13,8 @@ extension KeelsonStore {
   package func mirrorState(at revision: Revision = .zero) async throws -> MirrorState? {
     do throws(KeelsonError) {
       let record = try await client.get(MirrorKeys.state, revision: revision)
-      return record.map { MirrorState($0.value) ?? MirrorState() }
+      guard let record, record.createRevision == MirrorKeys.firstRevision else { return nil }
+      return MirrorState(record.value) ?? MirrorState()
     } catch {
       guard error.code == .permissionDenied else { throw error }
     }

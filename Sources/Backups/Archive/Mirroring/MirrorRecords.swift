@@ -26,7 +26,7 @@ package struct MirrorRecords {
     else { return false }
 
     if decoded.key == MirrorKeys.state {
-      state = MirrorState(decoded.value)
+      state = decoded.createRevision == MirrorKeys.firstRevision ? MirrorState(decoded.value) : nil
     }
     let keyField = Bytes(record.stored.prefix(Self.keyOffset + decoded.key.count))
     finalDeletion = SnapshotRecord(revision: record.revision, isTombstone: true, stored: keyField)

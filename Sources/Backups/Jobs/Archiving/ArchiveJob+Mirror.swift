@@ -30,7 +30,9 @@ extension ArchiveJob {
   /// - Parameter always: whether to look at the target even if the periods are unchanged.
   func markUnseenPeriods(in timeline: TimelineID, always: Bool = false) throws {
     try markedPeriods.withLock { marked in
-      guard let mirror = try member.store.mirrorState() else { return }
+      guard let mirror = try member.store.mirrorState() else {
+        return try endOpenPeriods(in: timeline)
+      }
       let ended = try member.store.currentValue(of: MirrorKeys.periods)
       let wanted = MarkedPeriods(
         timeline: timeline, epoch: state.withLock { $0.epoch },
@@ -39,8 +41,19 @@ extension ArchiveJob {
 
       // A request that fails may still have written its mark.
       marked = nil
+      mayHaveOpenPeriod.store(true, ordering: .relaxed)
       try archive().publish(wanted.periods, seen: mirror.seen, in: timeline)
       marked = wanted
     }
+  }
+
+  /// A former copy has no mirror to end its last period, which would hide all of its later backups.
+  private func endOpenPeriods(in timeline: TimelineID) throws {
+    guard mayHaveOpenPeriod.load(ordering: .relaxed),
+      try member.store.currentValue(of: MirrorKeys.state) == nil
+    else { return }
+
+    try archive().publish([], seen: .init(member.store.currentRevision, at: now), in: timeline)
+    mayHaveOpenPeriod.store(false, ordering: .relaxed)
   }
 }

@@ -119,6 +119,9 @@ extension ArchiveJob {
     }
     guard let session else { return timeline }
     if let warning = archive.clockWarning { report(.warning, warning) }
+    if catalog.unseenPeriods.contains(where: { $0.end == nil }) {
+      mayHaveOpenPeriod.store(true, ordering: .relaxed)
+    }
 
     let range = catalog.ranges.last
     let end = range.map {

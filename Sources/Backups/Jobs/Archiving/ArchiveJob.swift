@@ -18,6 +18,8 @@ public final class ArchiveJob: Sendable {
   let state = Mutex(State())
   let keyState = Mutex(KeyState())
   let markedPeriods = Mutex<MarkedPeriods?>(nil)
+  /// Whether the target may have the mark of an unseen period without an end.
+  let mayHaveOpenPeriod = Atomic<Bool>(false)
   /// Held during each check, merge and prune, so that none sees another half done.
   let inspector = Mutex<TargetInspector?>(nil)
   let signals = (

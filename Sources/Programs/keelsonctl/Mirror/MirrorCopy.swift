@@ -30,8 +30,9 @@ struct MirrorCopy {
   init(_ client: StoreClient, of source: StoreClient, named name: String) async throws {
     self.client = client
     self.source = source
+    try await Self.checkIsMember(client)
     let record = try await client.get(MirrorKeys.state)
-    if let record {
+    if let record, record.createRevision == MirrorKeys.firstRevision {
       guard let stored = MirrorState(record.value) else {
         throw Failure(.error, "\(record.keyText) in the copy is damaged, or from a later release")
       }
@@ -57,6 +58,10 @@ struct MirrorCopy {
         "the destination has been written to, and is not a mirror's copy:"
           + " start a member with a new data directory, and without --listen-kube-urls")
     }
+  }
+
+  /// An etcd that was restored from a snapshot of the copy has the state too, and may be in use.
+  private static func checkIsMember(_ client: StoreClient) async throws {
     do throws(KeelsonError) {
       _ = try await client.timeline()
     } catch {

@@ -13,6 +13,8 @@ from http_client import request
 from mirror_case import KEELSONCTL, MirrorCase, read, read_copy, stamp
 
 MAP_KEYS = "/registry/configmaps/default/"
+STATE_KEY = "/keelson/kubernetes/mirror/state"
+INCOMPLETE = "keelson-mirror 1 0 0 behind 0_0_-_-_0 source"
 UNKNOWN = "that state is not known: the mirror did not see its source"
 
 
@@ -248,6 +250,33 @@ class Copy(EtcdCase):
         self.assertEqual(read(store)[1], read(self.source)[1])
         must_run(KEELSONCTL, store, "put", "a", "b")
 
+        must_run(PEERS / "bin/etcdutl", "snapshot", "restore", snapshot, "--data-dir", self.folder / "etcd")
+        url = self.serve(self.folder / "etcd")[1].removeprefix("--endpoints=")
+        self.refused("must be a Keelson member", KEELSONCTL, self.source, "mirror", url)
+
+    def check_former_copy(self, *, archives_meanwhile: bool) -> None:
+        self.start_copy()
+        self.source = self.copy
+        self.assertEqual(self.transact({STATE_KEY: INCOMPLETE}), 200)
+        until(lambda: self.listing()["unseen"], "the mark", interval=0.4)
+        if not archives_meanwhile:
+            self.member.kill()
+            self.member, _ = self.start_etcd(PROGRAMS / "keelson", url=self.copy_url)
+        self.control("del", "--prefix", "/keelson/kubernetes/mirror/")
+        if not archives_meanwhile:
+            self.member.stop()
+            self.start_copy()
+
+        until(lambda: self.listing()["unseen"][-1]["toTime"], "the end of the period", interval=0.4)
+        self.put("a")
+        until(lambda: "configmap/a" in run(KEELSONCTL, "kube", "get", "cm", "-o", "name", self.target).stdout, "the upload", interval=0.4)
+
+    def test_former_copy_has_backups(self) -> None:
+        self.check_former_copy(archives_meanwhile=True)
+
+    def test_former_copy_has_backups_after_a_restart(self) -> None:
+        self.check_former_copy(archives_meanwhile=False)
+
     def test_user_who_cannot_read_the_periods(self) -> None:
         self.follow()
         self.source = self.copy
@@ -260,9 +289,13 @@ class Copy(EtcdCase):
         self.source = self.copy
         self.put("a")
         value = self.control("get", MAP_KEYS + "a", "--print-value-only")
-        self.assertEqual(self.transact({MAP_KEYS + "a": value, "/keelson/kubernetes/mirror/state": "x"}), 200)
+        self.assertEqual(self.transact({MAP_KEYS + "a": value, STATE_KEY: INCOMPLETE}), 200)
         self.put("a", "2")
         self.assertEqual(self.control("kube", "history", "cm/a", "-o", "table").count("system:anonymous"), 3)
+        self.control("kube", "get", "cm/a", "--revision=3")
+        self.control("backup", "create", self.target)
+        must_run(KEELSONCTL, "kube", "get", "cm/a", self.target)
+        self.refused("is not a mirror's copy", KEELSONCTL, f"--endpoints={self.source_url}", "mirror", self.copy_url)
 
 
 class OldEtcd(EtcdCase):
