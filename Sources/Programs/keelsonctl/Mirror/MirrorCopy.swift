@@ -66,7 +66,10 @@ struct MirrorCopy {
       _ = try await client.timeline()
     } catch {
       guard error.code == .unimplemented else { throw error }
-      throw Failure(.error, "the destination must be a Keelson member; make-mirror copies to etcd")
+      throw Failure(
+        .error,
+        "the destination must be a Keelson member:"
+          + " --endpoints names the source, and the argument the copy")
     }
   }
 
