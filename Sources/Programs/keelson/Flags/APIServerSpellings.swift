@@ -1,3 +1,5 @@
+internal import KeelsonHTTPTransport
+
 /// The flags of kube-apiserver that a member accepts, because it has the setting under another name.
 enum APIServerSpellings {
   /// The flags that are accepted with the one value that describes a member.
@@ -21,11 +23,14 @@ enum APIServerSpellings {
 
   static func isBoolean(_ name: String) -> Bool { ["true", "false"].contains(fixed[name]) }
 
+  static func isRepeatable(_ name: String) -> Bool { name == "tls-cipher-suites" }
+
   /// Returns the member's flags for these.
   /// - Parameter own: the member's flags on the same command line.
-  static func translated(_ given: [String: String], besides own: Set<String> = [])
-    throws(FlagError) -> [String: String]
-  {
+  /// - Parameter urls: the member's `--listen-kube-urls` from the environment.
+  static func translated(
+    _ given: [String: String], besides own: Set<String> = [], listeningAt urls: [String] = []
+  ) throws(FlagError) -> [String: String] {
     var flags: [String: String] = [:]
     for (name, value) in given.sorted(by: <) {
       guard let flag = renamed[name] else {
@@ -37,8 +42,7 @@ enum APIServerSpellings {
       }
       switch name {
       case "bind-address", "secure-port":
-        flags[flag] = try listenURL(
-          host: given["bind-address"] ?? "0.0.0.0", port: given["secure-port"] ?? "6443")
+        flags[flag] = try listenURLs(urls, host: given["bind-address"], port: given["secure-port"])
       case "logging-format": flags[flag] = value == "text" ? "console" : value
       case "tls-cipher-suites": flags[flag] = configurableSuites(value)
       case "v": flags[flag] = try logLevel(verbosity: value)
@@ -46,6 +50,26 @@ enum APIServerSpellings {
       }
     }
     return flags
+  }
+
+  /// Replaces only the part that is given, so that a new port does not expose a loopback listener.
+  private static func listenURLs(_ urls: [String], host: String?, port: String?) throws(FlagError)
+    -> String
+  {
+    if urls.isEmpty { return try listenURL(host: host ?? "0.0.0.0", port: port ?? "6443") }
+
+    var changed: [String] = []
+    for text in urls {
+      let address = try ListenURL(text, flag: "listen-kube-urls").address
+      guard case .tcp(let formerHost, let formerPort) = address else {
+        throw FlagError(
+          description:
+            "--bind-address and --secure-port do not apply to \(text): use --listen-kube-urls")
+      }
+      let url = try listenURL(host: host ?? formerHost, port: port ?? String(formerPort))
+      if !changed.contains(url) { changed.append(url) }
+    }
+    return changed.joined(separator: ",")
   }
 
   static func listenURL(host: String, port: String) throws(FlagError) -> String {

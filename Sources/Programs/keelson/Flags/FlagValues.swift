@@ -33,7 +33,9 @@ struct FlagValues: Sendable {
     unknownVariables = unused.keys.sorted()
     var rest = arguments[...]
     while let argument = rest.popFirst() { try read(argument, &rest) }
-    given.merge(try APIServerSpellings.translated(spellings, besides: repeated)) { $1 }
+    let translated = try APIServerSpellings.translated(
+      spellings, besides: repeated, listeningAt: list("listen-kube-urls"))
+    given.merge(translated) { $1 }
     if let path = given["config-file"], !path.isEmpty, !wantsHelp, !wantsVersion {
       let file = try ConfigurationFile(path: path)
       overriddenFlags = given.keys.filter { $0 != "config-file" }.sorted()
@@ -92,7 +94,8 @@ struct FlagValues: Sendable {
     else {
       throw FlagError(description: "flag --\(name) needs a value")
     }
-    spellings[name] = value
+    let former = APIServerSpellings.isRepeatable(name) ? spellings[name] : nil
+    spellings[name] = former.map { "\($0),\(value)" } ?? value
   }
 
   private mutating func take(_ value: String, for flag: FlagDefinition) {

@@ -18,15 +18,22 @@ struct ManifestTranslation {
     "authorization-mode", "cipher-suites", "disable-admission-plugins", "enable-admission-plugins",
     "feature-gates", "runtime-config",
   ]
-  /// The items that work, but cannot be checked without the file of another flag.
-  private static let itemsWithFiles = ["EventRateLimit", "Node", "Webhook"]
-  /// The files that can ask for something which a member lacks.
-  private static let files = [
-    "admission-control-config-file", "authentication-config", "authorization-config",
+  /// The items that work only together with another item or flag.
+  private static let dependentItems = ["EventRateLimit", "Node", "Webhook"]
+  /// The flags that are checked together, by the prefixes of their names. A member stops at its first
+  /// error, so one check of all flags would hide the problems of the other groups.
+  private static let groups = [
+    ["admission-control-", "disable-admission-", "enable-admission-"],
+    ["anonymous-auth", "authentication-", "oidc-", "service-account-issuer"],
+    ["audit-"],
+    ["authorization-"],
   ]
   /// The other flags whose values can be checked without further flags.
   private static let independent = [
-    "advertise-address", "auto-compaction-retention", "event-ttl", "service-cluster-ip-range",
+    "advertise-address", "auto-compaction-retention", "event-ttl",
+    "kubelet-preferred-address-types",
+    "kubelet-timeout", "service-account-jwks-uri", "service-account-max-token-expiration",
+    "service-cluster-ip-range",
     "service-node-port-range", "tls-min-version",
   ]
 
@@ -53,6 +60,10 @@ struct ManifestTranslation {
         omit(name, value)
       }
     }
+
+    for prefixes in Self.groups {
+      checkTogether(flags.filter { prefixes.contains(where: $0.key.hasPrefix) })
+    }
   }
 
   var lines: [String] {
@@ -65,8 +76,8 @@ struct ManifestTranslation {
         "note: a member is its own store, and needs no " + storeFlags.joined(separator: ", "))
     }
     lines.append(
-      "note: paths are those inside the pod. Keys, certificates, kubeconfigs and the audit policy"
-        + " were not checked")
+      "note: paths are those inside the pod. Keys, certificates, the token file and the path of the"
+        + " audit log were not checked")
     return lines
   }
 
@@ -111,17 +122,9 @@ struct ManifestTranslation {
   private mutating func add(_ name: String, _ value: String) {
     if Self.lists.contains(name) {
       let items = value.split(separator: ",").map(String.init).filter {
-        Self.itemsWithFiles.contains($0) || check(name, $0, inDepth: true)
+        Self.dependentItems.contains($0) || check(name, $0, inDepth: true)
       }
       if !items.isEmpty { flags[name] = items.joined(separator: ",") }
-    } else if Self.files.contains(name), !value.isEmpty {
-      // The flag stays in any case, because a member without it would allow more.
-      flags[name] = value
-      if unsafe access(value, R_OK) == 0 {
-        _ = check(name, value, inDepth: true)
-      } else {
-        warnings.append("--\(name): \(value) cannot be read here, so it was not checked")
-      }
     } else if check(name, value, inDepth: Self.independent.contains(name)) {
       flags[name] = value
     }
@@ -131,8 +134,7 @@ struct ManifestTranslation {
   /// - Parameter inDepth: whether the value is interpreted, and not only its type checked.
   private mutating func check(_ name: String, _ value: String, inDepth: Bool) -> Bool {
     do throws(FlagError) {
-      let values = try FlagValues(
-        ["--listen-kube-urls=https://127.0.0.1:6443", "--\(name)=\(value)"], environment: [:])
+      let values = try Self.memberValues([name: value])
       if inDepth { _ = try ServerSettings(values) }
       warnings += values.notices.map { "\($0.flag) has no effect: \($0.reason)" }
       return true
@@ -140,6 +142,33 @@ struct ManifestTranslation {
       problems.append(error.description)
       return false
     }
+  }
+
+  /// Records a problem if a member refuses a combination of flags, or one of their files.
+  /// The flags are printed in any case, because a member without them could allow more.
+  private mutating func checkTogether(_ group: [String: String]) {
+    let files = group.filter { $0.key.hasSuffix("-file") || $0.key.hasSuffix("-config") }
+    let unreadable = files.filter { unsafe !$0.value.isEmpty && access($0.value, R_OK) != 0 }
+    for (name, path) in unreadable.sorted(by: <) {
+      warnings.append(
+        "--\(name): \(path) cannot be read here, so it and the related flags were not checked")
+    }
+    guard unreadable.isEmpty else { return }
+
+    var group = group
+    // Parsing opens the audit log, and the check must create no file.
+    if group["audit-log-path"]?.isEmpty == false { group["audit-log-path"] = "-" }
+
+    do throws(FlagError) {
+      _ = try ServerSettings(Self.memberValues(group))
+    } catch {
+      problems.append(error.description)
+    }
+  }
+
+  private static func memberValues(_ flags: [String: String]) throws(FlagError) -> FlagValues {
+    let arguments = ["--listen-kube-urls=https://127.0.0.1:6443"] + flags.map { "--\($0)=\($1)" }
+    return try FlagValues(arguments, environment: [:])
   }
 
   private mutating func omit(_ name: String, _ value: String) {

@@ -4,6 +4,7 @@ import base64
 import http.client
 import json
 import shlex
+import socket
 import subprocess
 import unittest
 
@@ -181,6 +182,24 @@ class Inheritance(Case):
         self.check_external_ips(member)
         self.check_event_rate(member)
 
+    def test_flag_combinations(self):
+        self.member = Member(self, "--unsafe-no-fsync").start()
+        refused = self.preflight(
+            "kube-apiserver", "--authorization-mode=Node", "--enable-admission-plugins=EventRateLimit",
+            "--audit-log-maxage=30", "--oidc-client-id=a")
+        self.assertEqual(refused.returncode, 1)
+        for text in ('mode is "Node"', "needs limits", "needs --audit-log-path", "specified together"):
+            self.assertRegex(refused.stdout, f"problem: .*{text}")
+
+        policy = self.folder / "policy.json"
+        policy.write_text(json.dumps({"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "Metadata"}]}))
+        accepted = self.preflight(
+            "kube-apiserver", f"--audit-policy-file={policy}", f"--audit-log-path={self.folder}/audit.log",
+            "--authorization-mode=Node,Webhook", f"--authorization-webhook-config-file={self.folder}/absent")
+        self.assertEqual(accepted.returncode, 0, accepted.stdout)
+        self.assertRegex(accepted.stdout, "warning: .*absent cannot be read here")
+        self.assertFalse((self.folder / "audit.log").exists())
+
     def check_pull_policy(self, api):
         new = pod("new", image="i:1", imagePullPolicy="Never")
         new["spec"] |= {"initContainers": [{"name": "first", "image": "i:1"}], "volumes": [{"name": "v", "image": {"reference": "i:1"}}]}
@@ -216,6 +235,8 @@ class Inheritance(Case):
             "--feature-gates=CBORServingAndStorage=true": "only the defaults", "--enable-admission-plugins=EventRateLimit": "needs limits",
         }.items():
             self.assertIn(text, run(PROGRAMS / "keelson", *member.flags, flag).stderr)
+        suites = ["--tls-cipher-suites=FIRST", "--tls-cipher-suites=SECOND"]
+        self.assertIn("FIRST is not supported", run(PROGRAMS / "keelson", *member.flags, *suites).stderr)
 
         member.flags = [flag for flag in member.flags if not flag.startswith("--listen-kube-urls")]
         member.start(
@@ -223,6 +244,13 @@ class Inheritance(Case):
             "--service-account-lookup", "--feature-gates=RotateKubeletServerCertificate=true", "--etcd-compaction-interval=5m")
         Client(port, member.token).get(MAPS)
         self.assertNotEqual(member.process.log.read_text()[0], "{")
+
+        # Each flag replaces only its own part of the variable.
+        for address, flag in {"127.0.0.1:1": f"--secure-port={port}", f"127.0.0.2:{port}": "--bind-address=127.0.0.1"}.items():
+            member.wrapper = ["env", f"KEELSON_LISTEN_KUBE_URLS=https://{address}"]
+            member.restart("--unsafe-no-fsync", flag)
+            Client(port, member.token).get(MAPS)
+            self.assertRaises(ConnectionRefusedError, socket.create_connection, ("127.0.0.2", port))
 
 
 if __name__ == "__main__":
