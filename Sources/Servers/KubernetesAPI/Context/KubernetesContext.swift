@@ -45,8 +45,12 @@ final class KubernetesContext: Sendable {
     self.member = member
     self.options = options
     self.serverAddress = serverAddress
-    let defaults = ReadDefaults(serviceCIDRs: options.serviceRanges.cidrs)
-    store = DecryptingStore(member.store, encryption).defaulting(with: RecordDefaulter(defaults))
+
+    // The stored ranges override the flag, which `keelson open` does not even have.
+    let decrypting = DecryptingStore(member.store, encryption)
+    let ranges = try? decrypting.serviceRanges(options.serviceRanges)
+    let defaults = ReadDefaults(serviceCIDRs: ranges?.defaults ?? options.serviceRanges.cidrs)
+    store = decrypting.defaulting(with: RecordDefaulter(defaults))
     readers = member.readers
     streams = metrics.streams
 

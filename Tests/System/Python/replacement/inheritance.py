@@ -107,6 +107,13 @@ class Inheritance(Case):
         self.store("persistentvolumeclaims/default/data", "PersistentVolumeClaim", named("data"))
         self.assertEqual(member.get("/api/v1/namespaces/default/persistentvolumeclaims/data")["status"], {"phase": "Pending"})
 
+    def test_stored_ip_family(self):
+        member = self.member = Member(self, "--unsafe-no-fsync").start("--service-cluster-ip-range=fd00::/112")
+        until(lambda: self.names("/apis/networking.k8s.io/v1/servicecidrs"), "the ServiceCIDR")
+        self.store("services/specs/default/web", "Service", service("web", clusterIP="None", selector={"app": "web"}))
+        member.restart()
+        self.assertEqual(member.get(f"{SERVICES}/web")["spec"]["ipFamilies"], ["IPv6"])
+
     def test_retired_role(self):
         member = Member(self, "--unsafe-no-fsync").start()
         name = "system:controller:service-ca-cert-publisher"
