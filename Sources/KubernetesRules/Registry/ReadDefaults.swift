@@ -15,11 +15,12 @@ package struct ReadDefaults: Sendable {
     case completed(Bytes, keepsForm: Bool)
   }
 
-  private let prefersIPv6: Bool
+  /// Nil if the Service ranges are unknown.
+  private let prefersIPv6: Bool?
 
   /// - Parameter serviceCIDRs: the cluster's Service ranges, the primary one first.
   package init(serviceCIDRs: [ByteString] = []) {
-    prefersIPv6 = serviceCIDRs.first?.contains(":") ?? false
+    prefersIPv6 = serviceCIDRs.first?.contains(":")
   }
 
   /// Cost: it decodes the value, and encodes it again if it lacks a default.
@@ -78,11 +79,21 @@ package struct ReadDefaults: Sendable {
     // A default time must be the same in each read.
     let time = object[path: "metadata", "creationTimestamp"] ?? .null
     let owned = type.strategy.withOwnedDefaults(type.strategy.normalize(object), now: time)
-    let defaulted = ObjectDefaults.defaulted(owned, schema)
-    let result = type.strategy.prepareForRead(defaulted, stored: object, prefersIPv6: prefersIPv6)
+    let result = prepared(ObjectDefaults.defaulted(owned, schema), stored: object, type)
 
     // Defaulting also adds and drops zero values, which responses do by themselves.
     let isSame = result == object || result == ObjectDefaults.normalized(object, schema)
     return isSame ? nil : result
+  }
+
+  private func prepared(_ object: Value, stored: Value, _ type: ResourceType) -> Value {
+    func result(prefersIPv6: Bool) -> Value {
+      type.strategy.prepareForRead(object, stored: stored, prefersIPv6: prefersIPv6)
+    }
+    if let prefersIPv6 { return result(prefersIPv6: prefersIPv6) }
+
+    // A write would store a guess. What depends on the ranges is left to its allocator.
+    let forIPv4 = result(prefersIPv6: false)
+    return forIPv4 == result(prefersIPv6: true) ? forIPv4 : object
   }
 }
