@@ -114,6 +114,10 @@ class Inheritance(Case):
         member.restart()
         self.assertEqual(member.get(f"{SERVICES}/web")["spec"]["ipFamilies"], ["IPv6"])
 
+        self.store("services/specs/default/json", "Service", service("json", clusterIP="None", selector={"app": "web"}), as_json=True)
+        self.assertEqual(member.call("PATCH", f"{SERVICES}/json", {"metadata": {"labels": {"a": "b"}}}, MERGE)[0], 200)
+        self.assertEqual(member.get(f"{SERVICES}/json")["spec"]["ipFamilies"], ["IPv6"])
+
     def test_retired_role(self):
         member = Member(self, "--unsafe-no-fsync").start()
         name = "system:controller:service-ca-cert-publisher"
