@@ -24,10 +24,24 @@ struct MirrorCommand: AsyncParsableCommand {
 
   func run() async throws {
     try words.require(count: 1, or: "mirror takes one destination argument")
-    let session = try Session(global)
+    let session = try await openSource()
     let mirror = ContinuousMirror(
       source: session.client, named: session.settings.endpoints.joined(separator: ","),
       destination: try destination.client(at: words[0], global))
     try await mirror.run()
+  }
+
+  private func openSource() async throws -> Session {
+    let settings = try Settings(global, environment: Session.environment)
+    try settings.format.require(tables: false, messages: true, fields: true)
+    do {
+      return try Session(settings)
+    } catch {
+      // A certificate that cannot be read must raise the copy's alert too.
+      try? await MirrorCopy.markIfNew(
+        destination.client(at: words[0], global),
+        sourceName: settings.endpoints.joined(separator: ","))
+      throw error
+    }
   }
 }

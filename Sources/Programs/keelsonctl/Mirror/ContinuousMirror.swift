@@ -35,7 +35,7 @@ struct ContinuousMirror {
     while true {
       var started: ContinuousClock.Instant?
       do {
-        guard try await source.get(MirrorKeys.state) == nil else { throw Self.sourceIsCopy }
+        try await checkSource()
         var copy = try await MirrorCopy(destination, of: source, named: sourceName)
         started = .now
         lastProblem = ""
@@ -60,6 +60,16 @@ struct ContinuousMirror {
       }
       try await Task.sleep(for: backoff)
       backoff = min(backoff * 2, Self.pauseMax)
+    }
+  }
+
+  private func checkSource() async throws {
+    do {
+      guard try await source.get(MirrorKeys.state) == nil else { throw Self.sourceIsCopy }
+    } catch let error as KeelsonError {
+      // The source's error is the one to report, and the next attempt repeats this.
+      try? await MirrorCopy.markIfNew(destination, sourceName: sourceName)
+      throw error
     }
   }
 

@@ -50,6 +50,20 @@ struct MirrorCopy {
     }
   }
 
+  /// Makes a new member a copy without the source, so that it reports a lag and offers no moment.
+  /// Throws for any other store.
+  static func markIfNew(_ client: StoreClient, sourceName: String) async throws {
+    try await checkIsMember(client)
+    try await checkIsNew(client)
+    var state = MirrorState()
+    state.source = sourceName
+
+    var transaction = Transaction().when(.modified(MirrorKeys.state, .equal, .zero))
+    transaction.success = [.put(PutRequest(MirrorKeys.state, state.encoded))]
+    transaction.purpose = .maintenance
+    _ = try await client.commit(transaction)
+  }
+
   private static func checkIsNew(_ client: StoreClient) async throws {
     let response = try await client.range(RangeRequest(.key(MirrorKeys.state)))
     guard response.header.revision < MirrorKeys.firstRevision else {

@@ -3,6 +3,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonArchive
 internal import KeelsonClient
 internal import KeelsonEncryption
+internal import KeelsonMember
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
@@ -115,6 +116,7 @@ struct KubeRecover: AsyncParsableCommand {
       keys: store.keys, olderStates: "--target or --snapshot")
     var origin = StoreRecovery.Origin.history
     if let path = source.snapshot {
+      try checkUnseenPeriods(inSnapshot: path)
       origin = .snapshot(path: path)
     } else if source.archive.target != nil {
       origin = try await .archive(
@@ -129,6 +131,23 @@ struct KubeRecover: AsyncParsableCommand {
     }
     var preparation = try await recovery.prepare(from: origin)
     try await confirm(preparation.report) { try await recovery.execute(&preparation) }
+  }
+
+  /// For a snapshot of a mirror's copy: refuses a state of a comparison, and warns of lost changes.
+  private func checkUnseenPeriods(inSnapshot path: String) throws {
+    let revision = source.revision.map { Revision($0) }
+    let records = try BackupHistory(snapshot: path)
+      .records(at: [MirrorKeys.prefix], revision: revision) { _ in true }
+    guard let record = records.first(where: { $0.key == MirrorKeys.state }) else { return }
+    let state = MirrorState(record.value) ?? MirrorState()
+    try state.checkIsComplete()
+    guard revision == nil else { return }
+
+    let ended = records.first { $0.key == MirrorKeys.periods }?.value
+    for period in state.periods(ended, at: state.seen.time)
+    where period.lostAfter != nil && period.start != .origin {
+      Output.writeError("warning: \(period.warning)\n")
+    }
   }
 
   /// Returns the request with the objects that the arguments select.

@@ -120,6 +120,10 @@ class Basics(EtcdCase):
         self.assertIn("1 object would be", self.control(*recover, f"--revision={last}"))
         for where in (self.copy, self.target):
             self.refused(UNKNOWN, KEELSONCTL, "kube", "get", "cm", where, f"--revision={last + 1}")
+        snapshot = self.folder / "copy.db"
+        must_run(KEELSONCTL, self.copy, "snapshot", "save", snapshot)
+        preview = run(KEELSONCTL, self.source, *self.login, "kube", "recover", "cm/lost", "--snapshot", snapshot, "--dry-run")
+        self.assertRegex(preview.stderr, "warning: .*changes may be lost")
 
         restored = self.folder / "restored"
         must_run(KEELSONCTL, "backup", "restore", self.target, "--to-time", first, "--data-dir", restored)
@@ -241,6 +245,7 @@ class Copy(EtcdCase):
         must_run(KEELSONCTL, self.copy, "snapshot", "save", snapshot)
         with self.subTest("a revision of the first comparison"):
             self.refused(UNKNOWN, KEELSONCTL, "kube", "get", "ns", "--snapshot", snapshot, "--revision=2")
+            self.refused(UNKNOWN, KEELSONCTL, self.source, "kube", "recover", "ns/default", "--snapshot", snapshot, "--revision=3")
         restored = f"--data-dir={self.folder}/restored"
         must_run(KEELSONCTL, "snapshot", "restore", snapshot, restored)
         store = "--endpoints=" + self.start_etcd(PROGRAMS / "keelson", restored)[1]
@@ -253,6 +258,26 @@ class Copy(EtcdCase):
         must_run(PEERS / "bin/etcdutl", "snapshot", "restore", snapshot, "--data-dir", self.folder / "etcd")
         url = self.serve(self.folder / "etcd")[1].removeprefix("--endpoints=")
         self.refused("must be a Keelson member", KEELSONCTL, self.source, "mirror", url)
+
+    def test_source_that_was_never_reached(self) -> None:
+        self.etcd.kill()
+        self.start_copy()
+        until(lambda: self.listing()["ranges"], "the first backup", interval=0.4)
+        empty = stamp(time.time())
+        self.mirror = self.start(KEELSONCTL, self.source, "mirror", "--command-timeout=2s", self.copy_url)
+        until(lambda: self.lag() > 0 and not self.listing()["ranges"], "the lag and the mark", interval=0.4)
+
+        self.mirror.kill()
+        self.start_source()
+        self.start_mirror()
+        self.assert_equal_again()
+        self.assert_unknown(empty)
+
+    def test_missing_certificate(self) -> None:
+        self.start_copy()
+        source = self.source.replace("http:", "https:")
+        self.refused("absent", KEELSONCTL, source, f"--cacert={self.folder}/absent", "mirror", "--command-timeout=60s", self.copy_url)
+        self.assertGreater(self.lag(), 0)
 
     def check_former_copy(self, *, archives_meanwhile: bool) -> None:
         self.start_copy()
