@@ -51,7 +51,7 @@ enum FlagTable {
     "lease", "rev", "limit", "order", "sort-by", "consistency", "min-mod-rev", "max-mod-rev",
     "min-create-rev", "max-create-rev", "filename", "namespace", "output", "snapshot", "selector",
     "field-selector", "revision", "label-columns", "api-group", "api-version", "verbs",
-    "categories", "schema-location", "var",
+    "categories", "schema-location", "var", "apiserver-manifest",
     "data-dir", "wal-dir", "name", "initial-advertise-peer-urls", "initial-cluster",
     "initial-cluster-token", "bump-revision", "peer-urls", "new-user-password", "ttl",
     "dest-prefix", "max-txn-ops", "dest-cacert", "dest-cert", "dest-key", "dest-user",
