@@ -28,6 +28,8 @@ class Client:
         self.session.update_settings({4: 2**30})
         self.session.increment_flow_control_window(WINDOW - 65_535)
         self.backlog: list[Any] = []
+        # kube-apiserver closes a connection whose preface is late.
+        self.socket.sendall(self.session.data_to_send())
 
     def another(self, token: str = "") -> "Client":
         return Client(self.port, token or self.token)
