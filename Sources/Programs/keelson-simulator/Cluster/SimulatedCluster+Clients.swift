@@ -39,6 +39,9 @@ struct Request {
 /// The workload, modelled on Kubernetes: create if absent, update or delete if unchanged, linearizable reads, and
 /// leases. Each client has one request in flight, at any member.
 extension SimulatedCluster {
+  /// The longest TTL that a client requests.
+  static let longestLeaseSeconds = 20
+
   func act(_ number: Int) {
     if isQuiet || number == Self.oneOffClient { return }
     guard let member = wanted() else {
@@ -80,7 +83,7 @@ extension SimulatedCluster {
     case 0..<6: return (.read(key: key), .read(id))
     case 6 where leases.known.count < LeaseLifetimes.most:
       let lease = LeaseID(Int64(1 + entropy.next(below: 1 << 40)))
-      let seconds = Int64([2, 3, 5, 10, 20][below(5)])
+      let seconds = Int64([2, 3, 5, 10, Self.longestLeaseSeconds][below(5)])
       return (
         .grant(lease, seconds: seconds),
         propose(.store(.grantLease(lease, seconds: seconds)), id)

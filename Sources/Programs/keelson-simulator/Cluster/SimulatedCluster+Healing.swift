@@ -40,8 +40,10 @@ extension SimulatedCluster {
     }
     isQuiet = true
     run(until: now + .seconds(3))
-    // A lease may be expiring right now, and a slow engine may have a long backlog.
-    for _ in 0..<500 where violation == nil && !isCaughtUp { run(until: now + .milliseconds(20)) }
+    // Lease checkpoints can keep a distant member behind until the last lease has expired, and a slow
+    // engine may have a long backlog.
+    let end = now + .seconds(Self.longestLeaseSeconds + 10)
+    while now < end, violation == nil, !isCaughtUp { run(until: now + .milliseconds(20)) }
     if violation == nil { checkEnd() }
   }
 
