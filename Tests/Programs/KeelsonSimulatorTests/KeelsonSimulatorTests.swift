@@ -77,11 +77,13 @@ struct KeelsonSimulatorTests {
   /// - 2223010104: a member learned of its removal and left, and then the leader of two had forgotten that the removal
   ///   was committed.
   /// - 13543: the checks expected a member to keep up although its engine is slower than the clients.
+  /// - 20270270: a founder restarted during the first election, took itself for unconfirmed, and no majority was left.
+  /// - 20270290: the checks expected a distant member to catch up while the leader kept checkpointing leases.
   @Test(
     "finds no violation in the seeds that once found one", .release,
     arguments: [
       (32, 20), (18_944, 10), (2_212_900_249, 10), (2_212_319_368, 10), (2_223_010_104, 10),
-      (13_543, 10),
+      (13_543, 10), (20_270_270, 10), (20_270_290, 10),
     ] as [(UInt64, Int)])
   func found(seed: UInt64, seconds: Int) throws {
     try Self.simulate(seed: seed, seconds: seconds)

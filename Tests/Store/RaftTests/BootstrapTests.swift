@@ -77,6 +77,18 @@ struct BootstrapTests {
     #expect(told(&node, message(.bootstrap(isNormal: false), from: 3)).said == [.hasBegun])
   }
 
+  @Test("keeps a vote on disk until its first entry, so that a restart does not take it for new")
+  func confirmation() {
+    var node = bootstrapping()
+    _ = told(&node, message(.bootstrap(isNormal: false)))
+
+    let refusal = VoteResponse(isGranted: false, isPreVote: true)
+    _ = told(&node, message(.voteResponse(refusal), term: 2))
+    #expect(node.currentTerm == Term(2))
+    #expect(node.votedFor == MemberID(1))
+    #expect(grants(&node, term: 3))
+  }
+
   @Test("does not vote if another member has data, however many are new")
   func othersHaveData() {
     var node = bootstrapping()

@@ -2,6 +2,9 @@ public import KeelsonPrimitives
 
 /// The bootstrap state of one of the cluster's initial members.
 struct Bootstrap: Sendable {
+  /// The index at which the log of each initial member starts.
+  static let entryIndex = LogIndex(1)
+
   /// Whether this is one of the cluster's initial members, and it has applied nothing since the bootstrap.
   var isInitialMember = false
   /// The other initial members that have reported an empty data directory too.
@@ -99,6 +102,19 @@ extension RaftNode {
       // The message may be stale, from a member that has since bootstrapped. The leader's next heartbeat corrects it.
       send(isNew ? .bootstrap(isNormal: true) : .hasBegun, to: sender)
     }
+  }
+
+  /// Votes for itself in a new term that would otherwise leave a confirmed initial member without a vote.
+  ///
+  /// Until its first entry, only a vote shows after a restart that it was confirmed. Without one, it
+  /// would wait for a leader, who may need its vote.
+  mutating func keepConfirmation(enteringTermOf message: Message) {
+    guard recoveryStatus == .normal, votedFor == .none, bootstrap.isInitialMember,
+      lastIndex == Bootstrap.entryIndex
+    else { return }
+    // The candidate gets the vote, because no log is shorter than this one.
+    if case .voteRequest = message.content { return }
+    votedFor = id
   }
 
   // MARK: Instances

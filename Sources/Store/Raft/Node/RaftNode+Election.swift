@@ -179,6 +179,7 @@ extension RaftNode {
     becomeFollower(term: message.term, leader: leader, &effects)
     // Record a vote for the leader, so that a member that lost its earlier vote cannot elect a second one in this term.
     if recoveryStatus == .normal { votedFor = leader }
+    keepConfirmation(enteringTermOf: message)
     return true
   }
 
