@@ -92,6 +92,8 @@ final class SharedMemberState: Sendable {
   let isRestricted = Atomic<Bool>(false)
   /// Whether the member's data may be corrupt. See `Member.isQuarantined`.
   let isQuarantined: Atomic<Bool>
+  /// How often the data has become suspect since startup. `isQuarantined` changes only under this lock.
+  let suspicions = Mutex(0)
   /// Whether, since startup, the member has had a leader and applied everything that was committed at that time.
   let hasJoined = Atomic<Bool>(false)
   /// Whether the store holds the cluster's data, possibly stale, and is neither empty nor awaiting confirmation.
@@ -158,6 +160,14 @@ final class SharedMemberState: Sendable {
       replica.leader == .none || !replica.isVoter || replica.isRecovering
         || !hasData.load(ordering: .relaxed) || isQuarantined.load(ordering: .acquiring),
       ordering: .relaxed)
+  }
+
+  /// Starts a quarantine, which no hash comparison that is already running can lift.
+  func quarantine() {
+    suspicions.withLock { count in
+      count += 1
+      isQuarantined.store(true, ordering: .releasing)
+    }
   }
 
   /// Whether this member is the leader. May be slightly stale.

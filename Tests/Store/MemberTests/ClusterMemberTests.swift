@@ -322,6 +322,8 @@ struct ClusterMemberTests {
     var batch = EngineBatch()
     batch.put(.records, key: StoreLayout.recordKey(lost), value: record)
     try damaged.store.engine.apply(batch)
+    // A comparison that began before the repair must end first, or it would raise the alarm again.
+    try await Task.sleep(for: .seconds(2))
     #expect(await cluster["a"].applyCommand(alarm).isSuccess)
     try await eventually("trust") { damaged.isQuarantined ? nil : true }
     try await cluster["a"].putEventually("more", "value")

@@ -14,6 +14,7 @@ final class LoopbackNetwork: Sendable {
     var statesBegun = 0
     var holdsStates = false
     var loses: @Sendable (Message) -> Bool = { _ in false }
+    var heldResponses: [MemberID: [@Sendable () -> Void]] = [:]
   }
 
   private let state = Mutex(State())
@@ -43,6 +44,23 @@ final class LoopbackNetwork: Sendable {
 
   /// Holds snapshots before their last chunk, or releases them.
   func holdStates(_ holds: Bool) { state.withLock { $0.holdsStates = holds } }
+
+  /// Holds the responses to a member's requests for hashes from now on.
+  func holdResponses(to member: MemberID) { state.withLock { $0.heldResponses[member] = [] } }
+
+  func heldResponses(to member: MemberID) -> Int {
+    state.withLock { $0.heldResponses[member]?.count ?? 0 }
+  }
+
+  func releaseResponses(to member: MemberID) {
+    let held = state.withLock { $0.heldResponses.removeValue(forKey: member) }
+    for deliver in held ?? [] { deliver() }
+  }
+
+  fileprivate func respond(to member: MemberID, _ deliver: @escaping @Sendable () -> Void) {
+    let isHeld = state.withLock { $0.heldResponses[member]?.append(deliver) != nil }
+    if !isHeld { deliver() }
+  }
 
   /// Silently drops the matching messages from now on.
   func lose(_ loses: @escaping @Sendable (Message) -> Bool) { state.withLock { $0.loses = loses } }
@@ -122,7 +140,9 @@ private final class LoopbackLink: PeerMessenger {
       guard network.peerHandler(from: receiver, to: member) != nil else {
         return completion(.failure(.lost))
       }
-      completion(result.mapError { .refused($0) })
+      let response = result.mapError { PeerCallError.refused($0) }
+      guard method == .hash else { return completion(response) }
+      network.respond(to: member) { completion(response) }
     }
   }
 

@@ -11,7 +11,7 @@ internal import Synchronization
 /// The initial check waits for the peers for only one request timeout, so that a member can start while they are down.
 final class CorruptionQuarantine: Sendable {
   private struct State {
-    /// When the initial corruption check stops waiting for peers. Nil if corruption is actually suspected.
+    /// When the initial corruption check stops waiting for peers. No other quarantine times out.
     var deadline: MonotonicTime?
     var isRunning = false
   }
@@ -32,38 +32,42 @@ final class CorruptionQuarantine: Sendable {
   /// Starts a hash comparison if the member is suspected of corruption and has no CORRUPT alarm.
   func tick(_ now: MonotonicTime) {
     guard shared.isQuarantined.load(ordering: .relaxed) else { return }
+    // Read first, so that an alarm is either seen below or changes this count.
+    let suspicions = shared.suspicions.withLock { $0 }
     let (hasCorruptAlarm, members) = shared.cluster.withLock {
       ($0.hasAlarm(.corrupt, of: shared.id), $0.members.map(\.id))
     }
-    if hasCorruptAlarm { return state.withLock { $0.deadline = nil } }
+    if hasCorruptAlarm { return }
     let others = members.filter { $0 != shared.id }
-    if members == [shared.id] { return lift("there is no other member") }
+    if members == [shared.id] { return lift("there is no other member", ifStill: suspicions) }
     guard let messenger = shared.peers, !others.isEmpty else { return }
     enum Step { case wait, begin, giveUp }
     let step = state.withLock { state -> Step in
-      if let deadline = state.deadline, now >= deadline { return .giveUp }
+      if suspicions == 0, let deadline = state.deadline, now >= deadline { return .giveUp }
       if state.isRunning { return .wait }
       state.isRunning = true
       return .begin
     }
     switch step {
     case .wait: break
-    case .giveUp: lift("too few peers responded in time")
+    case .giveUp: lift("too few peers responded in time", ifStill: suspicions)
     case .begin:
       HashComparison.begin(shared, messenger, others, at: shared.store.currentRevision) {
-        [self] responses, revision in conclude(responses, at: revision, of: members.count)
+        [self] responses, revision in
+        conclude(responses, at: revision, of: members.count, suspicions: suspicions)
       }
     }
   }
 
   private func conclude(
-    _ responses: [MemberID: HashComparison.Response], at revision: Revision, of members: Int
+    _ responses: [MemberID: HashComparison.Response], at revision: Revision, of members: Int,
+    suspicions: Int
   ) {
     state.withLock { $0.isRunning = false }
     let hashes = HashComparison.comparable(responses, with: shared.id)
     guard let own = hashes[shared.id] else { return }
     if hashes.values.count(where: { $0 == own }) > members / 2 {
-      return lift("this member's history matches the majority's")
+      return lift("this member's history matches the majority's", ifStill: suspicions)
     }
     // If no hash has a majority, the leader's check raises the alarm for all members.
     guard CorruptionCheck.minority(hashes, of: members) == [shared.id] else { return }
@@ -71,14 +75,16 @@ final class CorruptionQuarantine: Sendable {
     CorruptionCheck.raiseCorruptAlarm(shared.id, at: revision, shared, clock)
   }
 
-  private func lift(_ reason: String) {
-    // A later quarantine is caused by an alarm and must not time out, even if the alarm is disarmed before the next
-    // check.
-    state.withLock { $0.deadline = nil }
-    shared.isQuarantined.store(false, ordering: .releasing)
+  /// Ends the quarantine, unless the data has become suspect again since the check began.
+  private func lift(_ reason: String, ifStill suspicions: Int) {
+    let isLifted = shared.suspicions.withLock { count in
+      count == suspicions && shared.isQuarantined.exchange(false, ordering: .releasing)
+    }
+    guard isLifted else { return }
+
     shared.configuration.log(
       MemberNotice(
-        .information, "the member serves again: its history agrees with the others'",
+        .information, "the member serves again",
         [.init("reason", reason)]))
   }
 }

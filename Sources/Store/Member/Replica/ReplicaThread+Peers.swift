@@ -140,7 +140,10 @@ extension ReplicaThread {
   // MARK: Members
 
   func clusterChanged(_ cluster: ClusterState) {
+    let isCorrupt = cluster.hasAlarm(.corrupt, of: shared.id)
     let before = shared.cluster.withLock { state in
+      // A thread that sees the alarm must also see the quarantine.
+      if isCorrupt { shared.quarantine() }
       defer { state = cluster }
       return state
     }
@@ -159,8 +162,7 @@ extension ReplicaThread {
     note(cluster)
     reportLostData(cluster, before)
     shared.reportQuotaAlarm(wasRaised: before.hasAlarm(.noSpace))
-    if cluster.hasAlarm(.corrupt, of: shared.id) {
-      shared.isQuarantined.store(true, ordering: .releasing)
+    if isCorrupt {
       shared.publishPosition(of: replica)
       for observer in shared.quarantineObservers.withLock({ $0 }) { observer() }
     }
@@ -264,7 +266,7 @@ extension ReplicaThread {
           + " cluster tolerates; compare the members' data, and replace those that are wrong",
         [.init("member", "\(member)"), .init("index", "\(index)")]))
     if replica.role == .leader { return }
-    shared.isQuarantined.store(true, ordering: .releasing)
+    shared.quarantine()
     shared.publishPosition(of: replica)
     for observer in shared.quarantineObservers.withLock({ $0 }) { observer() }
   }
