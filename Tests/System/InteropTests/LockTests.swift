@@ -112,6 +112,38 @@ struct LockTests {
   }
 
   @Test(
+    "a candidate whose key is deleted while it waits is not elected", arguments: [false, true])
+  func lostCandidate(isCreatedAgain: Bool) async throws {
+    try await withStore { store, server in
+      var leases: [Int64] = []
+      var campaigns: [Task<V3electionpb_CampaignResponse, any Error>] = []
+      for count in Int64(1)...3 {
+        let lease = try await Self.lease(store)
+        let client = try await WireClient(port: server.clientPort)
+        let request = V3electionpb_CampaignRequest.with {
+          $0.name = Data("e".utf8)
+          $0.lease = lease
+        }
+        leases.append(lease)
+        campaigns.append(Task { try await client.call("/v3electionpb.Election/Campaign", request) })
+        try await Self.wait(store, "e", for: count)
+      }
+      func revoke(_ lease: Int64) async throws {
+        let _: Etcdserverpb_LeaseRevokeResponse = try await store.call(
+          "Lease/LeaseRevoke", Etcdserverpb_LeaseRevokeRequest.with { $0.id = lease })
+      }
+
+      try await revoke(leases[1])
+      if isCreatedAgain { try await store.put("e/" + String(leases[1], radix: 16), "") }
+      try await revoke(leases[0])
+
+      let refused = await #expect(throws: CallStatus.self) { try await campaigns[1].value }
+      #expect(refused == CallStatus(.unknown, "election: not leader"))
+      #expect(try await campaigns[2].value.leader.lease == leases[2])
+    }
+  }
+
+  @Test(
     "etcdctl and the service share one queue, in either order of arrival",
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func mixed() async throws {

@@ -56,7 +56,7 @@ struct ElectionService: Sendable {
           $0.lease = lease
         }
         let wait: @Sendable (Etcdserverpb_ResponseHeader) -> Void = { header in
-          queue.wait(before: entry) {
+          queue.waitForTurn(of: entry, orFailWith: .notLeading) { _ in
             queue.acquire(
               with: V3electionpb_CampaignResponse.with {
                 $0.header = header

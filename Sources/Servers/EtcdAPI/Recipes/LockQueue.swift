@@ -99,8 +99,28 @@ final class LockQueue: @unchecked Sendable {
     }
   }
 
+  /// Calls `body` once the entry is the first in the queue, with the header of the read that showed it.
+  ///
+  /// The call fails with `lost` if the entry is gone by then, for example because its lease has expired.
+  func waitForTurn(
+    of entry: Entry, orFailWith lost: CallStatus,
+    _ body: @escaping @Sendable (Etcdserverpb_ResponseHeader) -> Void
+  ) {
+    if entry.isFirst { return body(entry.header) }
+    wait(before: entry) { [inner = self.inner] in
+      let own = Etcdserverpb_RangeRequest.with { $0.key = .init(copying: entry.key) }
+      inner.unary(inner.methods.range, own, as: Etcdserverpb_RangeResponse.self) { response in
+        // A key that was created again stands at the end of the queue.
+        guard response.kvs.first?.createRevision == entry.revision else {
+          return inner.caller.finish(lost)
+        }
+        body(response.header)
+      }
+    }
+  }
+
   /// Calls `body` once all earlier keys in the queue are deleted.
-  func wait(before entry: Entry, _ body: @escaping @Sendable () -> Void) {
+  private func wait(before entry: Entry, _ body: @escaping @Sendable () -> Void) {
     inner.caller.assertInEventLoop()
     if !isWaiting {
       let count = context.waitingCalls.add(1, ordering: .relaxed).newValue

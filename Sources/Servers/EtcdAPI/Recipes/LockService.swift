@@ -25,27 +25,15 @@ struct LockService: Sendable {
     let queue = LockQueue(Bytes(request.name), inner, context)
     queue.withLease(request.lease) { lease in
       queue.take(value: [], lease: lease) { entry in
-        if entry.isFirst { return Self.respond(queue, entry.key, entry.header) }
-        queue.wait(before: entry) {
-          // The lease may have expired during the wait, in which case the lock is not held.
-          let mine = Etcdserverpb_RangeRequest.with { $0.key = .init(copying: entry.key) }
-          inner.unary(methods.range, mine, as: Etcdserverpb_RangeResponse.self) { response in
-            if response.kvs.isEmpty { return call.finish(.sessionExpired) }
-            Self.respond(queue, entry.key, response.header)
-          }
+        queue.waitForTurn(of: entry, orFailWith: .sessionExpired) { header in
+          queue.acquire(
+            with: V3lockpb_LockResponse.with {
+              $0.header = header
+              $0.key = .init(copying: entry.key)
+            })
         }
       }
     }
-  }
-
-  private static func respond(
-    _ queue: LockQueue, _ key: Bytes, _ header: Etcdserverpb_ResponseHeader
-  ) {
-    queue.acquire(
-      with: V3lockpb_LockResponse.with {
-        $0.header = header
-        $0.key = .init(copying: key)
-      })
   }
 
   private func unlock(
