@@ -192,11 +192,12 @@ private enum Kind: UInt64 {
     }
   }
 
-  /// Decodes the Base64 password hash in a log entry, or hashes the plain password if the entry has no hash.
+  /// Decodes the Base64 password hash in a log entry, or hashes the plain password if the entry has no hash. With
+  /// neither, the hash is empty and matches no password.
   private func passwordHash(
     _ encoded: String, _ password: String, _ hash: (Bytes) throws(DecodingError) -> Bytes
   ) throws -> Bytes {
-    if encoded.isEmpty { return try hash(Bytes(password.utf8)) }
+    if encoded.isEmpty, !password.isEmpty { return try hash(Bytes(password.utf8)) }
     guard let decoded = Data(base64Encoded: encoded) else { throw DecodingError.malformed }
     return Bytes(decoded)
   }

@@ -104,6 +104,9 @@ struct InternalRequestTests {
     #expect(
       clear.command
         == .access(.changePassword("ann", passwordHash: Bytes("hash of secret".utf8))))
+    let locked = try Self.decode(
+      1103, Etcdserverpb_AuthUserChangePasswordRequest.with { $0.name = "ann" })
+    #expect(locked.command == .access(.changePassword("ann", passwordHash: [])))
     let none = try Self.decode(
       1100,
       Etcdserverpb_AuthUserAddRequest.with {

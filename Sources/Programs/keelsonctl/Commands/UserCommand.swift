@@ -44,6 +44,11 @@ struct UserAdd: AsyncParsableCommand {
     let (name, password) = try nameAndPassword(words[0])
     let response = try await session.client.addUser(name, password: password)
     try session.print(.authChange(response.message, "User \(name) created"))
+    if password == "" {
+      Output.writeError(
+        "warning: the password is empty, so anyone can log in as this user; set one with 'keelsonctl user passwd'\n"
+      )
+    }
   }
 
   /// Prompts for the password unless it was given. A password on the command line is visible to other local users.
@@ -147,6 +152,8 @@ struct UserPassword: AsyncParsableCommand {
     try words.require(count: 1, or: "user passwd command requires user name as its argument")
     let session = try Session(global)
     let password = try PasswordPrompt.newPassword(for: words[0], interactive: interactive)
+    // The server would disable the password, which can lock root out.
+    if password.isEmpty { throw Failure.badArguments("empty password") }
     let response = try await session.client.changePassword(of: words[0], to: password)
     try session.print(.authChange(response.message, "Password updated"))
   }

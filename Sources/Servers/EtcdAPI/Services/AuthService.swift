@@ -14,6 +14,9 @@ internal import SwiftProtobuf
 struct AuthService: Sendable {
   let context: APIContext
 
+  /// Every failed login takes as long as the costliest stored hash, which is about a second at this cost.
+  fileprivate static let givenHashCostMax = 14
+
   func register(in router: inout CallRouter) {
     router.unary("/etcdserverpb.Auth/Authenticate") {
       (request: Etcdserverpb_AuthenticateRequest, call: ServerCall) in
@@ -103,7 +106,7 @@ struct AuthService: Sendable {
     if request.options.noPassword {
       change(.addUser(name, passwordHash: nil), call, response)
     } else {
-      hashed(request.password, of: name, call) { hash in
+      hashed(request.password, or: request.hashedPassword, of: name, call) { hash in
         change(.addUser(name, passwordHash: hash), call, response)
       }
     }
@@ -113,18 +116,29 @@ struct AuthService: Sendable {
     _ request: Etcdserverpb_AuthUserChangePasswordRequest, _ call: ServerCall
   ) {
     let name = AccessName(request.name)
-    hashed(request.password, of: name, call) { hash in
+    let store: @Sendable (Bytes) -> Void = { hash in
       change(.changePassword(name, passwordHash: hash), call) {
         Etcdserverpb_AuthUserChangePasswordResponse.with { $0.header = context.header().message }
       }
     }
+    // As in etcd, this locks the account: no password matches an empty hash.
+    if request.password.isEmpty, request.hashedPassword.isEmpty { return store([]) }
+    hashed(request.password, or: request.hashedPassword, of: name, call, store)
   }
 
   /// Hashes a password on another thread, and calls `body` on the event loop.
+  /// - Parameter encodedHash: the client's own hash in Base64, which counts only without a password.
   private func hashed(
-    _ password: String, of user: AccessName, _ call: ServerCall,
+    _ password: String, or encodedHash: String, of user: AccessName, _ call: ServerCall,
     _ body: @escaping @Sendable (Bytes) -> Void
   ) {
+    if password.isEmpty, !encodedHash.isEmpty {
+      guard let hash = Base64.decoded(ByteString(encodedHash)),
+        let cost = PasswordHash.cost(of: hash), cost <= Self.givenHashCostMax
+      else { return call.finish(.unusableHash) }
+      return body(hash)
+    }
+
     let password = Bytes(password.utf8)
     guard PasswordHash.accepts(password) else { return call.finish(.unusablePassword) }
     let source = LoginSource(remoteAddress: call.peer.remoteAddress, user: user)
@@ -219,4 +233,8 @@ extension CallStatus {
   /// bcrypt stops at a zero byte and ignores everything after 72 bytes, so different passwords could match.
   fileprivate static let unusablePassword = CallStatus(
     .invalidArgument, "etcdserver: a password has at most 72 bytes, and no zero among them")
+  fileprivate static let unusableHash = CallStatus(
+    .invalidArgument,
+    "etcdserver: hashedPassword must be a bcrypt hash in Base64, with a cost of at most \(AuthService.givenHashCostMax)"
+  )
 }

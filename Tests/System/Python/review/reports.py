@@ -96,6 +96,12 @@ class Reports(Case):
         )
         self.assertIn('# User ann loses get secrets "db" in default', effects("-f", cluster.write(READER), *in_set))
 
+    def test_empty_passwords(self):
+        cluster = Cluster(self)
+        self.assertIn("anyone can log in", cluster.attempt("user", "add", "ann:").stderr)
+        self.assertEqual(cluster.attempt("user", "add", "bob:secret").stderr, "")
+        self.assertEqual(cluster.attempt("user", "passwd", "bob", "--interactive=false").returncode, 128)
+
     def test_users_and_their_requests(self):
         cluster = Cluster(self, *audit_flags(self.folder))
         config, log = self.folder / "carol.kubeconfig", self.folder / "audit.log"

@@ -19,6 +19,43 @@ struct LoginTests {
     return (authority, ["--auth-token", option] + cheap)
   }
 
+  @Test("a request with a hash, or with no new password, does not admit the empty password")
+  func withoutPassword() async throws {
+    let server = try await LoginServer(["ann", "bob"], flags: Self.cheap)
+    let root = try await server.logIn("root")
+    let hash = Data("$2a$04$abcdefghijklmnopqrstuu369LYjJlegQeGD0CWsjs58fASePKjWq".utf8)
+      .base64EncodedString()
+    func change(to hash: String) async throws {
+      let request = Etcdserverpb_AuthUserChangePasswordRequest.with {
+        $0.name = "ann"
+        $0.hashedPassword = hash
+      }
+      try await server.must("Auth/UserChangePassword", request, root)
+    }
+
+    try await change(to: hash)
+    for unusable in ["no hash", "$2a$15$" + String(repeating: "a", count: 53)] {
+      let error = await #expect(throws: CallStatus.self) {
+        try await change(to: Data(unusable.utf8).base64EncodedString())
+      }
+      #expect(error?.code == .invalidArgument)
+    }
+    try await server.changePassword(of: "bob", to: "")
+    let addition = Etcdserverpb_AuthUserAddRequest.with {
+      $0.name = "eve"
+      $0.hashedPassword = hash
+    }
+    try await server.must("Auth/UserAdd", addition, root)
+
+    for user in ["ann", "eve"] { #expect(try await !server.logIn(user, "hashed").isEmpty) }
+    for (user, password) in [("ann", ""), ("eve", ""), ("bob", ""), ("bob", "bob")] {
+      let error = await #expect(throws: CallStatus.self) { try await server.logIn(user, password) }
+      #expect(error?.message.contains("authentication failed") == true, "\(user)")
+    }
+    try await server.changePassword(of: "bob", to: "bob")
+    try await server.put("key", as: "bob")
+  }
+
   @Test("a signed token from before a change of users is rejected by all methods, not only KV")
   func outdatedTokens() async throws {
     let (authority, flags) = try await Self.signed()
