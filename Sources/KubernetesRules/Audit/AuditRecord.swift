@@ -74,8 +74,8 @@ public struct AuditRecord: Sendable {
   private static func isSecret(_ request: RequestAttributes) -> Bool {
     switch (request.group, request.resource) {
     case ("", "configmaps"), ("", "secrets"), ("authentication.k8s.io", "tokenreviews"): true
-    // Its response may quote any object. Each of those has an event of its own.
-    case ("keelson.dev", "apply"): true
+    // Their responses may quote any object, also one for which the policy has a lower level.
+    case ("keelson.dev", let route): ["apply", "history", "recover", "search"].contains(route)
     case ("", "serviceaccounts"): request.subresource == "token"
     default: false
     }

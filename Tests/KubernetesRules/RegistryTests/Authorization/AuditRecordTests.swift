@@ -61,7 +61,8 @@ struct AuditRecordTests {
     arguments: [
       "/api/v1/namespaces/a/secrets", "/api/v1/namespaces/a/secrets/s",
       "/api/v1/namespaces/a/configmaps", "/api/v1/namespaces/a/serviceaccounts/s/token",
-      "/apis/authentication.k8s.io/v1/tokenreviews",
+      "/apis/authentication.k8s.io/v1/tokenreviews", "/apis/keelson.dev/v1/apply",
+      "/apis/keelson.dev/v1/history", "/apis/keelson.dev/v1/recover", "/apis/keelson.dev/v1/search",
     ])
   func secrets(path: ByteString) throws {
     var record = try Self.record("POST", path)
