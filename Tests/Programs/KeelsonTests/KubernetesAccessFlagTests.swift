@@ -63,7 +63,7 @@ struct KubernetesAccessFlagTests {
       "--oidc-client-id=kube", "--oidc-username-prefix=-", "--oidc-required-claim=a=b",
       "--oidc-required-claim", "c=d=e")
     #expect(given.tokenRules.issuers == ["https://a.example", "https://b.example"])
-    #expect(given.tokenRules.audiences == ["https://a.example"])
+    #expect(given.tokenRules.audiences == ["https://a.example", "https://b.example"])
     #expect(given.tokenRules.secondsMax == 7_200)
     let rules = try #require(given.openID.first?.rules)
     #expect(rules.userPrefix == "" && rules.requiredClaims.map(\.value) == ["b", "d=e"])

@@ -4,7 +4,7 @@ public import KeelsonPrimitives
 public struct TokenRules: Hashable, Sendable {
   /// The accepted issuers. New tokens use the first.
   public var issuers = ["https://kubernetes.default.svc"]
-  /// The value of `--api-audiences`. If empty, the first issuer is the audience.
+  /// The value of `--api-audiences`. If empty, the issuers are the audiences.
   public var apiAudiences: [ByteString] = []
   /// The maximum token lifetime; nil for no limit.
   public var secondsMax: Int64?
@@ -20,5 +20,5 @@ public struct TokenRules: Hashable, Sendable {
   }
 
   /// The audiences that the API accepts, which are also the default for new tokens.
-  public var audiences: [ByteString] { apiAudiences.isEmpty ? [issuers[0]] : apiAudiences }
+  public var audiences: [ByteString] { apiAudiences.isEmpty ? issuers : apiAudiences }
 }

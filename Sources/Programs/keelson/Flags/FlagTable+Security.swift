@@ -55,11 +55,12 @@ extension FlagDefinition {
       "Issuers of service account tokens. The first is used for new tokens, and all are accepted."),
     works(
       "api-audiences", .list, "", .security,
-      "Audiences that the Kubernetes API accepts in service account tokens. Defaults to the first issuer."
+      "Audiences that the Kubernetes API accepts in service account tokens. Defaults to the issuers."
     ),
     works(
       "service-account-max-token-expiration", .duration, "0s", .security,
-      "Maximum lifetime of a service account token, at least 1h. 0 means no maximum."),
+      "Maximum lifetime of a service account token, at least 1h, except for the extended tokens of pods. 0 means no maximum."
+    ),
     works(
       "service-account-extend-token-expiration", .boolean, "true", .security,
       "Extends the lifetime of pods' service account tokens to a year, because some programs read their token only"

@@ -174,7 +174,7 @@ struct ServiceAccountTokenTests {
     let short = try Self.sendRequest(server, #"{"expirationSeconds": 7200}"#, rules)
     #expect(short.claims.end == 1_800_004_000)
     #expect(short.claims.issuer == "https://a.example")
-    #expect(short.claims.audiences == ["https://a.example"])
+    #expect(short.claims.audiences == rules.issuers)
     #expect(short.received[path: "spec", "expirationSeconds"] == 4_000)
     #expect(short.warnings == ["requested expiration of 7200 seconds shortened to 4000 seconds"])
     for (spec, reason) in [
