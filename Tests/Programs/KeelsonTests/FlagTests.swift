@@ -204,6 +204,32 @@ struct FlagTests {
     let peers = try lines(["--peer-trusted-ca-file", "a"])
     #expect(peers.count == 1 && peers[0].hasPrefix("http://localhost:2380 "))
     #expect(try lines([]).isEmpty)
+    #expect(try lines(["--client-cert-auth=False", "--peer-client-cert-auth=0"]).isEmpty)
+  }
+
+  @Test(
+    "clients and members share a CA if their bundles have any certificate in common",
+    arguments: [(["AAAA"], true), (["BBBB", "AAAA"], true), (["BBBB", "CCCC"], false)])
+  func sharedCA(clients: [String], isShared: Bool) throws {
+    let folder = NSTemporaryDirectory() + "keelson-bundles-\(UUID().uuidString)"
+    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    func bundle(_ name: String, _ certificates: [String], start: String = "") throws -> String {
+      let blocks = certificates.map {
+        "-----BEGIN CERTIFICATE-----\n\($0)\n-----END CERTIFICATE-----\n"
+      }
+      let path = folder + "/" + name
+      try Data((start + blocks.joined()).utf8).write(to: URL(filePath: path))
+      return path
+    }
+
+    let settings = try settings([
+      "--listen-client-urls=https://127.0.0.1:1", "--cert-file=c", "--key-file=k",
+      "--listen-peer-urls=https://127.0.0.1:2", "--peer-cert-file=c", "--peer-key-file=k",
+      "--trusted-ca-file", bundle("clients", clients),
+      "--peer-trusted-ca-file", bundle("members", ["AAAA", "DDDD"], start: "\u{FEFF}"),
+    ])
+    #expect(TLSWarnings.sharesCAWithClients(settings) == isShared)
   }
 
   @Test("URLs of one address share a listener, and specific addresses come before wildcards")

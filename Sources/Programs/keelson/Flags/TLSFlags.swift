@@ -47,9 +47,11 @@ enum TLSFlags {
     return tls
   }
 
-  /// Returns whether a flag is set to a value other than empty or `false`.
+  /// Returns whether a flag is set to true, or to a value that is not empty.
   static func isEnabled(_ values: FlagValues, _ flag: String) -> Bool {
-    values.isGiven(flag) && values.text(flag) != "false" && !values.text(flag).isEmpty
+    guard values.isGiven(flag) else { return false }
+    let isBoolean = FlagDefinition.named(flag)?.kind == .boolean
+    return isBoolean ? values.flag(flag) : !values.text(flag).isEmpty
   }
 
   /// Throws if `flag` requires client certificates but no listener uses TLS.

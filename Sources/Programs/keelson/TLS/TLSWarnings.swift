@@ -1,3 +1,4 @@
+internal import KeelsonCertificates
 internal import KeelsonDescriptors
 internal import KeelsonHTTPTransport
 
@@ -21,7 +22,7 @@ enum TLSWarnings {
     guard let clients = settings.tls?.authorityFile,
       let members = settings.peers.serverTLS?.authorityFile
     else { return false }
-    return isSame(clients, members)
+    return overlap(clients, members)
   }
 
   private static let clientFlags = [
@@ -45,10 +46,14 @@ enum TLSWarnings {
     }
   }
 
-  /// Whether two files hold the same certificates.
-  private static func isSame(_ one: String, _ other: String) -> Bool {
-    if one == other { return true }
-    guard let first = Descriptor.contents(of: one), !first.isEmpty else { return false }
-    return first == Descriptor.contents(of: other)
+  /// Whether two files have a certificate in common.
+  private static func overlap(_ one: String, _ other: String) -> Bool {
+    one == other || !certificates(in: one).isDisjoint(with: certificates(in: other))
+  }
+
+  private static func certificates(in path: String) -> Set<[UInt8]> {
+    // TLS also reads a certificate that follows a byte-order mark.
+    let text = (Descriptor.contents(of: path) ?? []).filter { $0 < 0x80 }
+    return Set(PEMBlock.all(in: text).map(\.bytes))
   }
 }
