@@ -199,6 +199,10 @@ struct PackageTests {
     try await server.waitUntilReady()
     try await use(root, "/bin/keelsonctl", port: port)
     try await usePlugin(root, kubeconfig: "/tmp/data/kube/admin.kubeconfig")
+    let secure = try await root.run([
+      "/bin/keelsonctl", "--endpoints=https://127.0.0.1:\(port)", "get", "greeting",
+    ])
+    #expect(secure.errors.contains("install ca-certificates"), "\(secure)")
     server.signal(SIGTERM)
     #expect(try await server.wait(seconds: 30) == 0)
   }

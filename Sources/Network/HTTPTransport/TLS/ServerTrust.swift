@@ -40,6 +40,8 @@ public struct ServerTrust: Sendable {
       isChecked = verifies
       takesCommonNames = false
       verifier = verifies ? PeerCertificateVerifier(partialChainsOf: authorities) : nil
+    } catch BoringSSLError.unknownError where authorities.isEmpty {
+      throw .noTrustStore
     } catch {
       throw TransportError(.tls, "\(subject) cannot be read")
     }
@@ -92,4 +94,8 @@ public struct ServerTrust: Sendable {
 extension TransportError {
   /// The server's certificate does not match the expected host name.
   static let otherName = TransportError(.tls, "the certificate is for another name")
+
+  /// No CA was configured, and the system has no usable trust store.
+  static let noTrustStore = TransportError(
+    .tls, "cannot load the system's CA certificates: install ca-certificates, or specify a CA")
 }

@@ -55,6 +55,8 @@ package enum TLSFiles {
       configuration.certificateVerification =
         options.verification == .none ? .none : .fullVerification
       return try NIOSSLContext(configuration: configuration)
+    } catch BoringSSLError.unknownError where options.authorityFile == nil {
+      throw .noTrustStore
     } catch {
       throw explain(error, options)
     }
