@@ -8,6 +8,7 @@ internal import KeelsonSerialization
 /// Plans the deletion of an object, or marks it as terminating if it has finalizers or a grace period.
 struct ObjectRemoval: Sendable {
   var target: WriteTarget
+  var readDefaults = ReadDefaults()
   /// Whether a terminating object keeps its stored version and content.
   var isMetadataOnly = false
   /// Whether the object is a pod that is being evicted, which its status must record.
@@ -18,7 +19,7 @@ struct ObjectRemoval: Sendable {
   func plan(_ current: StoredRecord?) throws(APIError) -> WritePlan {
     do throws(APIError) { return try attempt(current) } catch {
       guard error == PartialUpdate.needsWholeObject else { throw error }
-      return try ObjectRemoval(target: target).plan(current)
+      return try ObjectRemoval(target: target, readDefaults: readDefaults).plan(current)
     }
   }
 
@@ -27,7 +28,7 @@ struct ObjectRemoval: Sendable {
     guard let current else { throw .notFound(target.type, target.name) }
     let stored =
       if let partial { try target.read(current, readAs: partial.value) } else {
-        try target.read(replaced: current)
+        try target.read(replaced: current, with: readDefaults)
       }
     try checkPreconditions(stored)
     let object = isEviction ? disrupted(stored) : stored

@@ -10,7 +10,9 @@ extension ObjectUpdate {
   ///
   /// The object is not converted, pruned, defaulted or validated, so the write works for any stored version and cannot
   /// lose data. Admission can reject the write, but its mutations are ignored.
-  func plan(metadata change: Value, _ current: StoredRecord) throws(APIError) -> WritePlan {
+  func plan(
+    metadata change: Value, _ current: StoredRecord, with defaults: ReadDefaults
+  ) throws(APIError) -> WritePlan {
     try checkVersion(change, current)
     let stored = StoredValue(current.value)
     let old = try target.storedObject(stored)
@@ -24,8 +26,8 @@ extension ObjectUpdate {
     var warnings: [ByteString] = []
     if admission.needsSlowAdmission(.update) {
       let record = StoredRecord(key: current.key, value: bytes, modRevision: current.modRevision)
-      let before = part(of: try target.read(replaced: current, readAs: stored))
-      let after = part(of: try target.read(replaced: record))
+      let before = part(of: try target.read(replaced: current, with: defaults, readAs: stored))
+      let after = part(of: try target.read(replaced: record, with: defaults))
       _ = try admission.mutateDynamically(after, by: .update, replacing: before)
       warnings = try admission.validateDynamically(.update, after, replacing: before)
     }

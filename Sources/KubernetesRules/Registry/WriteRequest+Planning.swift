@@ -97,7 +97,8 @@ extension WriteRequest {
       }
       try admission.checkDeletion()
       var plan = try ObjectRemoval(
-        target: target.keepingVersion(of: current), isMetadataOnly: isMetadataOnly,
+        target: target.keepingVersion(of: current), readDefaults: readDefaults,
+        isMetadataOnly: isMetadataOnly,
         partial: isMetadataOnly ? nil : current.flatMap { PartialUpdate(self, $0) }
       ).plan(current)
       if isService, plan.change == .delete, let current,
@@ -141,7 +142,9 @@ extension WriteRequest {
       var change = ObjectUpdate(
         target: target, subresource: subresource, admission: admission, allocator: allocator,
         time: target.time, skipsNoOpWrite: verb == .configure)
-      if isMetadataOnly, let patch { return try change.plan(metadata: patch.body, current) }
+      if isMetadataOnly, let patch {
+        return try change.plan(metadata: patch.body, current, with: readDefaults)
+      }
       if let partial = PartialUpdate(self, current) {
         change.partial = partial
         do throws(APIError) { return try plan(change, of: current, partial.value) } catch {
@@ -161,7 +164,8 @@ extension WriteRequest {
     let (old, shown, new) = try change.admission.once("proposed") { () throws(APIError) in
       let old =
         try change.partial == nil
-        ? target.read(replaced: current, readAs: stored) : target.read(current, readAs: stored)
+        ? target.read(replaced: current, with: readDefaults, readAs: stored)
+        : target.read(current, readAs: stored)
       let shown = change.part(of: old)
       var new = try proposed(old, shown, isPartial: change.partial != nil)
       if change.partial != nil, new.object[path: "metadata", "managedFields"] != nil {

@@ -48,6 +48,8 @@ public struct WriteRequest: Sendable {
   /// The `generateName` prefix; nil unless the name was generated.
   private let generateName: ByteString?
   public var settings = AdmissionSettings()
+  /// The defaults of the store's readers, so that a write starts from the object that they see.
+  package var readDefaults = ReadDefaults()
   public var policies = AdmissionPolicies()
   public var policyAuthorizer: PolicyAuthorizer?
   /// The namespace's quotas; nil if none applies.
@@ -223,7 +225,7 @@ public struct WriteRequest: Sendable {
 
   /// Returns a stored object in the form of this request's response.
   public func shown(_ record: StoredRecord) throws(APIError) -> Value {
-    target.inResponseForm(try target.read(replaced: record))
+    target.inResponseForm(try target.read(replaced: record, with: readDefaults))
   }
 
   /// Whether the object is written even without a change, if it is not encrypted with the current key. Clients rotate keys so.

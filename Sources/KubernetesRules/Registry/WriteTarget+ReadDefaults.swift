@@ -9,9 +9,9 @@ extension WriteTarget {
   ///
   /// The driver cannot complete a record that is JSON, in an old version or with an unknown field,
   /// because the write must notice that form. Admission and validation still need its `ReadDefaults`.
-  func read(replaced record: StoredRecord, readAs decoded: StoredValue? = nil) throws(APIError)
-    -> Value
-  {
+  func read(
+    replaced record: StoredRecord, with defaults: ReadDefaults, readAs decoded: StoredValue? = nil
+  ) throws(APIError) -> Value {
     guard type.isStoredAsProtobuf else { return try read(record, readAs: decoded) }
 
     let stored = decoded ?? StoredValue(record.value)
@@ -20,6 +20,6 @@ extension WriteTarget {
     {
       return try read(record, readAs: stored)
     }
-    return try read(ReadDefaults().completed(record))
+    return try read(defaults.completed(record))
   }
 }

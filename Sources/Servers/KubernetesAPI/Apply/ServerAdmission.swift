@@ -47,6 +47,7 @@ struct ServerAdmission: WriteAdmission {
   ) async throws(APIError) {
     try apply.store.checkIsRunning()
     request.settings = context.writes.admissionSettings
+    request.readDefaults = context.writes.readDefaults
     request.policyAuthorizer = context.access.policyAuthorizer
     request.lookUp = { [store = context.store] key, limit throws(APIError) in
       try store.readPage(at: key, limit: limit)

@@ -73,7 +73,8 @@ final class KubernetesContext: Sendable {
       member, store.withoutDefaults, clients: clients, authorization, keyAuthorizer, options,
       metrics, log: log)
     reads = ReadContext(member, store, kinds, metrics, revisionWindow: revisionWindow, log: log)
-    writes = WriteContext(member, store, kinds, access, reads.selectorIndexes, options, metrics)
+    writes = WriteContext(
+      member, store, kinds, access, reads.selectorIndexes, options, metrics, defaults)
     monitoring = Monitoring(member, metrics, auditLog, slowRequests)
   }
 }

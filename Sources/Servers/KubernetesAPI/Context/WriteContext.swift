@@ -14,6 +14,7 @@ internal import Synchronization
 final class WriteContext: Sendable {
   let member: Member
   let store: DecryptingStore
+  let readDefaults: ReadDefaults
   let kinds: ResourceTableCache
   let readers: ReaderPool
   let access: AccessContext
@@ -37,10 +38,11 @@ final class WriteContext: Sendable {
   init(
     _ member: Member, _ store: DecryptingStore, _ kinds: ResourceTableCache,
     _ access: AccessContext, _ selectorIndexes: SelectorIndexes, _ options: KubernetesOptions,
-    _ metrics: RequestMetrics
+    _ metrics: RequestMetrics, _ readDefaults: ReadDefaults
   ) {
     self.member = member
     self.store = store
+    self.readDefaults = readDefaults
     self.kinds = kinds
     self.access = access
     self.selectorIndexes = selectorIndexes

@@ -69,6 +69,7 @@ final class ObjectTransaction: @unchecked Sendable {
   ) {
     machine = WriteMachine(write, transactionBytes: context.member.configuration.commandBytes)
     machine.request.settings = context.admissionSettings
+    machine.request.readDefaults = context.readDefaults
     machine.request.read = { [objects = context.objects] in objects.object(of: $0) }
     let needsLookUp = write.needsLookUp
     if needsLookUp {

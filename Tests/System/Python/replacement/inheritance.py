@@ -114,9 +114,19 @@ class Inheritance(Case):
         member.restart()
         self.assertEqual(member.get(f"{SERVICES}/web")["spec"]["ipFamilies"], ["IPv6"])
 
-        self.store("services/specs/default/json", "Service", service("json", clusterIP="None", selector={"app": "web"}), as_json=True)
-        self.assertEqual(member.call("PATCH", f"{SERVICES}/json", {"metadata": {"labels": {"a": "b"}}}, MERGE)[0], 200)
-        self.assertEqual(member.get(f"{SERVICES}/json")["spec"]["ipFamilies"], ["IPv6"])
+        # These records reach a write as they are stored. Each kind of write must start from what a read shows.
+        path, change = f"{SERVICES}/json", {"metadata": {"annotations": {"a": "b"}}}
+        writes = [("PATCH", path, change, MERGE), ("PATCH", f"{path}/status", change, MERGE), ("DELETE", path)]
+        for selector, families in (({"app": "web"}, ["IPv6"]), ({}, ["IPv6", "IPv4"])):
+            for write in writes:
+                with self.subTest(selector=selector, write=write[:2]):
+                    old = service("json", clusterIP="None", selector=selector)
+                    old["metadata"]["finalizers"] = ["example.com/a"]
+                    self.store("services/specs/default/json", "Service", old, as_json=True)
+                    spec = member.get(path)["spec"]
+                    self.assertEqual(spec["ipFamilies"], families)
+                    self.assertEqual(member.call(*write)[1]["spec"], spec)
+                    self.assertEqual(member.get(path)["spec"], spec)
 
     def test_retired_role(self):
         member = Member(self, "--unsafe-no-fsync").start()
