@@ -5,6 +5,7 @@ package import KeelsonKubernetesRuntime
 package import KeelsonMVCC
 package import KeelsonMember
 package import KeelsonPrimitives
+internal import KeelsonRegistry
 internal import KeelsonReplicaCore
 internal import KeelsonSerialization
 
@@ -22,11 +23,16 @@ extension DecryptingStore {
     let growth = records[1].valueCount - records[0].valueCount
     if growth > ReplicaLimits.exemptStatusBytes { return nil }
 
-    let new = StoredValue(records[1].value)
+    // An update stores the defaults that the old value lacked, and those are no data of its user.
+    func completed(_ record: Record) -> StoredValue {
+      StoredValue(ReadDefaults().completed(StoredRecord(record)).value)
+    }
+
+    let new = completed(records[1])
     if case .encrypted = new {
       return growth <= Self.deletionStepBytes ? UpdateEffect(.unreadable, growth: growth) : nil
     }
-    guard let after = new.object, let before = StoredValue(records[0].value).object,
+    guard let after = new.object, let before = completed(records[0]).object,
       let kind = ObjectVersions(old: before, new: after).kind
     else { return nil }
     return UpdateEffect(kind, growth: growth)
@@ -51,6 +57,9 @@ private struct ObjectVersions {
     if type != nil, changes("status") {
       return .status(isForDeletion: wasTerminating || preparesEviction)
     }
+    // The object may grow by new defaults of its CRD. No finalizer can be added again, so the
+    // number of these steps is limited, and the member bounds what they add.
+    if wasTerminating, shortens("finalizers") { return .removal }
     // An operator may report on a deletion before it removes its finalizer.
     let advancesDeletion =
       changes("status") || changes("metadata", "deletionGracePeriodSeconds")

@@ -1,12 +1,14 @@
 """What passes in a namespace or a store that is at its limit, and what does not."""
 
+import base64
 import itertools
 import json
 import os
+import subprocess
 import unittest
 from collections.abc import Callable
 
-from harness import PEERS, PORTS, PROGRAMS, Case, Client, EnvtestFiles, Member, encryption, must_run, named, pod, start_cluster, until
+from harness import CRDS, PEERS, PORTS, PROGRAMS, Case, Client, EnvtestFiles, Member, encryption, must_run, named, pod, start_cluster, until
 from http_client import request
 from review.support import binding, core, manifest, rbac, rule
 from teams import NAMESPACES, Teams, config_map, define_things, thing, things, titles
@@ -84,6 +86,42 @@ class Purposes(Limits):
         members = start_cluster([Member(self, *flags, "--election-timeout=5000", name=name) for name in "ab"])
         follower = next(member for member in members if "\netcd_server_is_leader 0" in member.etcd("/metrics").content)
         self.check_purposes(follower)
+
+    def test_objects_without_their_defaults(self) -> None:
+        cluster = Teams(self, ["shop"])
+        labels = {"app": "web"}
+        spec = {"replicas": 2, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod("")["spec"]}}
+
+        def store_old(name: str, **metadata: object) -> str:
+            metadata |= annotation(0, 1_000)["metadata"] | {"name": name, "namespace": "shop", "uid": name, "finalizers": FINALIZERS}
+            text = json.dumps({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": spec, "status": {}}).encode()
+            value = subprocess.check_output([PROGRAMS / "keelsonctl", "kube", "encode"], input=text)
+            key = f"/registry/deployments/shop/{name}".encode()
+            cluster.etcd("/v3/kv/put", {"key": base64.b64encode(key).decode(), "value": base64.b64encode(value).decode()})
+            return f"/apis/apps/v1/namespaces/shop/deployments/{name}"
+
+        define_things(cluster)
+        custom = f"{things('shop')}/held"
+        cluster.create(things("shop"), {**thing("held"), **config_map("held", 3_000, finalizers=FINALIZERS)})
+        cluster.must("DELETE", custom)
+        crd = f"{CRDS}/things.example.test"
+        versions = cluster.get(crd)["spec"]["versions"]
+        versions[0]["schema"]["openAPIV3Schema"]["properties"] = {"policy": {"type": "string", "default": "x" * 200}}
+        cluster.must("PATCH", crd, {"spec": {"versions": versions}})
+        until(lambda: "policy" in cluster.get(custom), "the default")
+
+        release = {"metadata": {"finalizers": FINALIZERS[1:]}}
+        patches = {
+            store_old("scaled"): {"spec": {"replicas": 0}},
+            store_old("released"): release,
+            store_old("deleted", deletionTimestamp="2020-06-01T00:00:00Z"): release,
+            custom: release,
+        }
+        set_budget(cluster, "1")
+        self.assertEqual(cluster.status(custom, "PATCH", release | {"data": {"b": "x" * 3_000}}), 403)
+        for path, patch in patches.items():
+            self.assertEqual(cluster.status(path, "PATCH", annotation(1)), 403, path)
+            cluster.must("PATCH", path, patch)
 
     def test_controllers_store_no_data_for_users(self) -> None:
         cluster = Teams(self, ["shop", "other"])
