@@ -13,10 +13,14 @@ struct TypedSyntax {
     }
     var compiler = Compiler(variables: variables, requiresHomogeneousLiterals: true)
     compiler.inferredTypes = [:]
+    compiler.defersPatternErrors = true
     _ = compiler.part(root)
     guard compiler.issues.isEmpty else { throw ExpressionIssues(compiler.issues, in: source) }
     self.compiler = compiler
   }
+
+  /// Why a literal pattern of `find` or `findAll` is invalid.
+  var patternError: ByteString? { compiler.patternError }
 
   func type(of syntax: Syntax) -> ExpressionType {
     compiler.solver.resolved(

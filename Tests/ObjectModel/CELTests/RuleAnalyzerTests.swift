@@ -88,6 +88,20 @@ struct RuleAnalyzerTests {
     #expect(issues.text.contains(expected))
   }
 
+  @Test(
+    "a constant that cannot be evaluated fails only after the rule has compiled",
+    arguments: [
+      "int('a') == oldSelf.size", "oldSelf.tags.all(t, uint(int('-1')) > 0u)",
+      "oldSelf.name.find('(') == ''", "oldSelf.name.findAll('[', 2).size() > 0",
+    ])
+  func instantiation(_ rule: ByteString) throws {
+    guard case .failure(.instantiation(_, let usesOldSelf)) = try analyze(rule) else {
+      Issue.record("\(rule) has another result")
+      return
+    }
+    #expect(usesOldSelf)
+  }
+
   @Test("the deepest expression that parses is analyzed")
   func depth() throws {
     let rule = "self.name" + ByteString(repeating: ".trim()", count: ExpressionLimits.height - 3)

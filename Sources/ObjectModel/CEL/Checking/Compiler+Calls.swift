@@ -75,7 +75,11 @@ extension Compiler {
       WorkBudget.charge(steps: 50 * expression.size)
       return expression
     } catch {
-      report("invalid matches argument: \(error.message)", at: offset)
+      if defersPatternErrors, !name.hasSuffix("matches") {
+        patternError = error.message
+      } else {
+        report("invalid matches argument: \(error.message)", at: offset)
+      }
       return nil
     }
   }

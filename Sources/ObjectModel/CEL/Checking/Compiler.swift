@@ -39,6 +39,9 @@ struct Compiler {
   var used: Set<Int> = []
   /// The type of each compiled node. They are recorded only if this is not nil.
   var inferredTypes: [ObjectIdentifier: ExpressionType]?
+  /// Whether an invalid literal pattern of `find` or `findAll` goes to `patternError` instead of `issues`.
+  var defersPatternErrors = false
+  var patternError: ByteString?
 
   /// Records a compile error. Only the first ten are kept.
   mutating func report(_ message: ByteString, at offset: Int) {

@@ -12,6 +12,8 @@ public struct RuleAnalyzer {
   public enum Failure: Error {
     case compilation(ExpressionIssues)
     case resultType
+    /// The expression compiles, but a constant in it cannot be evaluated.
+    case instantiation(ByteString, usesOldSelf: Bool)
   }
 
   private let type: ExpressionType
@@ -43,7 +45,11 @@ public struct RuleAnalyzer {
     let errors = tree.restrictionErrors
     guard errors.isEmpty else { return .failure(.compilation(.init(errors, in: source))) }
     guard tree.type(of: tree.root) == result else { return .failure(.resultType) }
-    return .success(
-      Analysis(cost: CostEstimator.cost(of: tree, size), usesOldSelf: tree.uses("oldSelf")))
+
+    let usesOldSelf = tree.uses("oldSelf")
+    if let error = tree.instantiationError {
+      return .failure(.instantiation(error, usesOldSelf: usesOldSelf))
+    }
+    return .success(Analysis(cost: CostEstimator.cost(of: tree, size), usesOldSelf: usesOldSelf))
   }
 }

@@ -29,6 +29,19 @@ extension TypedSyntax {
     return errors
   }
 
+  /// Returns why kube-apiserver would compile the expression, but fail to instantiate its program.
+  var instantiationError: ByteString? {
+    var pending = [root]
+    while let syntax = pending.popLast() {
+      do {
+        if case nil = try Self.folded(syntax) { pending += syntax.children }
+      } catch {
+        return (error as? EvaluationError)?.message ?? "\(error)"
+      }
+    }
+    return patternError
+  }
+
   private static func undeclared(_ name: ByteString, _ syntax: Syntax) -> SyntaxError {
     SyntaxError("undeclared reference to '\(name)' (in container '')", at: syntax.offset)
   }
@@ -43,14 +56,7 @@ extension TypedSyntax {
     if function == "duration", case .constant(.int)? = arguments.first?.kind {
       return SyntaxError("invalid duration argument", at: arguments[0].offset)
     }
-    guard let receiver else {
-      do {
-        _ = try Self.folded(call)
-        return nil
-      } catch {
-        return SyntaxError((error as? EvaluationError)?.message ?? "\(error)", at: call.offset)
-      }
-    }
+    guard let receiver else { return nil }
     if name == "sign" || name == "reverse" && type(of: receiver) == .string {
       return SyntaxError(
         "found no matching overload for '\(name)' applied to '\(type(of: receiver).description).()'",
@@ -62,7 +68,7 @@ extension TypedSyntax {
     return formatError(template, elements.map(\.value), at: call.offset)
   }
 
-  /// Evaluates a literal or its conversion, which kube-apiserver does at compile time. Returns nil for anything else.
+  /// Evaluates a literal or its conversion, which kube-apiserver does before any request. Returns nil for anything else.
   private static func folded(_ syntax: Syntax) throws -> ExpressionValue? {
     if case .constant(let value) = syntax.kind { return value }
     guard case .call(let name, nil, let arguments) = syntax.kind, arguments.count == 1,

@@ -32,29 +32,36 @@ struct RuleCompilation {
         ))
     }
     for rule in rules {
-      let analysis = analysis(of: "rule", in: rule, analyzer)
-      if let analysis {
+      switch analysis(of: "rule", in: rule, analyzer) {
+      case .success(let analysis):
         charge(analysis.cost * (occurrences ?? analyzer.occurrencesMax), to: "rule", of: rule)
         if rule.has("messageExpression"),
-          let message = self.analysis(of: "messageExpression", in: rule, analyzer)
+          case .success(let message) = self.analysis(of: "messageExpression", in: rule, analyzer)
         {
           charge(message.cost, to: "messageExpression", of: rule)
         }
+        checkOldSelf(rule, isUsed: analysis.usesOldSelf, uncorrelatable)
+      case .failure(.instantiation(_, let usesOldSelf)):
+        checkOldSelf(rule, isUsed: usesOldSelf, uncorrelatable)
+      case .failure:
+        checkOldSelf(rule, isUsed: false, uncorrelatable)
       }
-      checkOldSelf(rule, isUsed: analysis?.usesOldSelf == true, uncorrelatable)
     }
   }
 
   private mutating func analysis(
     of field: ByteString, in rule: SchemaNode, _ analyzer: RuleAnalyzer
-  ) -> RuleAnalyzer.Analysis? {
+  ) -> Result<RuleAnalyzer.Analysis, RuleAnalyzer.Failure> {
     let isRule = field == "rule"
-    let detail: ByteString
-    switch analyzer.analyze(
+    let result = analyzer.analyze(
       rule.value.string(field), as: isRule ? .bool : .string,
       hasOptionalOldSelf: rule.value["optionalOldSelf"] == true)
-    {
-    case .success(let analysis): return analysis
+
+    let detail: ByteString
+    switch result {
+    case .success: return result
+    case .failure(.instantiation(let reason, _)):
+      detail = "\(isRule ? "program" : "messageExpression") instantiation failed: \(reason)"
     case .failure(.compilation(let issues)):
       detail = "\(isRule ? "" : "messageExpression ")compilation failed: \(issues.text)"
     case .failure(.resultType):
@@ -66,7 +73,7 @@ struct RuleCompilation {
       FieldError(
         .invalid, rule.field(field),
         "Invalid value: \(GoStruct.text(rule.value, as: .validationRule)): \(detail)"))
-    return nil
+    return result
   }
 
   private mutating func checkOldSelf(
