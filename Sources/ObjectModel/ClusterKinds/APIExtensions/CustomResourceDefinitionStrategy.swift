@@ -7,7 +7,7 @@ internal import KeelsonPrimitives
 typealias CRD = CustomResourceDefinition
 typealias CRDVersion = CustomResourceDefinitionVersion
 
-struct CustomResourceDefinitionStrategy: DeletionStrategy {
+struct CustomResourceDefinitionStrategy: DeletionStrategy, RequestStrategy {
   typealias Object = CRD
 
   static let traits = KindTraits {
@@ -15,6 +15,10 @@ struct CustomResourceDefinitionStrategy: DeletionStrategy {
     $0.statusWritesMetadata = false
     $0.allowsUnconditionalUpdate = false
     $0.generation = .countsChanges
+  }
+
+  func validateEmptyLists(in request: CRD) -> [FieldError] {
+    SchemaErrors.emptyListsInMetadata(of: RuleChecker.schemaRoots(in: request.spec))
   }
 
   func prepareForRead(_ crd: inout CRD, stored: CRD, prefersIPv6: Bool) {

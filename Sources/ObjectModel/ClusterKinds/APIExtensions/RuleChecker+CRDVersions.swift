@@ -40,12 +40,17 @@ extension RuleChecker {
     }
   }
 
-  /// Returns the nodes of a CRD's schemas. A schema that all versions share counts once.
-  static func schemaNodes(in spec: CustomResourceDefinitionSpec) -> [SchemaNode] {
-    values(of: \.schema, in: spec.versions).flatMap { schema in
+  /// Returns a CRD's schemas. A schema that all versions share counts once.
+  static func schemaRoots(in spec: CustomResourceDefinitionSpec) -> [SchemaNode] {
+    values(of: \.schema, in: spec.versions).compactMap { schema in
       CustomResourceValidation(schema.value)[\.openAPIV3Schema]
-        .map { SchemaNode($0, at: "\(schema.field).openAPIV3Schema").subtree } ?? []
+        .map { SchemaNode($0, at: "\(schema.field).openAPIV3Schema") }
     }
+  }
+
+  /// Returns all nodes of a CRD's schemas.
+  static func schemaNodes(in spec: CustomResourceDefinitionSpec) -> [SchemaNode] {
+    schemaRoots(in: spec).flatMap(\.subtree)
   }
 
   mutating func checkSchemas(_ crd: CRD, replacing old: CRD?) {

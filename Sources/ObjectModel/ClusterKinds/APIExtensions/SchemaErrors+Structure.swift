@@ -68,16 +68,8 @@ extension SchemaErrors {
         "must not be empty if x-kubernetes-embedded-resource is true without "
           + "x-kubernetes-preserve-unknown-fields")
     }
-    guard node.isRoot, let metadata = node.property("metadata") else { return }
-    let allowed = ["type", "default", "properties", "example", "externalDocs"]
-    if !metadata.keywords.allSatisfy(allowed.contains)
-      || !metadata.properties.allSatisfy({ ["name", "generateName"].contains($0.name) })
-    {
-      add(
-        .forbidden(
-          metadata.path,
-          "must not specify anything other than name and generateName, but metadata is implicitly "
-            + "specified"))
+    if node.isRoot, let metadata = node.property("metadata"), !Self.specifiesOnlyNames(metadata) {
+      add(Self.overspecified(metadata))
     }
   }
 
@@ -88,6 +80,39 @@ extension SchemaErrors {
     invalid(
       node, "pattern",
       "must be a valid regular expression, but isn't: error parsing regexp: \(error.message)")
+  }
+
+  // MARK: The root's metadata
+
+  /// Returns the errors for a CRD's schemas, as they were sent, whose `metadata` is valid except for an empty
+  /// list. kube-apiserver takes these lists for constraints, although it never stores them.
+  static func emptyListsInMetadata(of roots: [SchemaNode]) -> [FieldError] {
+    let errors = roots.compactMap(emptyListInMetadata)
+    if errors.isEmpty { return [] }
+
+    // kube-apiserver takes schemas with the same effect for one, and checks only the first version's.
+    let shared = roots.map { SchemaNode($0.value, at: "spec.validation.openAPIV3Schema") }
+    guard Set(shared.map(\.effect)).count == 1 else { return errors }
+    return shared.prefix(1).compactMap(emptyListInMetadata)
+  }
+
+  private static func emptyListInMetadata(of root: SchemaNode) -> FieldError? {
+    guard let metadata = root.property("metadata"), specifiesOnlyNames(metadata) else { return nil }
+    let lists = ["required", "x-kubernetes-list-map-keys", "x-kubernetes-validations"]
+    return lists.contains { metadata.value[$0] == .array([]) } ? overspecified(metadata) : nil
+  }
+
+  private static func specifiesOnlyNames(_ metadata: SchemaNode) -> Bool {
+    let allowed = ["type", "default", "properties", "example", "externalDocs"]
+    return metadata.keywords.allSatisfy(allowed.contains)
+      && metadata.properties.allSatisfy { ["name", "generateName"].contains($0.name) }
+  }
+
+  private static func overspecified(_ metadata: SchemaNode) -> FieldError {
+    .forbidden(
+      metadata.path,
+      "must not specify anything other than name and generateName, but metadata is implicitly "
+        + "specified")
   }
 
   // MARK: Junctors

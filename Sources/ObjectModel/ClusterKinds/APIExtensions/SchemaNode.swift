@@ -103,6 +103,20 @@ final class SchemaNode {
     (child("not").map { [$0] } ?? []) + list("allOf") + list("oneOf") + list("anyOf")
   }
 
+  /// The nodes of the subtree and their keywords that have an effect, by path.
+  var effect: [ByteString: Value] {
+    var values: [ByteString: Value] = [:]
+    for node in subtree {
+      // For `items`, `not` and `additionalProperties`, this replaces the entry of the parent's keyword.
+      values[node.path] = .emptyObject
+      for keyword in node.keywords
+      where !["properties", "allOf", "oneOf", "anyOf"].contains(keyword) {
+        values[node.field(keyword)] = node.value[keyword]
+      }
+    }
+    return values
+  }
+
   /// This node and those below it, parents first.
   var subtree: [SchemaNode] {
     guard WorkBudget.spend(steps: 100) else { return [] }

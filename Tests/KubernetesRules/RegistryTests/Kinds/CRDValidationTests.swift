@@ -147,6 +147,39 @@ struct CRDValidationTests {
   }
 
   @Test(
+    "in the root's metadata, some empty lists count as constraints",
+    arguments: [
+      ("required", true), ("x-kubernetes-list-map-keys", true), ("x-kubernetes-validations", true),
+      ("enum", false), ("allOf", false),
+    ])
+  func emptyListInMetadata(_ keyword: ByteString, isRejected: Bool) throws {
+    let crd = Self.crd("{type: string}, metadata: {type: object, \(keyword): []}")
+    if isRejected {
+      try rejection(crd, "\(Self.root).properties[metadata]: Forbidden: must not specify")
+    } else {
+      var server = ObjectServer()
+      #expect(server.post(try yaml(crd)).status == 201)
+    }
+  }
+
+  @Test(
+    "an empty list in a later version counts only if the schemas differ otherwise",
+    arguments: [
+      ("string", 201), ("string, nullable: false, description: ''", 201),
+      ("string, example: []", 422), ("integer", 422),
+    ])
+  func emptyListInLaterVersion(_ type: ByteString, status: Int) throws {
+    let second = """
+      {name: v2, served: true, storage: false, schema: {openAPIV3Schema: {type: object,
+        properties: {a: {type: \(type)}, metadata: {type: object, required: []}}}}}
+      """
+    let crd = try yaml(Self.crd("{type: string}, metadata: {type: object}"))
+    let versions = try crd.list("spec", "versions") + [yaml(second)]
+    var server = ObjectServer()
+    #expect(server.post(crd.with(path: ["spec", "versions"], .array(versions))).status == status)
+  }
+
+  @Test(
     "a stored CRD that is invalid is served, and can be changed and deleted", arguments: invalid)
   func earlierRelease(_ crd: ByteString, _: ByteString) throws {
     var cluster = try ControlledCluster()
