@@ -23,11 +23,12 @@ package struct ReadDefaults: Sendable {
     prefersIPv6 = serviceCIDRs.first?.contains(":")
   }
 
-  /// Cost: it decodes the value, and encodes it again if it lacks a default.
+  /// Cost: a scan for most complete values. It decodes the others, and encodes those that lack a default.
   package func apply(to value: Bytes, at key: Bytes) -> Outcome {
     guard let type = ResourceTable.kubernetes.type(ofKey: key), !type.isCustom else {
       return .complete
     }
+    if DefaultsScanner.isComplete(value, type) { return .complete }
 
     // Managed fields and binary data are most of a typical object, and have no defaults.
     let form = StoredForm(type)

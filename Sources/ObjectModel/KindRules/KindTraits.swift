@@ -6,6 +6,9 @@ package struct KindTraits: Sendable {
   /// The syntax of `metadata.name`.
   package var nameRule = NameRules.Rule.subdomain
   package var generation = GenerationPolicy.unset
+  /// Whether the strategy implements `normalize`, `withOwnedDefaults` or `prepareForRead`. A read must then decode a
+  /// stored object to tell whether it lacks a default.
+  package var defaultsWholeObjects = false
   /// Whether a PUT creates an object that does not exist.
   package var allowsCreateOnUpdate = false
   /// Whether a PUT may omit `metadata.resourceVersion`.

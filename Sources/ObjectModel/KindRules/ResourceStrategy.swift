@@ -16,6 +16,8 @@ package protocol ResourceStrategy<Object>: Sendable {
   /// Defaults and validation of schema types, wherever they occur: those of `PodSpec` also apply to templates.
   static var typeRules: [TypeRule] { get }
 
+  // A strategy that implements one of the next three sets `KindTraits.defaultsWholeObjects`.
+
   /// Converts write-only input fields to their stored form.
   func normalize(_ object: Object) -> Object
   /// Sets the defaults that the schema cannot express, and that the request's field manager owns, before admission.

@@ -6,7 +6,7 @@ public import KeelsonPrimitives
 @usableFromInline package struct TypeRule: Sendable {
   @usableFromInline package enum Content: Sendable {
     case defaults(Value.Object, isForPodsOnly: Bool)
-    case computedDefaults(@Sendable (inout Value.Object, DefaultingRoot) -> Void)
+    case computedDefaults(@Sendable (inout Value.Object, DefaultingRoot) -> Void, DefaultingInputs)
     case fields([ByteString: FieldRule], replacesSchema: Bool)
     case check(TypeCheck)
   }
@@ -32,12 +32,19 @@ public import KeelsonPrimitives
   }
 
   /// Defaults that depend on other fields.
+  /// - Parameter inputs: the fields that decide whether `body` changes anything; nil for all. A read of a
+  ///   stored object decodes only these, so it pays to name them for a large type.
+  /// - Parameter allIfSet: fields that make all fields inputs, if one of them is set.
   @inlinable package static func computedDefaults<View: ObjectView>(
     _ type: View.Type, also others: any ObjectView.Type...,
+    inputs: [PartialKeyPath<View>]? = nil, allIfSet: [PartialKeyPath<View>] = [],
     body: @escaping @Sendable (inout View, DefaultingRoot) -> Void
   ) -> TypeRule {
     TypeRule(
-      [type] + others, .computedDefaults { object, root in object.change { body(&$0, root) } })
+      [type] + others,
+      .computedDefaults(
+        { object, root in object.change { body(&$0, root) } },
+        DefaultingInputs(inputs, allIfSet: allIfSet)))
   }
 
   /// Validation of single fields. Required strings and enumerations need no entry: the schema has them.
@@ -66,6 +73,17 @@ public import KeelsonPrimitives
 
   @usableFromInline
   package init(body: @escaping @Sendable (inout RuleChecker, Value) -> Void) { self.body = body }
+}
+
+/// The fields on which computed defaults depend, as `TypeRule.computedDefaults` describes them.
+@usableFromInline package struct DefaultingInputs: Sendable {
+  package let paths: [[ByteString]]?
+  package let allIfSet: [ByteString]
+
+  @usableFromInline package init(_ paths: [AnyKeyPath]?, allIfSet: [AnyKeyPath]) {
+    self.paths = paths?.map { $0.fieldNames }
+    self.allIfSet = allIfSet.map { $0.fieldPath }
+  }
 }
 
 /// The object that is being defaulted. Some defaults apply to a Pod or a Job, but not to a template of one.

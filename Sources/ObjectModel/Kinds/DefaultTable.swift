@@ -42,7 +42,15 @@ enum DefaultTable {
 
   /// The function for each type's defaults that depend on other fields, if it has one.
   static let computations = Strategies.typeRules.map { rules in
-    for case .computedDefaults(let computation) in rules.reversed() { return Optional(computation) }
+    for case .computedDefaults(let computation, _) in rules.reversed() {
+      return Optional(computation)
+    }
+    return nil
+  }
+
+  /// The inputs of those functions.
+  static let computationInputs: [DefaultingInputs?] = Strategies.typeRules.map { rules in
+    for case .computedDefaults(_, let inputs) in rules.reversed() { return inputs }
     return nil
   }
 }

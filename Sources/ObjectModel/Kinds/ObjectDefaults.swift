@@ -50,15 +50,17 @@ public struct ObjectDefaults {
       let defaulted = schema.defaulted(schema.pruned(object))
       return normalized(EmbeddedResources.normalized(defaulted, schema), type)
     }
-    let root: DefaultingRoot =
-      switch type.builtInIndex {
-      case podType: .pod
-      case jobType: .job
-      default: .other
-      }
-    var defaults = ObjectDefaults(root: root)
+    var defaults = ObjectDefaults(root: root(ofType: type.builtInIndex))
     defaults.isCharged = isCharged
     return defaults.defaulted(object, as: type, replacing: old)
+  }
+
+  package static func root(ofType index: Int?) -> DefaultingRoot {
+    switch index {
+    case podType: .pod
+    case jobType: .job
+    default: .other
+    }
   }
 
   private static let podType = KubernetesSchema.typeIndex(of: "core.v1.Pod")

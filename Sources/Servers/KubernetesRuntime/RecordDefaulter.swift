@@ -6,8 +6,8 @@ internal import Synchronization
 
 /// Applies `ReadDefaults` to the records of one store, and remembers which of them lack nothing.
 ///
-/// Those are served from their stored bytes. A record that this member has planned is never decoded
-/// for the check, and any other once. Nothing is persisted, so a new release checks with its own defaults.
+/// Those are served from their stored bytes. A record that this member has planned is never checked,
+/// and any other once. Nothing is persisted, so a new release checks with its own defaults.
 package final class RecordDefaulter: Sendable {
   /// 64 consecutive revisions, at one position in their transactions.
   private struct Block: Hashable {

@@ -11,6 +11,7 @@ struct CustomResourceDefinitionStrategy: DeletionStrategy, RequestStrategy {
   typealias Object = CRD
 
   static let traits = KindTraits {
+    $0.defaultsWholeObjects = true
     $0.finalizerDomains = .optional
     $0.statusWritesMetadata = false
     $0.allowsUnconditionalUpdate = false

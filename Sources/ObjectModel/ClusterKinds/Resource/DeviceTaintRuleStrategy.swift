@@ -8,6 +8,7 @@ struct DeviceTaintRuleStrategy: SubresourceStrategy, TableStrategy {
   typealias Object = DeviceTaintRule
 
   static let traits = KindTraits {
+    $0.defaultsWholeObjects = true
     $0.generation = .countsChanges
     $0.returnsDeletedObject = true
     $0.statusWritesMetadata = false

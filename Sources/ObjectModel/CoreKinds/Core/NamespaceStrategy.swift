@@ -6,7 +6,10 @@ internal import KeelsonPrimitives
 struct NamespaceStrategy: SubresourceStrategy, SelectorStrategy, DeletionStrategy {
   typealias Object = Namespace
 
-  static let traits = KindTraits { $0.nameRule = .label }
+  static let traits = KindTraits {
+    $0.defaultsWholeObjects = true
+    $0.nameRule = .label
+  }
 
   /// Sets the label `kubernetes.io/metadata.name`.
   func withOwnedDefaults(_ namespace: Namespace, now: ByteString) -> Namespace {

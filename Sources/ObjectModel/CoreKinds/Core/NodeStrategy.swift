@@ -69,7 +69,7 @@ struct NodeStrategy: SubresourceStrategy, SelectorStrategy, RequestStrategy {
       if range == first { return }
       if range.isEmpty { spec.podCIDR = first } else { spec.podCIDRs = [range] }
     },
-    .computedDefaults(NodeStatus.self) { status, _ in
+    .computedDefaults(NodeStatus.self, inputs: [\.allocatable, \.capacity]) { status, _ in
       if status.allocatable.isEmpty { status.allocatable = status.capacity }
     },
     .fields(Taint.self, also: ConfigMapNodeConfigSource.self, replacesSchema: true),

@@ -7,6 +7,7 @@ struct PersistentVolumeClaimStrategy: SubresourceStrategy {
   typealias Object = PersistentVolumeClaim
 
   static let traits = KindTraits {
+    $0.defaultsWholeObjects = true
     $0.returnsDeletedObject = true
     $0.warnsOnEveryUpdate = true
   }

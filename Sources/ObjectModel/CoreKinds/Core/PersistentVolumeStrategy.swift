@@ -93,7 +93,7 @@ struct PersistentVolumeStrategy: ResourceStrategy {
       AzureDiskVolumeSource.self,
       values: [\.cachingMode: "ReadWrite", \.fsType: "ext4", \.kind: "Shared", \.readOnly: false]),
     // These defaults do not apply to the same `spec` inside a VolumeAttachment.
-    .computedDefaults(PersistentVolume.self) { volume, _ in
+    .computedDefaults(PersistentVolume.self, inputs: [\.spec]) { volume, _ in
       guard volume.spec.isPresent else { return }
       volume.spec.setDefaults([
         \.volumeMode: "Filesystem", \.persistentVolumeReclaimPolicy: "Retain",

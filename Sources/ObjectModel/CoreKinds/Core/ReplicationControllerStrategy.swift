@@ -24,7 +24,8 @@ struct ReplicationControllerStrategy: SubresourceStrategy, SelectorStrategy {
 
   static let typeRules: [TypeRule] = [
     .defaults(ReplicationControllerSpec.self, values: [\.replicas: 1]),
-    .computedDefaults(ReplicationController.self) { controller, _ in
+    .computedDefaults(ReplicationController.self, inputs: [\.spec, \.metadata.labels]) {
+      controller, _ in
       guard let labels = controller[\.spec.template?.metadata.labels] else { return }
       controller.spec.setDefaults([\.selector: labels])
       if controller.metadata.isPresent { controller.metadata.setDefaults([\.labels: labels]) }

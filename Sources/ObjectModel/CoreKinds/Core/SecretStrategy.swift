@@ -7,7 +7,10 @@ internal import KeelsonPrimitives
 struct SecretStrategy: SelectorStrategy {
   typealias Object = Secret
 
-  static let traits = KindTraits { $0.warnsOnEveryUpdate = true }
+  static let traits = KindTraits {
+    $0.defaultsWholeObjects = true
+    $0.warnsOnEveryUpdate = true
+  }
   static let immutableFields: [Object.Field] = [\.type]
 
   /// Merges the write-only `stringData` into `data`, overwriting keys that both have.

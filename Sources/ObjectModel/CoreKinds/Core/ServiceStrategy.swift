@@ -8,6 +8,7 @@ struct ServiceStrategy: SubresourceStrategy, SelectorStrategy {
   typealias Object = Service
 
   static let traits = KindTraits {
+    $0.defaultsWholeObjects = true
     $0.nameRule = .label
     $0.allowsCreateOnUpdate = true
     $0.returnsDeletedObject = true

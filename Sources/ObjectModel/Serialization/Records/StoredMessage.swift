@@ -173,11 +173,15 @@ public struct MessageLookup: Hashable, Sendable {
 
   /// Returns the field numbers of a path, which may pass through lists. Traps if the kind has no such path.
   public static func numbers(_ path: [ByteString], of type: ResourceType) -> [UInt32] {
+    numbers(path, in: Schema.kubernetes.type(apiVersion: type.storageVersion, kind: type.kind))
+  }
+
+  static func numbers(_ path: [ByteString], in type: SchemaType?) -> [UInt32] {
     var numbers: [UInt32] = []
-    var schema = Schema.kubernetes.type(apiVersion: type.storageVersion, kind: type.kind)
+    var schema = type
     for name in path {
       guard let field = schema?.field(named: name), let wire = field.wire, !wire.isWrapped else {
-        fatalError("the stored \(type.kind) has no \(path)")
+        fatalError("the stored \(type?.name ?? "kind") has no \(path)")
       }
       numbers += wire.path
       schema = field.type.innermostStructure

@@ -7,6 +7,7 @@ struct DaemonSetStrategy: RolloutStrategy, RequestStrategy {
   typealias Object = DaemonSet
 
   static let traits = KindTraits {
+    $0.defaultsWholeObjects = true
     $0.generation = .countsChanges
     $0.podTemplatePath = (\DaemonSet.spec.template).fieldNames
   }

@@ -62,7 +62,7 @@ struct StatefulSetStrategy: RolloutStrategy {
         strategy.setDefaults([\.rollingUpdate?.partition: 0, \.rollingUpdate?.maxUnavailable: 1])
       }
     },
-    .computedDefaults(StatefulSetSpec.self) { set, _ in
+    .computedDefaults(StatefulSetSpec.self, inputs: [\.volumeClaimTemplates]) { set, _ in
       // kube-apiserver's responses have these fields in the claim templates.
       set.volumeClaimTemplates.updateEach {
         ($0.apiVersion, $0.kind) = ("v1", "PersistentVolumeClaim")

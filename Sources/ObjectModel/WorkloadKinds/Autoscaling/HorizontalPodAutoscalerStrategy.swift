@@ -7,7 +7,10 @@ struct HorizontalPodAutoscalerStrategy: SubresourceStrategy, RequestStrategy {
   typealias Object = HorizontalPodAutoscaler
   private typealias Older = HPAConversion.Older
 
-  static let traits = KindTraits { $0.generation = .countsChanges }
+  static let traits = KindTraits {
+    $0.defaultsWholeObjects = true
+    $0.generation = .countsChanges
+  }
 
   static let typeRules: [TypeRule] = [
     .defaults(

@@ -7,6 +7,7 @@ struct JobStrategy: SubresourceStrategy, SelectorStrategy {
   typealias Object = Job
 
   static let traits = KindTraits {
+    $0.defaultsWholeObjects = true
     $0.generation = .countsChanges
     $0.useOfNameInDNS = "Pod names and hostnames"
     $0.podTemplatePath = (\Job.spec.template).fieldNames
