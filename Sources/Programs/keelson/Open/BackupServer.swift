@@ -23,10 +23,14 @@ struct BackupServer: Sendable {
 
   private static let host = "127.0.0.1"
   private static let validSeconds: Int64 = 365 * 86_400
+  /// The engine is in memory already, so the store keeps a second copy of only so many bytes of values.
+  private static let cachedValueBytes = 64 << 20
+  /// What the store needs for each key besides, with room to spare.
+  private static let indexBytesPerKey = 512
 
-  init(_ objects: BackupObjects) async throws {
-    let directory = try TemporaryStore.create(in: Subprocess.environment["TMPDIR"])
-    let member = try await Self.startMember(objects, in: directory)
+  /// - Parameter member: the result of `startMember` for these objects and this directory.
+  init(_ objects: BackupObjects, _ member: Member, in directory: String) async throws {
+    while !member.isReady { try await Task.sleep(for: .milliseconds(2)) }
 
     let authority = try CertificateIssuer.makeCA(
       commonName: "keelson-open", validSeconds: 2 * Self.validSeconds)
@@ -57,23 +61,23 @@ struct BackupServer: Sendable {
     try writeKubeconfig(address, authority.certificate, token)
   }
 
-  private static func startMember(_ objects: BackupObjects, in directory: String) async throws
-    -> Member
-  {
+  /// Moves the objects into a new member. It blocks.
+  ///
+  /// Call it on the thread that read them. malloc then reuses their memory, which belongs to that thread's arena.
+  static func startMember(_ objects: BackupObjects, in directory: String) throws -> Member {
     var configuration = MemberConfiguration(dataDirectory: directory)
     configuration.onFatal = { fail("keelson open: \($0)", code: 1) }
     // Decrypted Secrets must not reach the disk.
     configuration.isTemporary = true
     configuration.initialData = { objects.source }
     configuration.quotaBytes = Int64(ResourceLimits.present.budgetBytes)
+    configuration.memoryBytes = cachedValueBytes + objects.count * indexBytesPerKey
     // The log gets no writes, and no peer will call.
     configuration.syncsLog = false
     configuration.logSegmentBytes = 1 << 20
     configuration.bootstrapDelay = .zero
 
-    let member = try Member.start(configuration: configuration)
-    while !member.isReady { try await Task.sleep(for: .milliseconds(2)) }
-    return member
+    return try Member.start(configuration: configuration)
   }
 
   private func writeKubeconfig(_ address: Endpoint, _ authority: Bytes, _ token: ByteString) throws

@@ -21,6 +21,7 @@ final class BackupObjects: Sendable {
   let summary: String
   /// Whether a role or a binding cannot be decrypted.
   let lacksRoles: Bool
+  let count: Int
   private let revision: Revision
   /// The newest first, so that each is freed when the store has taken it.
   private let records: Mutex<[Record]>
@@ -28,6 +29,7 @@ final class BackupObjects: Sendable {
   fileprivate init(
     _ records: [Record], at revision: Revision, seconds: Int64, summary: String, lacksRoles: Bool
   ) {
+    count = records.count
     self.records = Mutex(records)
     self.revision = revision
     self.seconds = seconds
@@ -37,13 +39,15 @@ final class BackupObjects: Sendable {
 
   /// The records as the initial data of a member. They can be read once.
   var source: RestoreSource {
-    RestoreSource(leases: [], compactedRevision: revision) { [self] body in
+    var source = RestoreSource(leases: [], compactedRevision: revision) { [self] body in
       while let record = records.withLock({ $0.popLast() }) {
         let copy = SnapshotRecord(
           revision: record.revision, isTombstone: false, stored: record.stored)
         guard try body(copy) else { return }
       }
     }
+    source.flushesBatches = true
+    return source
   }
 }
 
@@ -64,7 +68,7 @@ struct ObjectCollector {
   /// The segments after `/registry/` in the keys of unreadable values.
   private var unreadableFolders: Set<ByteString> = []
 
-  /// The store has each value twice, and responses need room too.
+  /// The index and the responses need room too.
   private static let bytesMax = ResourceLimits.present.budgetBytes / 3
   /// How many of the last changes are searched for the time of a snapshot.
   private static let datedRecords = 20

@@ -4,6 +4,7 @@ internal import Glibc
 internal import KeelsonCommandRuntime
 internal import KeelsonKubernetesAPI
 internal import KeelsonLinuxEnvironment
+internal import KeelsonMember
 internal import KeelsonPrimitives
 internal import Synchronization
 
@@ -50,13 +51,20 @@ private final class OpenSession: Sendable {
   init(command: [Bytes]) { self.command = command }
 
   func load(_ source: BackupSource) {
-    let objects: BackupObjects
-    do { objects = try source.read() } catch { Self.end(with: error) }
-    Output.writeError(objects.summary)
+    do {
+      let objects = try source.read()
+      Output.writeError(objects.summary)
 
+      let directory = try TemporaryStore.create(in: Subprocess.environment["TMPDIR"])
+      let member = try BackupServer.startMember(objects, in: directory)
+      serve(objects, from: member, in: directory)
+    } catch { Self.end(with: error) }
+  }
+
+  private func serve(_ objects: BackupObjects, from member: Member, in directory: String) {
     Task {
       do {
-        let started = try await BackupServer(objects)
+        let started = try await BackupServer(objects, member, in: directory)
         server.withLock { $0 = started }
         DispatchQueue.global().async { self.run(with: started.kubeconfig) }
       } catch { Self.end(with: error) }

@@ -63,6 +63,8 @@ public struct RestoreSource {
   public var replay: ((_ body: (Command, CommandAuthor) throws -> Void) throws -> Void)?
   /// Returns the leases, users, roles and compacted revision, for a source that knows them only after its records.
   public var finalState: (() -> SnapshotState)?
+  /// Whether each batch of records is flushed. An engine in memory holds unflushed data twice.
+  package var flushesBatches = false
 
   public init(
     leases: [SnapshotLease], compactedRevision: Revision, access: AccessState = AccessState(),
@@ -182,7 +184,7 @@ extension DataDirectory {
     _ result: inout RestoreResult
   ) throws(MemberError) {
     do {
-      var copy = RecordCopy(engine: engine)
+      var copy = RecordCopy(engine: engine, flushes: given.flushesBatches)
       try given.forEachRecord { record in
         try copy.add(record)
         return true
@@ -262,11 +264,15 @@ private struct RecordCopy {
   private static let batchBytes = 4 * 1024 * 1024
 
   let engine: any Engine
+  let flushes: Bool
   var batch = EngineBatch()
   private(set) var last = SubRevision(main: .zero, sub: 0)
   private(set) var count = 0
 
-  init(engine: any Engine) { self.engine = engine }
+  init(engine: any Engine, flushes: Bool) {
+    self.engine = engine
+    self.flushes = flushes
+  }
 
   mutating func add(_ record: SnapshotRecord) throws {
     let revision = record.revision
@@ -292,6 +298,7 @@ private struct RecordCopy {
 
   mutating func write() throws(EngineError) {
     try engine.apply(batch)
+    if flushes { try engine.flush() }
     batch.removeAll()
   }
 }
