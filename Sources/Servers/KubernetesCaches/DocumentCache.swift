@@ -65,6 +65,7 @@ package final class DocumentCache: Sendable {
   private let serverAddress: ByteString
   private let run: Threads
   private let fragments = OpenAPIFragmentCache()
+  private let groups = DiscoveryGroupCache()
   private let state = Mutex(State())
 
   package init(serverAddress: ByteString, _ run: @escaping Threads) {
@@ -120,6 +121,7 @@ package final class DocumentCache: Sendable {
   package func removeResources(notIn kinds: ResourceTable) {
     state.withLock { $0.reset(kinds) }
     fragments.removeFragments(notIn: kinds)
+    groups.removeGroups(notIn: kinds)
   }
 
   /// Schedules the first pending build. If the reader queue is full, all waiting requests get 429.
@@ -152,6 +154,7 @@ package final class DocumentCache: Sendable {
         + IssuerDocument.allCases.map(\.rawValue),
       fragments: fragments)
     documents.extensions = key.extensions
+    documents.groupCache = groups
     let response = try documents.response(key.document, accept: key.form)
     let isLong = response.body.count >= SizeThreshold.compression
     return Document(

@@ -39,13 +39,24 @@ package final class ResourceTableCache: Sendable {
     }
   }
 
-  fileprivate struct Entry {
-    var modRevision: Revision
+  /// A class, because each change of one CRD copies all entries, and a type has many references.
+  fileprivate final class Entry: Sendable {
+    let modRevision: Revision
     /// The compiled CRD; nil if it is not served.
-    var type: ResourceType?
-    var rank = ""
+    let type: ResourceType?
+    let rank: ByteString
     /// The API group, if the crash guard has skipped the CRD.
-    var skippedGroup: ByteString?
+    let skippedGroup: ByteString?
+
+    init(
+      modRevision: Revision, type: ResourceType? = nil, rank: ByteString = "",
+      skippedGroup: ByteString? = nil
+    ) {
+      self.modRevision = modRevision
+      self.type = type
+      self.rank = rank
+      self.skippedGroup = skippedGroup
+    }
   }
 
   private static let crdPrefix = ResourceType.builtIn("customresourcedefinitions").prefix()
@@ -133,15 +144,14 @@ package final class ResourceTableCache: Sendable {
   }
 
   private func compile(_ record: Record, replacing old: Entry?) -> Entry {
-    var entry = Entry(modRevision: record.revision.main)
     guard let crd = StoredCRDs.served(StoredValue(record.value), at: record.key) else {
-      return entry
+      return Entry(modRevision: record.revision.main)
     }
     let isSame =
       old?.type?.specDigest == ResourceType.specDigest(of: crd)
       && old?.type?.isTerminating == (crd[path: "metadata", "deletionTimestamp"] != nil)
-    entry.type = isSame ? old?.type : ResourceType(crd: crd)
-    if !isSame, let type = entry.type {
+    let type = isSame ? old?.type : ResourceType(crd: crd)
+    if !isSame, let type {
       // A schema that crashes the compiler must do so here, under the crash guard. Only a small one
       // may be compiled again by its first request, which can run on an event loop.
       let isKept =
@@ -150,8 +160,7 @@ package final class ResourceTableCache: Sendable {
         _ = isKept ? schema.type.contents : schema.compile()
       }
     }
-    entry.rank = StoredCRDs.rank(of: crd)
-    return entry
+    return Entry(modRevision: record.revision.main, type: type, rank: StoredCRDs.rank(of: crd))
   }
 
   /// Returns the current resource table for the controllers, which restart if it throws.

@@ -9,6 +9,7 @@ public struct APIDocuments: Sendable {
   let table: ResourceTable
   let fragments: OpenAPIFragmentCache
   package var extensions: [ExtensionVersion] = []
+  package var groupCache = DiscoveryGroupCache()
   private let serverAddress: ByteString
   private let otherPaths: [ByteString]
 
@@ -40,7 +41,8 @@ public struct APIDocuments: Sendable {
       if let apiVersion = Self.aggregatedVersion(accept) {
         let parts = apiVersion.split(separator: "/")
         return DocumentResponse(
-          documents.aggregated(isCore: isCore, apiVersion: apiVersion).goJSON + Self.end,
+          documents.aggregated(isCore: isCore, apiVersion: apiVersion, cache: groupCache)
+            + Self.end,
           contentType: "application/json;g=\(parts[0]);v=\(parts[1]);as=APIGroupDiscoveryList")
       }
       return try negotiated(isCore ? documents.coreVersions : documents.groups, accept)

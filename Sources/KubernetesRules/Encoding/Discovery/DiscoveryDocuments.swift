@@ -90,22 +90,39 @@ struct DiscoveryDocuments {
     return .scalar(.string(ByteString(Base64.encoded(Bytes(hash.prefix(8))))))
   }
 
-  /// The aggregated discovery document for `/api` or `/apis`.
+  /// Returns the JSON of the aggregated discovery document for `/api` or `/apis`.
   /// - Parameter apiVersion: the version of `APIGroupDiscoveryList`.
-  func aggregated(isCore: Bool, apiVersion: ByteString) -> OrderedValue {
+  func aggregated(isCore: Bool, apiVersion: ByteString, cache: DiscoveryGroupCache) -> Bytes {
     let groups =
       !isCore
       ? table.servedGroups(with: extensions) : servesCore ? [(name: "", versions: ["v1"])] : []
-    let items = groups.map { name, versions in
-      OrderedValue.members([
-        ("metadata", .members([("name", name.isEmpty ? nil : .scalar(.string(name)))])),
-        ("versions", .array(versions.map { version(name, $0) })),
-      ])
-    }
-    return .members([
+    let head = OrderedValue.members([
       ("kind", "APIGroupDiscoveryList"), ("apiVersion", .scalar(.string(apiVersion))),
-      ("metadata", .members([])), ("items", .array(items)),
+      ("metadata", .members([])),
     ])
+
+    var json = Bytes(head.goJSON.dropLast())
+    json += #","items":["#.utf8
+    for (index, (name, versions)) in groups.enumerated() {
+      if index > 0 {
+        json += ",".utf8
+      }
+      // The resources of an extension change without the table.
+      if extensions.contains(where: { $0.group == name }) {
+        json += item(name, versions)
+      } else {
+        json += cache.json(of: name, in: table) { item(name, versions) }
+      }
+    }
+    json += "]}".utf8
+    return json
+  }
+
+  private func item(_ group: ByteString, _ versions: [ByteString]) -> Bytes {
+    OrderedValue.members([
+      ("metadata", .members([("name", group.isEmpty ? nil : .scalar(.string(group)))])),
+      ("versions", .array(versions.map { version(group, $0) })),
+    ]).goJSON
   }
 
   private func version(_ group: ByteString, _ version: ByteString) -> OrderedValue {

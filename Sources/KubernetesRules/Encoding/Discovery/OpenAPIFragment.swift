@@ -105,6 +105,7 @@ public final class OpenAPIFragmentCache: Sendable {
 
   /// Removes the fragments of CRDs that have been changed or deleted.
   package func removeFragments(notIn table: ResourceTable) {
+    if state.withLock({ $0.fragments.isEmpty }) { return }
     let digests = Set(table.types.map(\.specDigest))
     state.withLock { state in
       for key in state.fragments.keys.filter({ !digests.contains($0.specDigest) }) {

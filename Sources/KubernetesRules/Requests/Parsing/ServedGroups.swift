@@ -10,13 +10,12 @@ extension ResourceTable {
       versions[resource.group, default: []].insert(resource.version)
     }
     for type in types where !type.group.isEmpty {
-      versions[type.group, default: []].formUnion(type.versions.filter { serves(type, in: $0) })
+      for version in type.versions where serves(type, in: version) {
+        versions[type.group, default: []].insert(version)
+      }
     }
-    let ranks = Dictionary(uniqueKeysWithValues: Self.groupOrder.enumerated().map { ($1, $0) })
-    let names = versions.filter { !$0.value.isEmpty }.keys.sorted { left, right in
-      let (first, second) = (ranks[left] ?? .max, ranks[right] ?? .max)
-      return first == second ? left < right : first < second
-    }
+    let builtIn = Self.groupOrder.filter { versions[$0] != nil }
+    let names = builtIn + Set(versions.keys).subtracting(builtIn).sorted()
     return names.map { ($0, (versions[$0] ?? []).sorted(by: Self.isPreferred)) }
   }
 

@@ -68,6 +68,53 @@ struct APIDocumentsTests {
     #expect(keys.map(\.count) == [2, 2] && keys[0].intersection(keys[1]).count == 1)
   }
 
+  @Test("encode only the changed group of aggregated discovery, with the same result")
+  func aggregatedGroups() throws {
+    let accept: ByteString = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
+    let cache = DiscoveryGroupCache()
+    let counted = DiscoveryGroupCache()
+    var table = RequestPathTests.table
+
+    /// Compares the document with an uncached one, and returns the groups that a cache has missed.
+    func misses(_ extensions: [ExtensionVersion] = []) throws -> [ByteString] {
+      var documents = APIDocuments(table, serverAddress: "")
+      documents.extensions = extensions
+      let plain = try documents.response(.groups, accept: accept)
+      documents.groupCache = cache
+      #expect(try documents.response(.groups, accept: accept) == plain)
+
+      var missed: [ByteString] = []
+      for (name, _) in table.servedGroups {
+        #expect(!cache.json(of: name, in: table) { [] }.isEmpty)
+        _ = counted.json(of: name, in: table) {
+          missed.append(name)
+          return []
+        }
+      }
+      return missed
+    }
+
+    #expect(try misses() == table.servedGroups.map(\.name))
+    let crd = json(
+      #"{"spec":{"group":"shop.example","names":{"kind":"Till","plural":"tills"},"versions":[{"name":"v2"}]}}"#
+    )
+    let terminating = crd.with(path: ["metadata", "deletionTimestamp"], "2030-01-01T00:00:00Z")
+    for next in [crd, terminating, crd.with(path: ["spec", "names", "shortNames"], .array(["t"]))] {
+      table.define(next)
+      #expect(try misses() == ["shop.example"])
+    }
+    table = RequestPathTests.table
+    #expect(try misses() == ["shop.example"])
+
+    let added = ExtensionVersion(apiServiceSpec: json(#"{"group":"shop.example","version":"v3"}"#))
+    #expect(try misses([added]) == [])
+    counted.removeGroups(notIn: .kubernetes)
+    #expect(try misses() == ["shop.example"])
+
+    table.runtimeConfig.settings["apps/v1/daemonsets"] = false
+    #expect(try misses().contains("apps"))
+  }
+
   @Test("have an ETag that changes with their content")
   func marks() throws {
     let plain = APIDocuments(.kubernetes, serverAddress: "127.0.0.1:1")
