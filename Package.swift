@@ -656,11 +656,12 @@ let package = Package(
       "Servers/KubernetesAPI",
       [
         "APIMachinery", "Access", "Admission", "Audit", "Authentication", "Authorization",
-        "Certificates", "Controllers", "Documents", "Encoding", "Environment", "EtcdAPI",
-        "EtcdProtocol", "FieldManager", "HTTPServer", "HTTPTransport", "Identity", "KubernetesAPI",
-        "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics", "KubernetesRuntime",
-        "KubernetesWebhooks", "MVCC", "Member", "StoredObjects", "Primitives", "ProcessHarness",
-        "Raft", "Registry", "ReplicaCore", "Requests", "Serialization", "Telemetry", protobuf,
+        "Certificates", "Controllers", "Documents", "Encoding", "Encryption", "Environment",
+        "EtcdAPI", "EtcdProtocol", "FieldManager", "HTTPServer", "HTTPTransport", "Identity",
+        "KubernetesAPI", "KubernetesAuthentication", "KubernetesCaches", "KubernetesMetrics",
+        "KubernetesRuntime", "KubernetesWebhooks", "MVCC", "Member", "Primitives", "ProcessHarness",
+        "Raft", "Registry", "ReplicaCore", "Requests", "Serialization", "StoredObjects",
+        "Telemetry", protobuf,
       ], exclude: ["Golden"]),
     tests("Network/ServiceRecords", ["ServiceRecords"]),
     tests(

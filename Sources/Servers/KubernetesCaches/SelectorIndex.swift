@@ -67,9 +67,10 @@ struct SelectorIndex: Sendable {
 
   /// Returns a superset of the keys whose objects had one of `values` at a revision. Returns nil if there are more than
   /// `maximum`, or if the index cannot tell.
-  func candidates(for values: [Bytes], at requested: Revision, maximum: Int) -> Set<Bytes>? {
-    let groups = (values.map { .value($0) } + [.undecodable]).compactMap { keys[$0] }
-    guard groups.reduce(0, { $0 + $1.count }) <= maximum else { return nil }
+  func candidates(for values: SelectorField.Values, at requested: Revision, maximum: Int) -> Set<
+    Bytes
+  >? {
+    guard let groups = groups(with: values, maximum: maximum) else { return nil }
     var found = groups.dropFirst().reduce(into: groups.first ?? []) { $0.formUnion($1) }
     // An object that has the value at one revision has it at the other, or has changed in between.
     let isComplete = Self.forEachChange(
@@ -80,6 +81,19 @@ struct SelectorIndex: Sendable {
       return found.count <= maximum
     }
     return isComplete ? found : nil
+  }
+
+  /// Returns the keys that may have one of `values`, or nil if there are more than `maximum`.
+  private func groups(with values: SelectorField.Values, maximum: Int) -> [Set<Bytes>]? {
+    switch values {
+    case .oneOf(let values):
+      let groups = (values.map { .value($0) } + [.undecodable]).compactMap { keys[$0] }
+      return groups.reduce(0, { $0 + $1.count }) <= maximum ? groups : nil
+    case .any(let exception):
+      let excluded = exception.map(SelectorField.Content.value) ?? .absent
+      guard contents.count - (keys[excluded]?.count ?? 0) <= maximum else { return nil }
+      return keys.compactMap { $0.key == excluded ? nil : $0.value }
+    }
   }
 
   /// Calls `body` with each record that was written below a prefix. Returns false if some are no longer in memory,

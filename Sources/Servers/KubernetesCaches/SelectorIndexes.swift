@@ -69,9 +69,17 @@ package final class SelectorIndexes: Sendable {
     _ selector: ObjectSelector, below prefix: Bytes, isClusterWide: Bool, at revision: Revision,
     maximum: Int, waiter: Waiter?
   ) -> Lookup {
-    state.withLock { state in
+    var requirements = selector.equalities.map {
+      (field: $0.field, values: SelectorField.Values.oneOf($0.values))
+    }
+    // An index that may select most objects is worth its memory only if a scan must decrypt them.
+    if store.covering(prefix) != nil {
+      requirements += selector.broadRequirements
+    }
+
+    return state.withLock { state in
       var missing: [SelectorIndex.Scope] = []
-      for (field, values) in selector.equalities {
+      for (field, values) in requirements {
         let scope = SelectorIndex.Scope(prefix: prefix, field: field)
         state.catchUp(scope)
         guard state.entries[scope]?.index != nil else {
@@ -114,7 +122,7 @@ package final class SelectorIndexes: Sendable {
         abs(revision.rawValue - index.revision.rawValue) <= maximum
       else { return nil }
       state.entries.values[position].secondsLeft = KubernetesLimits.selectorIndexIdleSeconds
-      return index.candidates(for: values, at: revision, maximum: maximum)
+      return index.candidates(for: .oneOf(values), at: revision, maximum: maximum)
     } ?? nil
   }
 

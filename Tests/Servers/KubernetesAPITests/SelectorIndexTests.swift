@@ -1,5 +1,6 @@
 import Foundation
 import KeelsonAPIMachinery
+import KeelsonEncryption
 import KeelsonMVCC
 import KeelsonMember
 import KeelsonPrimitives
@@ -282,6 +283,57 @@ struct SelectorIndexTests {
     await server.stop()
   }
 
+  @Test("serve a bare label and != only if the objects are encrypted, with the keys of a scan")
+  func broadRequirements() async throws {
+    let file = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
+    let configuration = """
+      apiVersion: apiserver.config.k8s.io/v1
+      kind: EncryptionConfiguration
+      resources:
+      - resources: [pods]
+        providers:
+        - aesgcm: {keys: [{name: a, secret: MDEyMzQ1Njc4OWFiY2RlZg==}]}
+        - identity: {}
+      """
+    try Data(configuration.utf8).write(to: file)
+    defer { try? FileManager.default.removeItem(at: file) }
+
+    let server = try await TestServer()
+    let store = DecryptingStore(
+      server.member.store, try StorageEncryption(path: ByteString(file.path)))
+    let indexes = SelectorIndexes(store, server.api.context.readers) { false }
+    func lookUp(_ query: String) async throws -> SelectorIndexes.Lookup {
+      try await Self.lookUp(in: indexes, of: server, query: query)
+    }
+
+    var random = SeededGenerator(seed: 5)
+    let names = (0..<200).map { "default/p\($0)" }
+    var pods = Dictionary(uniqueKeysWithValues: names.map { ($0, Pod(node: "n1")) })
+    func scan(_ selects: (Pod) -> Bool) -> SelectorIndexes.Lookup {
+      .candidates(Set(pods.filter { selects($1) }.keys.map { Self.prefix + Bytes($0.utf8) }))
+    }
+    try await Self.write(pods, to: server)
+    for _ in 0..<8 {
+      var changes: [String: Pod?] = [:]
+      for name in names.prefix(40).shuffled(using: &random).prefix(20) {
+        let choices = [nil, Pod(node: "n1"), Pod(node: "", app: ""), Self.randomPod(&random)]
+        pods[name] = choices[Int.random(in: choices.indices, using: &random)]
+        changes.updateValue(pods[name], forKey: name)
+      }
+      try await Self.write(changes, to: server)
+      #expect(try await lookUp("labelSelector=app") == scan { $0.app != nil })
+      #expect(try await lookUp("fieldSelector=spec.nodeName!%3Dn1") == scan { $0.node != "n1" })
+    }
+
+    // These select too many objects, or those that lack the label.
+    #expect(try await lookUp("fieldSelector=spec.nodeName!%3Dn2") == .unavailable)
+    #expect(try await lookUp("labelSelector=app!%3Dcommon") == .unavailable)
+    let plain = server.api.context.reads.selectorIndexes
+    #expect(
+      try await Self.lookUp(in: plain, of: server, query: "labelSelector=app") == .unavailable)
+    await server.stop()
+  }
+
   @Test("are given up if they have missed events")
   func gap() async throws {
     var random = SeededGenerator(seed: 2)
@@ -294,7 +346,8 @@ struct SelectorIndexTests {
     var index = try #require(SelectorIndex(scope, server.api.context.store) { _ in true })
     let (store, built) = (server.member.store, server.member.store.currentRevision)
     try await Self.write(["big/late": Pod(node: "n1", app: "a7")], to: server)
-    let found = index.candidates(for: [Bytes("a7".utf8)], at: store.currentRevision, maximum: 100)
+    let found = index.candidates(
+      for: .oneOf([Bytes("a7".utf8)]), at: store.currentRevision, maximum: 100)
     #expect(found?.contains(Self.prefix + "big/late".utf8) == true)
 
     let filler = String(repeating: "x", count: 1_000_000)
@@ -302,7 +355,8 @@ struct SelectorIndexTests {
       try await server.put("/filler", filler)
     }
     #expect(
-      index.candidates(for: [Bytes("a7".utf8)], at: store.currentRevision, maximum: 100) == nil)
+      index.candidates(for: .oneOf([Bytes("a7".utf8)]), at: store.currentRevision, maximum: 100)
+        == nil)
     let isCurrent = index.catchUp()
     #expect(!isCurrent)
     await server.stop()

@@ -40,8 +40,7 @@ public struct ObjectSelector: Hashable, Sendable {
 
     /// Returns nil for a kind that is stored as protobuf. The stored version decides a custom resource's defaults.
     func projection(of paths: @autoclosure () -> [[ByteString]]) -> JSONProjection? {
-      let needsVersion = custom != nil || webhookTarget != nil
-      return isJSON ? JSONProjection(paths() + (needsVersion ? [["apiVersion"]] : [])) : nil
+      isJSON ? JSONProjection(paths() + (custom != nil ? [["apiVersion"]] : [])) : nil
     }
   }
 

@@ -16,8 +16,14 @@ public struct SelectorField: Hashable, Sendable {
     case value(Bytes)
     /// The object lacks the label. An absent field has its default value instead.
     case absent
-    /// The object cannot be decoded, or a conversion webhook decides the value.
+    /// The object cannot be decoded, the label is not a string, or a conversion webhook decides the value.
     case undecodable
+  }
+
+  /// The values that fulfill a requirement. An object that lacks the label has none of them.
+  package enum Values: Sendable {
+    case oneOf([Bytes])
+    case any(except: Bytes?)
   }
 
   let location: Location
@@ -46,7 +52,8 @@ public struct SelectorField: Hashable, Sendable {
         guard let object = decoder.finalObject(value, projection) else { return .undecodable }
         labels = object[path: "metadata", "labels"]
       }
-      return labels?[key]?.string.map { .value(Bytes($0.utf8)) } ?? .absent
+      guard let label = labels?[key] else { return .absent }
+      return label.string.map { .value(Bytes($0.utf8)) } ?? .undecodable
     case .field(let field):
       if let message, field.lookups != nil {
         return .value(Bytes(field.text(in: message, of: value).utf8))
@@ -59,14 +66,8 @@ public struct SelectorField: Hashable, Sendable {
 
 extension ObjectSelector {
   /// The requirements that an index can serve: each is a label or field, with the values of which it must have one.
-  /// The namespace is left out, because it is part of the key.
   public var equalities: [(field: SelectorField, values: [Bytes])] {
-    var found = fields.filter {
-      let paths = $0.field.definition.paths
-      // With a webhook, defaults are applied during the conversion, which an index does not see.
-      let isAsStored = decoder.webhookTarget == nil || paths.first?.first == "metadata"
-      return $0.term.isEqual && isAsStored && paths != [["metadata", "namespace"]]
-    }.map {
+    var found = fields.filter { $0.term.isEqual && isIndexable($0.field) }.map {
       (field(at: .field($0.field), $0.field.definition.paths), [Bytes($0.term.value.utf8)])
     }
     for case .isOneOf(let key, let values) in labels.requirements {
@@ -76,8 +77,32 @@ extension ObjectSelector {
     return found
   }
 
+  /// The requirements `label` and `field!=value`. An index can serve them too, but most objects often fulfill them.
+  package var broadRequirements: [(field: SelectorField, values: SelectorField.Values)] {
+    var found: [(field: SelectorField, values: SelectorField.Values)] = []
+    for case .exists(let key) in labels.requirements {
+      found.append((field(at: .label(key), [Self.labelsPath + [key]]), .any(except: nil)))
+    }
+    for requirement in fields where !requirement.term.isEqual && isIndexable(requirement.field) {
+      let tested = field(at: .field(requirement.field), requirement.field.definition.paths)
+      found.append((tested, .any(except: Bytes(requirement.term.value.utf8))))
+    }
+    return found
+  }
+
+  private func isIndexable(_ field: Field) -> Bool {
+    let paths = field.definition.paths
+    // With a webhook, defaults are applied during the conversion, which an index does not see.
+    let isAsStored = decoder.webhookTarget == nil || paths.first?.first == "metadata"
+    // The namespace is part of the key.
+    return isAsStored && paths != [["metadata", "namespace"]]
+  }
+
   private func field(at location: SelectorField.Location, _ paths: [[ByteString]]) -> SelectorField
   {
-    SelectorField(location: location, decoder: decoder, projection: decoder.projection(of: paths))
+    // The stored version shows whether a webhook will convert the object.
+    let paths = decoder.webhookTarget == nil ? paths : paths + [["apiVersion"]]
+    return SelectorField(
+      location: location, decoder: decoder, projection: decoder.projection(of: paths))
   }
 }

@@ -102,6 +102,29 @@ struct ReadShortcutTests {
       .with(path: ["annotations", "padding"], .string(padding))
   }
 
+  @Test("leave the stored version, and labels that are not strings, visible to an index")
+  func indexedLabels() throws {
+    let conversion = json(
+      #"{"strategy":"Webhook","webhook":{"clientConfig":{"url":"https://127.0.0.1/"},"conversionReviewVersions":["v1"]}}"#
+    )
+    let crd = Samples.definition.with(path: ["spec", "conversion"], conversion)
+    let type = try #require(ResourceType(crd: crd))
+    let selector = try ListOptions(QueryParameters("labelSelector=a"), type, version: "v1").selector
+    let cases: [(version: ByteString, labels: ByteString, content: SelectorField.Content)] = [
+      ("v1", #"{"a":""}"#, .value([])), ("v1", #"{"b":""}"#, .absent),
+      ("v1", #"{"a":1}"#, .undecodable), ("v2", #"{"b":""}"#, .undecodable),
+    ]
+    for (version, labels, content) in cases {
+      let object = json(
+        #"{"apiVersion":"shop.example/\#(version)","metadata":{"labels":\#(labels)}}"#)
+      let value = object.json
+      let found = selector.broadRequirements[0].field.content(of: value.span)
+      let matches = selector.matches(stored: value.span)
+      #expect(found == content)
+      #expect(matches == selector.matches(object))
+    }
+  }
+
   /// Compares each shortcut with what the whole decoded object gives.
   private static func compare(_ value: Bytes, _ type: ResourceType, _ comment: Comment) throws {
     let stored = ResourceTable.groupAndVersion(type.storageVersion).version
