@@ -23,6 +23,19 @@ struct GzipStreamTests {
     #expect(try Gzip.decompress(GzipStream().compress([], isLast: true), limit: 0) == [])
   }
 
+  @Test("compression pauses after two large chunks that do not shrink, and then resumes")
+  func pause() throws {
+    var random = SplitMix64(seed: 1)
+    let noise = (0..<65_536).map { _ in UInt8(truncatingIfNeeded: random.next()) }
+    let zeros = Bytes(repeating: 0, count: 1_000)
+    let chunks = [noise, zeros, noise, noise] + Array(repeating: zeros, count: 17)
+    let stream = GzipStream()
+    let sent = chunks.indices.map { stream.compress(chunks[$0], isLast: $0 == chunks.count - 1) }
+
+    #expect(chunks.indices.filter { sent[$0].count < chunks[$0].count } == [1, 19, 20])
+    #expect(try Gzip.decompress(sent.flatMap(\.self), limit: 1 << 20) == chunks.flatMap(\.self))
+  }
+
   @Test(
     "zlib reads random, repetitive and constant chunks, compressed or stored",
     arguments: UInt64(0)..<20)
