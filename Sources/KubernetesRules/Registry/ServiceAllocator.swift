@@ -83,9 +83,13 @@ public struct ServiceAllocator: Sendable {
     }
   }
 
-  /// The minimum size of the window at the start of a range from which addresses are picked. The window grows only with
-  /// the number of Services, which keeps the allocation bitmaps short.
+  /// The minimum size of the window at the start of a range from which addresses are picked.
   private static let addressesMin = 1 << 12
+  /// The minimum number of free addresses in the window, which makes an early reuse unlikely.
+  private static let freeAddressesMin = 3 << 10
+  /// The distance between two offsets that are tried. A prime above any count visits each offset
+  /// once, and does not walk through a full part of the window as a distance of 1 would.
+  private static let probeStride = 2_654_435_761
 
   /// Assigns the ClusterIPs and NodePorts that a Service does not specify. `old` is nil on create.
   /// - Parameter requested: the object as the client sent it.
@@ -281,11 +285,13 @@ public struct ServiceAllocator: Sendable {
     return offset != 0 && (address.isVersion6 || offset != mask)
   }
 
-  /// Returns the first free address after a random one, so that addresses are not reused soon. It searches only the
+  /// Returns a random free address, so that addresses are not reused soon. It searches only the
   /// start of a large range, and skips the first and last address of the searched part.
   func freeAddress(in range: IPRange, _ target: WriteTarget) -> ByteString? {
     let rest = range.address.bitCount - range.length
-    let wanted = max(Self.addressesMin, 4 * allocatedAddresses.count)
+    // Each allocation adds a bitmap of the whole window to the store's history, so keep it small.
+    let used = allocatedAddresses.count
+    let wanted = max(Self.addressesMin, used + max(Self.freeAddressesMin, used / 4))
     let count = rest > 30 ? wanted : min(wanted, 1 << rest)
     guard count > 2 else { return nil }
     func free(_ isFree: (ByteString) -> Bool) -> ByteString? {
@@ -318,7 +324,7 @@ public struct ServiceAllocator: Sendable {
     let others = count - reserved
     let start = Int(truncatingIfNeeded: (stamp.random >> 32) % UInt128(others))
     for step in 0..<others {
-      if let found = find(reserved + (start + step) % others) { return found }
+      if let found = find(reserved + (start + step * probeStride) % others) { return found }
     }
     return (0..<reserved).lazy.compactMap(find).first
   }

@@ -5,6 +5,7 @@ import Testing
 @testable import KeelsonAdmission
 @testable import KeelsonDocuments
 @testable import KeelsonRegistry
+@testable import KeelsonRequests
 @testable import KeelsonSerialization
 
 @Suite("Built-in admission of new objects")
@@ -103,6 +104,29 @@ struct AdmissionTests {
     #expect(ports == [30_000, 30_001, 30_002, 30_003])
     let taken = try post("t", "\"clusterIP\": \"\(addresses.first ?? "")\", ")
     #expect(taken.refusal?.message.contains("provided IP is already allocated") == true)
+  }
+
+  @Test("ClusterIPs keep their bitmap short, and fill a whole range")
+  func addressWindow() throws {
+    var random = SplitMix64(seed: 1)
+    func allocate(_ count: Int, in range: ByteString) -> ServiceAllocator {
+      var allocator = ServiceAllocator(ranges: [range])
+      for _ in 0..<count {
+        let target = WriteTarget(
+          type: .builtIn("services"), version: "v1", namespace: "n", name: "s", kinds: .kubernetes,
+          options: WriteOptions(), stamp: RequestStamp(seconds: 0, random: UInt128(random.next())))
+        guard let address = allocator.freeAddress(in: allocator.usable[0], target) else { break }
+        var claims = ServiceAllocations()
+        claims.addresses = [address]
+        allocator.markAllocated(claims)
+      }
+      return allocator
+    }
+
+    let large = allocate(4_000, in: "10.96.0.0/12")
+    #expect(large.allocatedAddresses.count == 4_000)
+    #expect(large.ranges[0].taken.number().count < 1_000)
+    #expect(allocate(300, in: "10.1.2.0/24").allocatedAddresses.count == 254)
   }
 
   @Test("allocations are recorded where kube-apiserver records them")
