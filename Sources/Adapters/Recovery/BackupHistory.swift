@@ -95,6 +95,18 @@ package struct BackupHistory: RecordHistory {
     return revision
   }
 
+  /// Whether the store was at a revision, and has not compacted it. A restore skips revisions, which
+  /// have no state in its timeline.
+  func hasState(at revision: Revision) throws -> Bool {
+    if try revision < compacted() { return false }
+    var reached = Revision.zero
+    try records { record, _ in
+      reached = record.revision.main
+      return reached < revision
+    }
+    return reached == revision || reached == revision.next
+  }
+
   private func scan(
     _ keys: [Bytes], through last: Revision?, compacted: Revision = .zero,
     _ body: (RecordVersion) throws -> Void

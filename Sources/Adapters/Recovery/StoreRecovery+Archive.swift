@@ -1,7 +1,9 @@
 internal import KeelsonArchive
 internal import KeelsonEnvironment
+internal import KeelsonMember
 internal import KeelsonObjectRecovery
 internal import KeelsonPrimitives
+internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 
 extension StoreRecovery {
@@ -20,12 +22,39 @@ extension StoreRecovery {
       try await searchBackwards(&search, through: catalog, in: archive, &findings)
       try check(search, against: catalog.unseenPeriods, &findings)
     } else {
-      let plan = try archive.plan(to: point, in: catalog.timeline)
-      try await search.addObjects(
-        at: nil, in: DecryptedHistory(BackupHistory(plan, in: archive), keys))
-      findings.moment = try archive.moment(of: plan)
+      findings.moment = try await fill(&search, at: point, of: catalog, in: archive)
     }
     return findings
+  }
+
+  /// Adds the objects as they were at a point, and returns its revision and time.
+  private func fill(
+    _ search: inout RecoverySearch, at point: RestorePoint, of catalog: TimelineCatalog,
+    in archive: Archive
+  ) async throws -> (revision: Revision, time: WallTime) {
+    let plan: RestorePlan
+    do {
+      plan = try archive.plan(to: point, in: catalog.timeline)
+    } catch {
+      // No restore ends at the revision, but the next full backup has it unless it was compacted.
+      guard case .revision(let revision) = point,
+        !catalog.unseenPeriods.contains(where: { $0.hides(revision) }),
+        let next = catalog.backups.first(where: { $0.position.revision > revision })
+      else { throw error }
+      let history = BackupHistory(RestorePlan(base: next), in: archive)
+      guard try history.hasState(at: revision) else { throw error }
+
+      // The archive's marks may be missing, but a mirror's copy also records its own state.
+      let states = try history.records(at: [MirrorKeys.state], revision: revision) { _ in true }
+      try states.first.flatMap { MirrorState($0.value) }?.checkIsComplete()
+
+      try await search.addObjects(at: revision, in: DecryptedHistory(history, keys))
+      return (revision, next.time)
+    }
+
+    try await search.addObjects(
+      at: nil, in: DecryptedHistory(BackupHistory(plan, in: archive), keys))
+    return try archive.moment(of: plan)
   }
 
   /// Throws if a mirror has not seen a deletion, but only found the object missing.
@@ -36,9 +65,7 @@ extension StoreRecovery {
       guard let last = period.lostAfter, search.revisions.contains(where: period.hides) else {
         continue
       }
-      throw SourceFailure(
-        "nothing was written, because a later version may be lost: \(period.warning). "
-          + "--revision \(last) takes the last known one")
+      throw SourceFailure(Self.possibleLoss(period.warning, suggesting: last))
     }
 
     // An object may have come and gone, or come back and changed, without the mirror.
@@ -50,6 +77,12 @@ extension StoreRecovery {
     if let relevant {
       findings.warnings.append("warning: \(relevant.warning)")
     }
+  }
+
+  /// One revision cannot select the newest version of several objects, so the advice promises none.
+  private static func possibleLoss(_ reason: String, suggesting revision: Revision) -> String {
+    "nothing was written, because a later version may be lost: \(reason). "
+      + "--revision \(revision) takes each object as it was then, even if the backups have a newer version"
   }
 
   /// Goes back one full backup at a time until the named objects turn up.
@@ -72,8 +105,8 @@ extension StoreRecovery {
       if let gap, search.objects.count > count {
         let revision = search.revisions.min() ?? plan.end.revision
         throw SourceFailure(
-          "nothing was written, because a later version may be lost: \(gap). "
-            + "--revision \(revision) takes the last known one")
+          Self.possibleLoss(gap, suggesting: revision)
+            + ". Recover several objects one at a time, to get a revision for each")
       }
       if findings.moment == nil, search.objects.count > count {
         let revision = search.revisions.max() ?? plan.end.revision

@@ -53,7 +53,7 @@ struct RestorePlanTests {
       let failure = sample.failure(point)
       #expect(
         failure.contains("revisions 5 to 6 are missing before \(later)")
-          && failure.hasSuffix("use --to-revision 4"))
+          && failure.hasSuffix("ask for revision 4"))
     }
     #expect(sample.failure(.revision(Revision(4))) == "")
 

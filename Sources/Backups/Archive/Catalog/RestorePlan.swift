@@ -122,7 +122,7 @@ extension TimelineCatalog {
         throw BackupFailure(
           description:
             "a leader's clock went back, so \(time.text) is ambiguous: it is near revision \(plan.end.revision),"
-            + " and also near \(later.end.revision); use --to-revision")
+            + " and also near \(later.end.revision); ask for a revision")
       }
       return plan
     }
@@ -154,6 +154,6 @@ extension TimelineCatalog {
     guard let reason = gap(after: plan) else { return }
     throw BackupFailure(
       description: "\(goal) cannot be restored: \(reason). The last state before that is of"
-        + " \(plan.endTime.text): use --to-revision \(plan.end.revision)")
+        + " \(plan.endTime.text): ask for revision \(plan.end.revision)")
   }
 }

@@ -5,6 +5,7 @@ import collections
 import json
 import os
 import re
+import shutil
 import subprocess
 import unittest
 from pathlib import Path
@@ -205,6 +206,46 @@ class Reports(Case):
         refusal = self.control("kube", "recover", "secret/db", "--yes", "--snapshot", self.folder / "old.db", code=1)
         self.assertIn("cannot be decrypted", refusal)
         self.assertEqual(member.get(SECRETS)["items"], [])
+
+    def test_revision_within_a_full_backup(self) -> None:
+        (self.folder / "target").mkdir()
+        target = f"--target=file://{self.folder}/target"
+        self.start_member()
+
+        def write(name: str) -> str:
+            return self.member.create(MAPS, named(name, data={"tea": "old"}))["metadata"]["resourceVersion"]
+
+        write("prices")
+        self.member.must("PATCH", MAPS + "/prices", {"data": {"tea": "new"}})
+        self.member.must("DELETE", MAPS + "/prices")
+        self.control("backup", "create", target)
+        compacted = write("first")
+        self.control("compaction", write("second"))
+        self.control("backup", "create", target)
+
+        recover = ["kube", "recover", "configmap/prices", "--yes", target]
+        self.assertIn("has a gap", self.control(*recover, "--revision", compacted, code=1))
+        advised = re.findall(r"--revision (\d+) takes", self.control(*recover, code=1))[0]
+        self.assertIn(f"at revision {advised},", self.control(*recover, "--revision", advised))
+        self.assertEqual(self.member.get(MAPS + "/prices")["data"], {"tea": "new"})
+
+    def test_revision_that_a_restore_skipped(self) -> None:
+        (self.folder / "target").mkdir()
+        target, snapshot = f"--target=file://{self.folder}/target", self.folder / "saved.db"
+        self.start_member()
+        created = int(self.member.create(MAPS, named("prices"))["metadata"]["resourceVersion"])
+        self.control("snapshot", "save", snapshot)
+        self.member.process.stop()
+        shutil.rmtree(self.member.data)
+        self.control("snapshot", "restore", snapshot, "--data-dir", self.member.data, "--no-mark-compacted")
+        self.member.start()
+        self.member.must("DELETE", MAPS + "/prices")
+        self.control("backup", "create", target)
+
+        recover = ["kube", "recover", "configmap/prices", "--yes", target]
+        self.assertIn("not in the archive", self.control(*recover, f"--revision={created + 10_000}", code=1))
+        self.control(*recover, f"--revision={created}")
+        self.assertEqual(self.member.status(MAPS + "/prices"), 200)
 
     def test_token_key_files(self) -> None:
         pair = Pair(self.folder / "signer")
