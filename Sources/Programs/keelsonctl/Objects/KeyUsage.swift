@@ -67,7 +67,7 @@ struct KeyUsage {
   }
 
   mutating func add(snapshot path: ByteString) throws {
-    try add(BackupHistory(snapshot: String(path)), as: path)
+    try add(BackupHistory(snapshotArgument: String(path)), as: path)
   }
 
   private mutating func add(_ states: BackupHistory, as title: ByteString) throws {

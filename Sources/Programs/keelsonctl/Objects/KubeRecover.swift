@@ -136,7 +136,7 @@ struct KubeRecover: AsyncParsableCommand {
   /// For a snapshot of a mirror's copy: refuses a state of a comparison, and warns of lost changes.
   private func checkUnseenPeriods(inSnapshot path: String) throws {
     let revision = source.revision.map { Revision($0) }
-    let records = try BackupHistory(snapshot: path)
+    let records = try BackupHistory(snapshotArgument: path)
       .records(at: [MirrorKeys.prefix], revision: revision) { _ in true }
     guard let record = records.first(where: { $0.key == MirrorKeys.state }) else { return }
     let state = MirrorState(record.value) ?? MirrorState()

@@ -73,7 +73,7 @@ struct SourceOptions: ParsableArguments {
 
   private func backup(at moment: PastMoment?) throws -> (BackupHistory, Revision?)? {
     if let snapshot {
-      let backup = try BackupHistory(snapshot: snapshot)
+      let backup = try BackupHistory(snapshotArgument: snapshot)
       guard let moment else { return (backup, nil) }
       guard let revision = try backup.revision(at: moment) else {
         throw moment.tooOld(in: snapshot)

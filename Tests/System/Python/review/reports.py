@@ -58,6 +58,7 @@ class Reports(Case):
         self.assertEqual(who(moment, admin)[0], {"ann", "n1"})
         for words in [["who-can", "get"], ["rights", "sa/x"], ["users", moment, "--snapshot=x"], ["suggest-role", "ann"]]:
             self.assertEqual(cluster.attempt("kube", *words).returncode, 128, words)
+        self.assertEqual(cluster.attempt("kube", "users", f"--snapshot={self.folder}/missing.db").returncode, 6)
 
     def test_findings_and_diff(self):
         cluster = Cluster(self, encryption(self.folder / "keys", ["secrets"], "a"))
