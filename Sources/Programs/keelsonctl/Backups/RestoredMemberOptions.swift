@@ -202,6 +202,7 @@ struct RestoredMemberOptions: ParsableArguments {
   private static let revocationWarning = """
     warning: credentials that were revoked after this data was saved are valid again. Before clients connect, repeat:
       - keelsonctl kube revoke, and keelsonctl kube rotate-token-key --keep 0
+      - keelsonctl kube rotate-ca, and then the same with --finish
       - deletions of ServiceAccounts, token Secrets and RBAC bindings, and changes of roles
       - changes of etcd users, passwords and roles, and keelsonctl auth enable
 
