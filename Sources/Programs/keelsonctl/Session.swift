@@ -29,7 +29,7 @@ struct Session {
     try self.init(Settings(options, environment: Self.environment))
   }
 
-  init(_ settings: Settings) throws(Failure) {
+  private init(_ settings: Settings) throws(Failure) {
     self.settings = settings
     client = try settings.client(observer: NoLeaderObserver(settings))
     if settings.isDebugging {

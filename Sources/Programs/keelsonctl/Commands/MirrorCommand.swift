@@ -32,15 +32,13 @@ struct MirrorCommand: AsyncParsableCommand {
   }
 
   private func openSource() async throws -> Session {
-    let settings = try Settings(global, environment: Session.environment)
-    try settings.format.require(tables: false, messages: true, fields: true)
     do {
-      return try Session(settings)
+      return try Session(global)
     } catch {
-      // A certificate that cannot be read must raise the copy's alert too.
+      // A wrong setting or an unreadable certificate must raise the copy's alert too. The source
+      // gets its name when the mirror reaches it.
       try? await MirrorCopy.markIfNew(
-        destination.client(at: words[0], global),
-        sourceName: settings.endpoints.joined(separator: ","))
+        destination.client(at: words[0], global), sourceName: "SOURCE")
       throw error
     }
   }

@@ -269,15 +269,20 @@ class Copy(EtcdCase):
 
         self.mirror.kill()
         self.start_source()
+        before = read(self.source)
         self.start_mirror()
         self.assert_equal_again()
+        self.assertEqual(read(self.source), before, "the mirror has written to its source")
         self.assert_unknown(empty)
 
     def test_missing_certificate(self) -> None:
-        self.start_copy()
         source = self.source.replace("http:", "https:")
-        self.refused("absent", KEELSONCTL, source, f"--cacert={self.folder}/absent", "mirror", "--command-timeout=60s", self.copy_url)
-        self.assertGreater(self.lag(), 0)
+        # Without --key, --cert is refused before any file is read.
+        for flag in ("cacert", "cert"):
+            self.start_copy(f"--data-dir={self.folder}/{flag}")
+            self.refused("absent", KEELSONCTL, source, f"--{flag}={self.folder}/absent", "mirror", "--command-timeout=60s", self.copy_url)
+            self.assertGreater(self.lag(), 0, flag)
+            self.member.kill()
 
     def check_former_copy(self, *, archives_meanwhile: bool) -> None:
         self.start_copy()
