@@ -69,11 +69,17 @@ extension Migration {
     let begin = ContinuousClock.now
     while true {
       try await waitUntilQuiet(quiet, begin: begin, limit: limit)
-      if copiesUsers { try await copyUsers() }
+      let surplus = copiesUsers ? try await copyUsers() : []
       try await copyLeases()
       let verdict = try await compare()
       // The comparison is only valid if the source did not change in the meantime.
-      if try await sourceRevision() == position { return verdict }
+      if try await sourceRevision() == position {
+        // They may have been revoked at the source, but they may also be the destination's own.
+        for grant in surplus {
+          progress.log("warning: only the destination has \(grant), which was not removed")
+        }
+        return verdict
+      }
       progress.log("the source was written to while it was compared: waiting again")
     }
   }
@@ -83,6 +89,7 @@ extension Migration {
   ) async throws {
     var last = (revision: Revision.zero, since: ContinuousClock.now)
     var nextLook = ContinuousClock.now
+    var reported: [String] = []
     progress.log(
       "stop all clients of the source; waiting until it has had no writes for \(GoSyntax.text(quiet))"
     )
@@ -98,8 +105,26 @@ extension Migration {
       nextLook = now + .milliseconds(200)
       let revision = try await self.sourceRevision()
       if revision != last.revision { last = (revision, now) }
-      return position == revision && now - last.since >= quiet
+      guard position == revision, now - last.since >= quiet else { return false }
+      if quiet == .zero { return true }
+
+      let servers = try await self.runningAPIServers()
+      if !servers.isEmpty, servers != reported {
+        self.progress.log(
+          "waiting until kube-apiserver stops at \(servers.joined(separator: ", "))")
+      }
+      reported = servers
+      return servers.isEmpty
     }
+  }
+
+  /// Returns the addresses of the kube-apiservers that use the source. An idle one writes only every ten seconds, but
+  /// it keeps a key on a short lease, and deletes it when it stops.
+  private func runningAPIServers() async throws -> [String] {
+    let prefix = Bytes("/registry/masterleases/".utf8)
+    return try await source.range(RangeRequest(.prefix(prefix))).records
+      .filter { $0.lease != .none }
+      .map { GoSyntax.quoted(Bytes($0.key.dropFirst(prefix.count))) }
   }
 
   /// Grants the source's leases in the destination with their full TTL, and attaches their keys. This happens last,

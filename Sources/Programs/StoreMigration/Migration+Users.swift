@@ -1,4 +1,5 @@
 internal import KeelsonClient
+internal import KeelsonCommandRuntime
 internal import KeelsonPrimitives
 
 extension Migration {
@@ -6,7 +7,9 @@ extension Migration {
   /// not enable authentication.
   ///
   /// Does nothing if the source has no users or roles, or denies listing them.
-  package func copyUsers() async throws {
+  /// - Returns: the users and grants that only the destination has.
+  @discardableResult
+  package func copyUsers() async throws -> [String] {
     let (roles, users): ([String], [String])
     do throws(KeelsonError) {
       roles = try await source.roles().names
@@ -17,9 +20,11 @@ extension Migration {
       }
       progress.log(
         "users and roles are not copied: the source denies listing them (\(error.message))")
-      return
+      return []
     }
-    if roles.isEmpty, users.isEmpty { return }
+    if roles.isEmpty, users.isEmpty { return [] }
+
+    var surplus: [String] = []
     let knownRoles = Set(try await destination.roles().names)
     for role in roles {
       if !knownRoles.contains(role) { try await destination.addRole(role) }
@@ -28,7 +33,11 @@ extension Migration {
       for permission in wanted where !present.contains(permission) {
         try await destination.grant(permission, to: role)
       }
+      surplus += present.filter { old in !wanted.contains { $0.keys == old.keys } }.map {
+        "the permission of the role \(Self.quoted(role)) for \(GoSyntax.quoted($0.keys.key))"
+      }
     }
+
     let knownUsers = Set(try await destination.users().names)
     var added: [String] = []
     for user in users {
@@ -37,15 +46,24 @@ extension Migration {
         added.append(user)
       }
       let present = Set(try await destination.user(user).roles)
-      for role in try await source.user(user).roles where !present.contains(role) {
+      let wanted = try await source.user(user).roles
+      for role in wanted where !present.contains(role) {
         try await destination.grantRole(role, to: user)
       }
+      surplus += present.subtracting(wanted).sorted().map {
+        "the role \(Self.quoted($0)) of the user \(Self.quoted(user))"
+      }
     }
-    if added.isEmpty { return }
+    surplus += knownUsers.subtracting(users).sorted().map { "the user \(Self.quoted($0))" }
+
+    if added.isEmpty { return surplus }
     progress.log(
       "made \(added.count) users, with random passwords: set each with 'keelsonctl user passwd', "
         + "then enable authentication with 'keelsonctl auth enable'")
+    return surplus
   }
+
+  private static func quoted(_ name: String) -> String { GoSyntax.quoted(Bytes(name.utf8)) }
 
   /// Returns 128 random bits, so that password login is impossible until an operator sets a password.
   private static func unknownPassword() -> String {

@@ -173,10 +173,51 @@ struct MigrationTests {
     let revision = try await store.range(.with { $0.key = Data("left".utf8) }).header.revision
     #expect(second.output.contains("revision is higher than \(revision) "), "\(second.output)")
     try await store.put("late", "write")
+    #expect(!second.errors.contains("only the destination has"), "\(second.errors)")
+    let _: Etcdserverpb_AuthUserRevokeRoleResponse = try await store.call(
+      "Auth/UserRevokeRole",
+      Etcdserverpb_AuthUserRevokeRoleRequest.with {
+        $0.name = "ann"
+        $0.role = "reader"
+      })
     let third = try Self.migrate(source, target, ["--overwrite", "--cut-over", "--quiet", "1s"])
     #expect(try await third.wait(seconds: 30) == 0, "\(third.output)\(third.errors)")
+    #expect(third.errors.contains(#"has the role "reader" of the user "ann""#), "\(third.errors)")
     #expect(third.output.contains("revision is higher than \(revision + 1) "), "\(third.output)")
     #expect(try await Self.content(target)[Data("late".utf8)]?.first == Data("write".utf8))
+  }
+
+  @Test("a cut-over waits for a kube-apiserver that is registered, but idle")
+  func idleAPIServer() async throws {
+    let (source, target) = (try ServerProcess(.etcd), try ServerProcess(.keelson))
+    defer {
+      source.kill()
+      target.kill()
+    }
+    try await source.start()
+    try await target.start()
+    let store = try await WireClient(port: source.clientPort)
+    let lease: Etcdserverpb_LeaseGrantResponse = try await store.call(
+      "Lease/LeaseGrant", Etcdserverpb_LeaseGrantRequest.with { $0.ttl = 5_000 })
+    let _: Etcdserverpb_PutResponse = try await store.call(
+      "KV/Put",
+      Etcdserverpb_PutRequest.with {
+        $0.key = Data("/registry/masterleases/192.0.2.1".utf8)
+        $0.lease = lease.id
+      })
+    // A copy without a lease would never expire.
+    try await store.put("/registry/masterleases/192.0.2.2", "copy")
+
+    let migration = try Self.migrate(source, target, ["--cut-over", "--quiet", "100ms"])
+    try await waitUntil("the notice") {
+      migration.errors.contains("waiting until kube-apiserver stops at \"192.0.2.1\"\n")
+    }
+    try await store.put("late", "write")
+    let _: Etcdserverpb_LeaseRevokeResponse = try await store.call(
+      "Lease/LeaseRevoke", Etcdserverpb_LeaseRevokeRequest.with { $0.id = lease.id })
+
+    #expect(try await migration.wait(seconds: 30) == 0, "\(migration.errors)")
+    #expect(try await Self.content(target) == Self.content(source))
   }
 
   @Test(

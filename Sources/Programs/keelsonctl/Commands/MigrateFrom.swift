@@ -17,15 +17,16 @@ struct MigrateFrom: AsyncParsableCommand {
       stores key by key, and exits. The exit code is 0 if the stores are equal, and 1 otherwise. \
       Without --cut-over, the command runs until you interrupt it.
 
-      Stop all clients of the old store before the command exits. It cannot see whether clients \
-      are still connected, and it does not copy what they write later.
+      Stop all clients of the old store before the command exits. It does not copy what they \
+      write later. It waits for a kube-apiserver that is still registered there, unless --quiet is \
+      0s, but it cannot see other idle clients.
 
       The new store has its own revisions. Passwords cannot be copied: set each one with \
       'keelsonctl user passwd'.
 
-      The new store must be empty. With --overwrite it need not be: the command then makes it \
-      equal to the old one, and deletes keys that the old one does not have. So you can also \
-      continue an interrupted migration.
+      The new store must be empty. With --overwrite it need not be: the command then makes its \
+      keys equal to the old one's, and deletes those that the old one does not have. So you can \
+      also continue an interrupted migration. It removes no users or grants.
 
       If the new store serves the Kubernetes API, it keeps its CA and its other keys under \
       /keelson/, and its controllers pause while the command runs.
