@@ -269,6 +269,11 @@ struct RollbackTests {
       #expect(result.earlierHooks.count == 1)
     }
 
+    let restored: ByteString =
+      #"{"digests":{\#(key):"yBL5D168XfhCfZchbbktwwyqn9ZeVY-5hjGm10dCwWw"},"ran":[],"unseen":[\#(key)]}"#
+    try await rewrite(lastLine: #"{"adopted":[],"format":2,"hooks":\#(restored)}"#, user: "ann")
+    #expect(try await target.apply(map + hook, set).unseenHooks.count == 1)
+
     let entries: ByteString =
       #"[{"outcome":"ready"},{"outcome":"failed"},{"outcome":"unknown"},{}]"#
     let versions = try Value(json: Bytes(entries.utf8)).elements?.map {

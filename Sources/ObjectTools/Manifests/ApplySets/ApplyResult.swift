@@ -34,6 +34,10 @@ package struct ApplyResult: Sendable {
   package var revision: Revision?
   /// If the input has not changed, its hooks that ran when it was first applied.
   package var earlierHooks: [Object] = []
+  /// If the input is that of a rollback, its hooks whose end no wait has seen.
+  package var unseenHooks: [Object] = []
+  /// Whether an unchanged input lacks a hook that counts for the last version's outcome.
+  package var lacksHooks = false
   /// The members that were not pruned because of `AtomicRequest.prunable`. No response has them.
   package var postponed: [ObjectReference] = []
 
@@ -43,6 +47,8 @@ package struct ApplyResult: Sendable {
     let entries = response.list("objects")
     objects = entries.filter { $0["earlierHook"] == nil }.map(Object.init)
     earlierHooks = entries.filter { $0["earlierHook"] != nil }.map(Object.init)
+    unseenHooks = response.list("unseenHooks").map(Object.init)
+    lacksHooks = response["lacksHooks"] != nil
     revision = response["revision"]?.integerValue.map { Revision($0) }
     errors = response.list("errors").map(ManifestError.init)
     warnings = response.list("warnings").map(ManifestError.init)
@@ -85,6 +91,8 @@ package struct ApplyResult: Sendable {
       .with("revision", revision.map { .integer($0.rawValue) })
       .with("errors", .array(errors.map(\.value))).with("warnings", .array(warnings.map(\.value)))
       .with("summary", totals).with("version", version.map(Value.integer))
+      .with("unseenHooks", unseenHooks.isEmpty ? nil : .array(unseenHooks.map(\.value)))
+      .with("lacksHooks", lacksHooks ? true : nil)
       .with("accessChanges", accessChanges.isEmpty ? nil : .array(accessChanges))
   }
 

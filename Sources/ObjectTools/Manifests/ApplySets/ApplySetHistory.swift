@@ -33,7 +33,10 @@ package struct ApplySetHistory: Sendable {
     fileprivate var chunks: Int64 = 0
 
     /// A return to a failed version repeats its failure, unless a wait has shown otherwise.
-    fileprivate var hasFailed: Bool { outcome == .failed || outcome == .unknown && restoresFailure }
+    package var hasFailed: Bool { outcome == .failed || outcome == .unknown && restoresFailure }
+
+    /// Nil if neither a success nor a failure is known.
+    var wasReady: Bool? { outcome == .ready || hasFailed ? !hasFailed : nil }
   }
 
   /// What a version holds.

@@ -41,7 +41,8 @@ extension AtomicApply {
     ofVersion number: Int64, _ history: ApplySetHistory, _ membership: inout Membership,
     _ admission: any WriteAdmission
   ) async throws(APIError) -> [LoadedFile] {
-    let contents = try await history.contents(of: history.version(number))
+    let version = try history.version(number)
+    let contents = try await history.contents(of: version)
     var manifests = contents.manifests
     try Self.checkReading(manifests, admission)
     membership.isRollback = true
@@ -61,7 +62,8 @@ extension AtomicApply {
     }
     // A rollback runs no hook.
     skipped.formUnion(manifests.filter { ReleaseHook($0.value) != nil }.keys)
-    membership.restoredHooks = contents.hooks.digests
+    membership.restoredManifests = contents.manifests
+    membership.restoredHooks = contents.hooks.restored(wasReady: version.wasReady)
     for key in skipped { manifests[key] = nil }
     for (key, manifest) in manifests
     where ![manifest, membership.previous[key] ?? manifest].contains(
@@ -126,31 +128,44 @@ extension AtomicApply {
     }
     let adopted = planner.adopted.intersection(members.keys)
     let restricted = planner.restricted.filter { members[$0.key] != nil }
+    let current = history.versions.last
+    // The same input must not get past its failed hook, even if it is recorded as a new version.
+    let isRepetition =
+      last.isRollback
+      ? request.rollbackTo == current?.number
+      : !planner.hooks.hasChanged && !isUpgrade(plan, after: last)
+
     var hooks = planner.hooks.record
     if last.isRollback {
-      hooks.digests = last.restoredHooks
+      hooks =
+        isRepetition
+        ? last.hooks : last.hooksAfterRollback(to: members, wasReady: current?.wasReady)
     } else {
-      hooks.digests.merge(last.hooks.digests.filter { members[$0.key] != nil }) { new, _ in new }
+      let earlier = last.hooks.inherited(wasReady: current?.outcome == .ready)
+      hooks.digests.merge(earlier.digests.filter { members[$0.key] != nil }) { new, _ in new }
     }
+
     // A rollback leaves hooks and some CRDs as they are, but must still end a failed version.
-    let current = history.versions.last
-    let leavesFailure =
-      last.isRollback && request.rollbackTo != current?.number && current?.outcome == .failed
+    let leavesFailure = last.isRollback && !isRepetition && current?.outcome == .failed
+    // An input that drops the failed hook needs a version of its own, which can become ready.
+    let dropsHook = last.hooks.digests.keys.contains {
+      members[$0] == nil && hooks.digests[$0] == nil
+    }
+    let changesHooks =
+      last.isRollback
+      ? hooks.digests != last.hooks.digests : dropsHook && current?.hasFailed == true
     let isNew =
       members != previous.filter { !goneHooks.contains($0.key) }
       || adopted != last.adopted.subtracting(goneHooks)
       || Set(restricted.keys) != Set(last.restricted.keys).subtracting(goneHooks)
-      || current?.isPruned == true || planner.hooks.hasChanged || leavesFailure
-      || last.isRollback && last.restoredHooks != last.hooks.digests
+      || current?.isPruned == true || planner.hooks.hasChanged || leavesFailure || changesHooks
     if !isNew {
       members = previous
     }
-    // The same input must not get past its failed hook, even if it is recorded as a new version.
-    let isRepetition =
-      !last.isRollback && !planner.hooks.hasChanged && !isUpgrade(plan, after: last)
     if !isNew || isRepetition {
       hooks.ran.formUnion(last.hooks.ran)
-      plan.result.earlierHooks = Self.earlierHooks(in: planner.hooks, after: last)
+      hooks.unseen = last.hooks.unseen.intersection(hooks.digests.keys)
+      Self.reportEarlierHooks(of: planner.hooks, after: last, in: &plan.result)
     }
 
     let number = history.nextNumber - (isNew ? 0 : 1)
@@ -166,23 +181,31 @@ extension AtomicApply {
     }
   }
 
-  /// Returns the hooks of the input that ran with the last version, and so count for its outcome.
-  static func earlierHooks(in hooks: HookSchedule, after last: Membership) -> [ApplyResult.Object] {
-    (hooks.postponed + hooks.skipped)
-      .filter { last.hooks.ran.contains($0.key) }
-      .map { .init(title: $0.title, namespace: $0.namespace, action: .unchanged, difference: "") }
+  /// Reports the hooks of an unchanged input that count for the outcome of the last version.
+  static func reportEarlierHooks(
+    of hooks: HookSchedule, after last: Membership, in result: inout ApplyResult
+  ) {
+    func objects(at keys: Set<Bytes>) -> [ApplyResult.Object] {
+      (hooks.postponed + hooks.skipped)
+        .filter { keys.contains($0.key) }
+        .map { .init(title: $0.title, namespace: $0.namespace, action: .unchanged, difference: "") }
+    }
+    result.earlierHooks = objects(at: last.hooks.ran)
+    result.unseenHooks = objects(at: last.hooks.unseen)
+
+    if last.isRollback { return }
+    let given = (hooks.postponed + hooks.skipped).map(\.key)
+    result.lacksHooks = last.hooks.ran.union(last.hooks.unseen).subtracting(given).contains {
+      last.hooks.digests[$0] != nil || last.previous[$0] != nil
+    }
   }
 
   /// Whether a plan changes what the set should hold. Undoing drift does not.
   func isUpgrade(_ plan: Plan, after last: Membership) -> Bool {
     // A folder prunes a while after its change, whose hooks must not run a second time.
     let prunes = request.prunable == nil && !plan.pruned.isEmpty
-    // Owner references get the current UIDs, which change when drift is undone.
-    func written(_ manifest: Value) -> Value {
-      manifest.with(path: ["metadata", "ownerReferences"], nil)
-    }
     return prunes
-      || plan.members.contains { last.previous[$0.key].map(written) != written($0.value) }
+      || plan.members.contains { !Membership.isSame($0.value, as: last.previous[$0.key]) }
   }
 
   /// Records how the wait for a version has ended. Returns nil after a conflict.

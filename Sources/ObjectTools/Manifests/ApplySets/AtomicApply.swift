@@ -118,7 +118,7 @@ package struct AtomicApply {
           "no space is left for a new version, so a rollback returns to version \(current)"
         if !plan.pruned.isEmpty { try await history.markAsPruned() }
         plan.result.version = current
-        plan.result.earlierHooks = Self.earlierHooks(in: planner.hooks, after: membership)
+        Self.reportEarlierHooks(of: planner.hooks, after: membership, in: &plan.result)
         plan.add(.warned(ManifestError(membership.parent, text)))
       }
     }

@@ -23,6 +23,8 @@ struct Plan {
     var rejected = result
     (rejected.objects, rejected.accessChanges, rejected.version) = ([], [], nil)
     rejected.earlierHooks = []
+    rejected.unseenHooks = []
+    rejected.lacksHooks = false
     rejected.summary = ImportSummary(failed: result.summary.failed)
     return rejected
   }

@@ -12,9 +12,34 @@ struct HookRecord: Equatable {
   var digests: [Bytes: ByteString] = [:]
   /// The hooks that ran with this version, and so count for its outcome.
   var ran: Set<Bytes> = []
+  /// The upgrade hooks of a restored version whose end no wait has seen. The stored objects may be
+  /// those of a later version, and so say nothing about this one.
+  var unseen: Set<Bytes> = []
 
   static func digest(_ manifest: Value) -> ByteString {
     ByteString(decoding: Base64.urlEncoded(sha256(manifest.json)))
+  }
+
+  /// Returns the record for another version, which takes these hooks over without running them.
+  ///
+  /// Only a success is inherited. Any other upgrade hook that ran loses its digest, so that the next
+  /// apply runs it. An installation hook cannot run again, and still counts for the outcome.
+  func inherited(wasReady: Bool) -> HookRecord {
+    if wasReady { return HookRecord(digests: digests) }
+    let due = ran.union(unseen)
+    return HookRecord(digests: digests.filter { !due.contains($0.key) }, ran: ran)
+  }
+
+  /// Returns the record for a rollback to the version that has these hooks.
+  ///
+  /// Undoing drift must not repeat a hook, so only a known failure makes one due again.
+  /// - Parameter wasReady: nil if that version has no outcome.
+  func restored(wasReady: Bool?) -> HookRecord {
+    if let wasReady { return inherited(wasReady: wasReady) }
+
+    let replaceable = ran.intersection(digests.keys)
+    return HookRecord(
+      digests: digests, ran: ran.subtracting(replaceable), unseen: unseen.union(replaceable))
   }
 
   /// Returns the stored form; nil if neither the input nor the version's members have a hook.
@@ -24,8 +49,11 @@ struct HookRecord: Equatable {
     for (key, digest) in digests {
       listed[ByteString(decoding: key)] = .string(digest)
     }
-    let keys = ran.map { ByteString(decoding: $0) }.sorted()
-    return .object(["digests": .object(listed), "ran": .array(keys.map(Value.string))])
+    func list(_ keys: Set<Bytes>) -> Value {
+      .array(keys.map { ByteString(decoding: $0) }.sorted().map(Value.string))
+    }
+    return Value.object(["digests": .object(listed), "ran": list(ran)])
+      .with("unseen", unseen.isEmpty ? nil : list(unseen))
   }
 }
 
@@ -42,6 +70,10 @@ extension HookRecord {
     for member in value["digests"]?.object?.members ?? [] {
       digests[Bytes(member.name.utf8)] = member.value.string
     }
-    ran = Set(value.list("ran").compactMap { $0.string.map { Bytes($0.utf8) } })
+    func keys(_ name: ByteString) -> Set<Bytes> {
+      Set(value.list(name).compactMap { $0.string.map { Bytes($0.utf8) } })
+    }
+    ran = keys("ran")
+    unseen = keys("unseen")
   }
 }

@@ -32,8 +32,10 @@ struct Membership: Sendable {
   var isRemoval = false
   /// The hooks of the last version.
   var hooks = HookRecord()
-  /// `HookRecord.digests` of the version that a rollback returns to.
-  var restoredHooks: [Bytes: ByteString] = [:]
+  /// What a rollback takes over from the hooks of the version that it returns to.
+  var restoredHooks = HookRecord()
+  /// All manifests of that version.
+  var restoredManifests: [Bytes: Value] = [:]
   /// Whether a member that has left the input stays in the set for now.
   var postpones: @Sendable (Bytes) -> Bool = { _ in false }
 
@@ -44,6 +46,26 @@ struct Membership: Sendable {
   func retainsHook(at key: Bytes) -> Bool {
     guard !isRemoval, let hook = previous[key].flatMap(ReleaseHook.init) else { return false }
     return isRollback || hook.outlivesInput
+  }
+
+  /// Returns the hooks of a rollback's version, which has these members.
+  /// - Parameter wasReady: the outcome of the version that the rollback replaces, if it has one.
+  func hooksAfterRollback(to members: [Bytes: Value], wasReady: Bool?) -> HookRecord {
+    let isComplete = members.merging(restoredManifests) { $1 }.allSatisfy { key, manifest in
+      ReleaseHook(manifest) != nil || Self.isSame(members[key], as: restoredManifests[key])
+    }
+    if isComplete { return restoredHooks }
+
+    // No hook has run with a mixture of two versions. It is due if it has failed with either.
+    let unfailed = hooks.restored(wasReady: wasReady).digests
+    let digests = restoredHooks.digests.filter { unfailed[$0.key] != nil }
+    return HookRecord(digests: digests, ran: restoredHooks.ran, unseen: Set(digests.keys))
+  }
+
+  /// Compares manifests without their owner references, whose UIDs change when drift is undone.
+  static func isSame(_ manifest: Value?, as other: Value?) -> Bool {
+    manifest?.with(path: ["metadata", "ownerReferences"], nil)
+      == other?.with(path: ["metadata", "ownerReferences"], nil)
   }
 
   /// Whether an object names its creator, by whose rights a controller then approves it. Its

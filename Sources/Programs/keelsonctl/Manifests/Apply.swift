@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import KeelsonObjectPrinting
 internal import KeelsonEnvironment
 internal import KeelsonLinuxEnvironment
 internal import KeelsonManifests
@@ -84,20 +85,33 @@ struct Apply: AsyncParsableCommand {
     if summary.failed > 0 { throw Failure(.error, "") }
 
     guard let duration, let applied = report.applied else { return }
+    for hook in result.unseenHooks {
+      Output.writeError(
+        "Warning: \(TerminalText.printable(hook.title)): this hook was not waited for before the"
+          + " rollback, so its outcome is unknown\n")
+    }
+
     let objects = applied + result.earlierHooks
     // A source that has listed CRDs stays at that revision.
     let kinds = try await server.open(global.connection).kinds().table
     var wait = try ReadinessWait(for: objects, since: result.revision, kinds: kinds, in: target)
     let repeated = before?.number == result.version ? before : nil
+    // The same input gets a new version too, as when a member that it lacks has been deleted.
+    let isSameInput = repeated != nil || !result.earlierHooks.isEmpty
     let failure = try await waiting.follow(
-      &wait, for: duration, hasFailedBefore: repeated?.outcome == .failed)
+      &wait, for: duration, hasFailedBefore: isSameInput && before?.hasFailed == true)
 
     let version = result.version.map { AwaitedVersion($0, query, in: target) }
     guard let failure else {
       // A wait for a part of an earlier version says nothing about the rest.
-      let isWhole = pruning.prune || Int64(summary.objects) >= repeated?.objects ?? 0
-      if isWhole, repeated == nil || wait.absent.isEmpty {
+      let hasAllMembers = pruning.prune || Int64(summary.objects) >= repeated?.objects ?? 0
+      let isWhole = repeated == nil || hasAllMembers && !result.lacksHooks
+      if isWhole, result.unseenHooks.isEmpty, !isSameInput || wait.absent.isEmpty {
         await version?.record(.ready)
+      } else if let repeated, repeated.outcome != .ready, result.lacksHooks {
+        Output.writeError(
+          "Warning: version \(repeated.number) is not recorded as ready, because the input lacks"
+            + " one of its hooks\n")
       }
       return
     }

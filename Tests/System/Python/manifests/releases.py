@@ -170,6 +170,85 @@ class Releases(Case):
             self.release("failed", str(number))
         self.assert_returns_to(2)
 
+    def test_a_restored_failure_does_not_get_past_its_hook(self):
+        good, bad = ([config_map("settings", k=image), hook(job("migrate", image), "pre-install,pre-upgrade")] for image in "ab")
+        words = ["apply", "-f", "-", "--applyset=shop", "--prune", "--wait", "--timeout=1ms", self.api]
+        self.apply(*good)
+        self.apply(query="applySet=shop&version=1&outcome=ready")
+        control(*words, "--rollback-on-failure", stdin=text(bad), code=1)
+        # The Job is that of version 2, and says nothing about the good input.
+        control(*words, stdin=text(good))
+
+        self.roll_back(2)
+        self.assertIn("job.batch/migrate in default: not complete", control(*words, stdin=text(bad), code=1))
+
+        self.member.must("DELETE", f"{JOBS}/migrate?propagationPolicy=Background")
+        self.assertIn("has failed before", control(*words, stdin=text(bad), code=1))
+        self.assertEqual(self.outcomes(), ["ready", "failed", "ready", "unknown", "failed"])
+
+    def test_a_restored_failure_takes_no_credit_for_a_later_hook(self):
+        bad, fixed = ([config_map("settings", k=value), hook(job("migrate", "i"), "pre-install,pre-upgrade")] for value in "ab")
+        self.apply(*bad)
+        self.apply(query="applySet=shop&version=1&outcome=failed")
+        self.apply(*fixed)
+        self.assert_hook_is_due_after_rollback(bad, version=3)
+
+    def test_a_rollback_that_undoes_nothing_hides_no_failure(self):
+        migration = hook(job("migrate", "i"), "pre-upgrade")
+        bad = [orders_with({"note": {"type": "string"}}), migration]
+        self.apply(orders_with({}), migration)
+        self.apply(*bad)
+        self.apply(query="applySet=shop&version=2&outcome=failed")
+        self.apply(manifest("Order", "theirs", note="n"), query="")
+        self.assert_hook_is_due_after_rollback(bad, version=3)
+
+    def test_undoing_drift_after_a_rollback_runs_no_hook(self):
+        first, second = ([config_map("settings", k=value), hook(job("migrate", "i"), "pre-install,pre-upgrade")] for value in "ab")
+        self.apply(*first)
+        self.apply(*second)
+        self.roll_back(1)
+        uid = self.member.get(f"{JOBS}/migrate")["metadata"]["uid"]
+        self.member.must("DELETE", f"{MAPS}/settings")
+
+        output = control("apply", "-f", "-", "--applyset=shop", "--prune", "--wait", self.api, stdin=text(first))
+        self.assertIn("job.batch/migrate: this hook was not waited for", output)
+        self.assertEqual(self.member.get(f"{JOBS}/migrate")["metadata"]["uid"], uid)
+        self.assertEqual(self.outcomes(), ["unknown"] * 3)
+
+        # Neither does an apply of a part, once the Job has been cleaned up.
+        self.member.must("DELETE", f"{JOBS}/migrate?propagationPolicy=Background")
+        self.apply(first[0], query="applySet=shop")
+        self.assertNotIn("migrate", actions(self.apply(*first)))
+
+    def test_a_wait_takes_no_credit_for_a_hook_that_its_input_lacks(self):
+        self.apply(config_map("settings"), hook(job("seed", "i"), "pre-install"))
+        self.apply(query="applySet=shop&version=1&outcome=failed")
+        output = control("apply", "-f", "-", "--applyset=shop", "--prune", "--wait", self.api, stdin=text([config_map("settings")]))
+        self.assertIn("version 1 is not recorded as ready", output)
+        self.assertEqual(self.outcomes(), ["failed"])
+
+    def test_a_failed_installation_hook_does_not_count_for_upgrades(self):
+        hooks = [hook(job("seed", "i"), "pre-install"), hook(config_map("migration"), "pre-install,pre-upgrade")]
+        first, second = (text([config_map("settings", k=value), *hooks]) for value in "ab")
+        words = ["apply", "-f", "-", "--applyset=shop", "--prune", "--wait", self.api]
+        self.assertIn("job.batch/seed in default: not complete", control(*words, "--timeout=1ms", stdin=first, code=1))
+        seed = self.member.get(f"{JOBS}/seed")
+
+        control(*words, stdin=second)
+        self.assertEqual(self.outcomes(), ["failed", "ready"])
+
+        # This upgrade only repeats the upgrade hook.
+        self.roll_back(1)
+        control(*words, stdin=first)
+        self.assertEqual(self.outcomes(), ["failed", "ready", "unknown", "ready"])
+        self.assertEqual(self.member.get(f"{JOBS}/seed"), seed)
+
+    def assert_hook_is_due_after_rollback(self, objects, version):
+        for _ in range(2):
+            self.assertEqual(self.roll_back(1)["version"], version)
+        self.assertEqual(actions(self.apply(*objects)).get("migrate"), "replaced")
+        self.assertNotIn("migrate", actions(self.apply(*objects)))
+
     def test_a_budget_never_displaces_the_last_good_version(self):
         self.apply(quota(**{"keelson.dev/storage": "190k"}), query="")
         probe = config_map("probe", k="x" * 200_000)

@@ -2,15 +2,17 @@
 
 import os
 import random
+import subprocess
 import unittest
 from collections import Counter
 from dataclasses import dataclass, replace
 
-from harness import MAPS, Case, Member
-from support import APPLY, collection, config_map, control, hook, manifest, must_apply, orders_with, text
+from harness import MAPS, PROGRAMS, TIMEOUT_SECONDS, Case, Member
+from support import APPLY, collection, config_map, control, hook, job, manifest, must_apply, orders_with, text
 
 SET = "applySet=shop&prune=true"
 HOOKS = {"install": "pre-install", "upgrade": "post-upgrade", "both": "post-install,pre-upgrade", "never": "pre-delete"}
+UPGRADE_HOOKS = frozenset({"upgrade", "both"})
 THEIRS = collection("Order", "default") + "/theirs"
 CRD = collection("CustomResourceDefinition") + "/orders.example.test"
 
@@ -36,6 +38,9 @@ class Version:
     release: Release
     restores: int = 0
     outcome: str = "unknown"
+    # The upgrade hooks that count for the outcome, and those that make the next apply an upgrade.
+    ran: frozenset[str] = frozenset()
+    due: frozenset[str] = frozenset()
 
 
 class Model(Case):
@@ -51,19 +56,35 @@ class Model(Case):
         self.has_theirs = False
         self.counts = Counter()
 
+    def due_hooks(self, number):
+        version = self.versions[number - 1]
+        return version.due | version.ran if self.has_failed(number) else version.due
+
     def expect_rollback(self, number):
         current, wanted = self.versions[-1], self.versions[number - 1].release
         if self.has_theirs and current.release.has_note and not wanted.has_note:
             wanted = replace(wanted, has_note=True)
             self.counts["CRD left"] += 1
-        if wanted != current.release or (current.outcome == "failed" and number != len(self.versions)):
-            self.add(Version(wanted, number))
+
+        target = self.versions[number - 1]
+        ran = frozenset() if target.outcome == "ready" else target.ran
+        due = self.due_hooks(number)
+        if wanted != target.release:
+            due |= self.due_hooks(len(self.versions))
+        if target is current:
+            return
+
+        # A version knows nothing about the input of a hook that is due.
+        if due == current.due == UPGRADE_HOOKS:
+            wanted = replace(wanted, hook_value=current.release.hook_value)
+        if wanted != current.release or current.outcome == "failed" or due != current.due:
+            self.add(Version(wanted, number, ran=ran, due=due))
 
     def apply(self, release, waits):
-        is_new = not self.versions or release != self.versions[-1].release
+        is_new = not self.versions or release != self.versions[-1].release or self.versions[-1].due
         strips = self.has_theirs and self.versions[-1].release.has_note and not release.has_note
         if is_new:
-            self.add(Version(release))
+            self.add(Version(release, ran=UPGRADE_HOOKS if self.versions else frozenset({"both"})))
             for name in "both", "upgrade" if len(self.versions) > 1 else "install":
                 self.hooks[name] = (release.hook_value, len(self.versions))
 
@@ -134,6 +155,102 @@ class Model(Case):
             self.check()
             self.disturb()
         print(dict(self.counts))
+
+
+class Verdicts(Case):
+    """Whatever came before, a wait succeeds exactly if its input is good. No model of versions or hooks is involved."""
+
+    # The settings, and the image of the hook. Its Job fails if either is bad.
+    INPUTS = (("good", "a", "i"), ("other", "b", "i"), ("settings", "bad", "i"), ("image", "a", "bad"), ("hookless", "a", None))
+
+    def setUp(self):
+        super().setUp()
+        self.member = Member(self, "--unsafe-no-fsync").start()
+
+    def run_job(self):
+        status, live = self.member.call("GET", self.job)
+        if status == 404 or live["status"]:
+            return
+        time = "2026-01-01T00:00:00Z"
+        fails = "bad" in (self.member.get(f"{MAPS}/{self.name}")["data"]["k"], live["spec"]["template"]["spec"]["containers"][0]["image"])
+        types = ["FailureTarget", "Failed"] if fails else ["SuccessCriteriaMet", "Complete"]
+        conditions = [{"type": name, "status": "True"} for name in types]
+        ending = {"startTime": time, "completionTime": None if fails else time, "conditions": conditions}
+        self.member.must("PATCH", f"{self.job}/status", {"status": ending})
+
+    def versions(self):
+        return self.member.get(f"{APPLY}?applySet={self.name}")["versions"]
+
+    def wait(self, objects, flags, is_bad):
+        file = self.folder / "input.yaml"
+        file.write_text(text(objects))
+        words = [PROGRAMS / "keelsonctl", "apply", "-f", file, f"--applyset={self.name}", "--wait", "--command-timeout=60s",
+                 f"--kubeconfig={self.member.kubeconfig}", *flags]
+        with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as command:
+            try:
+                assert any("; version" in line for line in command.stdout)
+                self.run_job()
+                code = command.wait(TIMEOUT_SECONDS)
+                output = command.stdout.read()
+            finally:
+                command.kill()
+
+        outcome = self.versions()[-1]["outcome"]
+        # Nobody has seen how this Job ended.
+        is_unseen = "so its outcome is unknown" in output and outcome == "unknown"
+        assert code == is_bad or is_unseen, output
+        assert not (is_bad and outcome == "ready"), output
+
+    def step(self, verb, subject, *options):
+        query = f"applySet={self.name}"
+        if verb == "delete":
+            self.member.call("DELETE", f"{self.job}?propagationPolicy=Background" if subject == "job" else f"{MAPS}/{self.name}-extra")
+        elif verb == "rollback":
+            versions = self.versions()
+            number = versions[(int(subject) - 1) % len(versions)]["version"]
+            must_apply(self.member, [], f"{query}&rollbackTo={number}" + (f"&skip=configmap/{self.name}" if options else ""))
+        elif subject == "extra":
+            must_apply(self.member, [config_map(f"{self.name}-extra")], query)
+        else:
+            value, image = next(rest for name, *rest in self.INPUTS if name == subject)
+            objects = [config_map(self.name, k=value)] + ([hook(job(self.name, image), "pre-install,pre-upgrade")] if image else [])
+            if verb == "wait":
+                self.wait(objects, options, "bad" in (value, image))
+            else:
+                must_apply(self.member, objects, query + ("&prune=true" if options else ""))
+                self.run_job()
+
+    def play(self, histories):
+        for number, history in enumerate(histories):
+            self.name = f"set{number}"
+            self.job = f"{collection('Job', 'default')}/{self.name}"
+            with self.subTest(history):
+                for step in history.split(", "):
+                    self.step(*step.split())
+
+    def test_known_histories(self):
+        self.play([
+            "apply good, apply image, rollback 1, rollback 2, wait image",
+            "apply settings, apply good, rollback 1, wait settings",
+            "wait good, apply settings, apply extra, rollback 1 skip, wait settings",
+            "wait image, apply extra, wait image",
+            "apply extra, wait image, delete extra, delete job, wait image",
+            "apply extra, apply image, delete extra, wait hookless, wait image",
+            "wait image, delete job, wait hookless --prune, wait image",
+            "apply image, delete job, wait hookless --prune, wait image",
+        ])
+
+    def test_random_histories(self):
+        rng = random.Random(os.environ["SEED"])
+
+        def history():
+            inputs = [f" {rng.choice(self.INPUTS)[0]} {rng.choice(['', '--prune'])}" for _ in range(3)]
+            steps = [verb + words for words in inputs for verb in ("apply", "wait")]
+            others = [f"wait{words} --rollback-on-failure" for words in inputs] + [f"rollback {number}" for number in range(1, 5)]
+            others += ["rollback 1 skip", "delete job", "delete extra", "apply extra"]
+            return ", ".join([rng.choice(steps), *rng.choices(steps + others, k=6), "wait" + rng.choice(inputs)])
+
+        self.play(history() for _ in range(int(os.environ["ROUNDS"]) // 10))
 
 
 if __name__ == "__main__":
