@@ -382,6 +382,10 @@ struct ReadinessTests {
       ("jobs", "{conditions: [{type: Complete, status: 'True'}]}", "ready"),
       ("jobs", "{conditions: [{type: Failed, status: 'True'}]}", "failed"),
       ("pods", "{containerStatuses: [{state: {waiting: {reason: CrashLoopBackOff}}}]}", "failed"),
+      (
+        "pods", "{initContainerStatuses: [{state: {waiting: {reason: CrashLoopBackOff}}}]}",
+        "failed"
+      ),
       ("persistentvolumeclaims", "{phase: Pending}", "inProgress"),
       ("ingresses", "{conditions: [{type: Ready, status: Unknown}]}", "inProgress"),
       (

@@ -147,7 +147,9 @@ package enum Readiness: Hashable, Sendable {
     let phase = object.string("status", "phase")
     if phase == "Succeeded" || condition("Ready", "True", in: object) != nil { return .ready }
     if phase == "Failed" { return .failed(object.string("status", "reason", or: "Failed")) }
-    let crashing = object.list("status", "containerStatuses").first {
+    let containers =
+      object.list("status", "initContainerStatuses") + object.list("status", "containerStatuses")
+    let crashing = containers.first {
       $0.string("state", "waiting", "reason") == "CrashLoopBackOff"
     }
     if let crashing { return .failed("CrashLoopBackOff of \(crashing.string("name"))") }
