@@ -113,11 +113,23 @@ struct Sync {
     }
     append(components, to: "components")
 
-    for image in settings.list("images").map(Self.image) {
-      let others = content.list("images").filter { $0["name"] != image["name"] }
-      content = content.with("images", .array(others + [image]))
+    func replace(_ entries: [Value], in field: ByteString) {
+      for entry in entries {
+        let others = content.list(field).filter { $0["name"] != entry["name"] }
+        content = content.with(field, .array(others + [entry]))
+      }
     }
-    for field: ByteString in ["commonLabels", "commonAnnotations"] {
+    replace(settings.list("images").map(Self.image), in: "images")
+    replace(settings.list("replicas").map(Self.replicas), in: "replicas")
+
+    var merged: [ByteString] = ["commonAnnotations"]
+    if settings["labelWithoutSelector"] != true {
+      merged.append("commonLabels")
+    } else if let pairs = settings["commonLabels"] {
+      let entry = Value.emptyObject.with("pairs", pairs)
+      append([entry.with("includeTemplates", settings["labelIncludeTemplates"])], to: "labels")
+    }
+    for field in merged {
       for member in settings[field]?.object?.members ?? [] {
         content = content.with(path: [field, member.name], member.value)
       }
@@ -126,6 +138,12 @@ struct Sync {
     var result = kustomization
     result.content = content
     return result
+  }
+
+  /// Argo CD also accepts a count as a string, but kustomize does not.
+  private static func replicas(_ entry: Value) -> Value {
+    guard let count = Int64(entry.string("count")) else { return entry }
+    return entry.with("count", .integer(count))
   }
 
   /// Converts Argo CD's `[OLD=]NAME[:TAG][@DIGEST]` to an entry of a kustomization.

@@ -214,6 +214,19 @@ class Reading(Repository):
         report = self.assert_errors(["-R", "."], {"shop/below/pod.yaml": "hostPID"})
         self.assertEqual([group["cause"] for group in report["unchecked"]], ["missing-schema", "other-source"])
 
+    def test_edits_of_argo_cd(self):
+        labels = {"app": "shop"}
+        spec = {"selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod("a")["spec"]}}
+        self.write({
+            "root.yaml": [application("root", "shop", kustomize={
+                "replicas": [{"name": "a", "count": 3}, {"name": "b", "count": "4"}],
+                "commonLabels": {"team": "a"}, "labelWithoutSelector": True})],
+            "shop/kustomization.yaml": {"resources": ["all.yaml"], "replicas": [{"name": "a", "count": 2}]},
+            "shop/all.yaml": [manifest("Deployment", name, apiVersion="apps/v1", spec=spec) for name in "ab"]})
+        objects = self.rendered()
+        self.assertEqual([objects[name]["spec"]["replicas"] for name in "ab"], [3, 4])
+        self.assertEqual((objects["a"]["metadata"]["labels"], objects["a"]["spec"]["selector"]), ({"team": "a"}, spec["selector"]))
+
     def test_a_kustomization_that_is_switched_off_gets_the_patches_of_its_neighbours(self):
         patch = {"target": {"kind": "Kustomization"}, "patch": json.dumps([{"op": "add", "path": "/spec/prune", "value": True}])}
         self.write({
