@@ -1,6 +1,6 @@
 internal import KeelsonDocuments
 internal import KeelsonObjectPrinting
-internal import KeelsonPrimitives
+package import KeelsonPrimitives
 
 /// How much of its input a validation has checked.
 package struct Coverage {
@@ -44,7 +44,7 @@ package struct Coverage {
     return "Checked \(checked) of \(checked + unchecked) objects."
   }
 
-  var lines: [ByteString] {
+  package var lines: [ByteString] {
     guard let headline else { return [] }
     var lines = ["\(headline) Not checked:"]
     for (cause, groups) in byCause {

@@ -113,6 +113,10 @@ struct Validate: AsyncParsableCommand {
     // names its files without -f, and they may all belong to other tools.
     let expectsObjects = repository.expectsObjects || !input.filename.isEmpty
     guard objects > 0 || findings.summary.failed > 0 || !expectsObjects else {
+      // The objects may all be in what was left out, such as a remote base.
+      for line in Coverage(findings).lines {
+        Output.writeError("\(line)\n")
+      }
       throw Failure(.error, "the files hold no objects")
     }
 

@@ -324,6 +324,14 @@ class Reading(Repository):
         self.assertFalse((self.folder / "ran").exists())
         self.assertIn("1 valid", self.command("validate", "-k", f"{url}/a.yaml"))
 
+    def test_input_that_is_all_left_out_names_the_remedy(self):
+        url, _ = self.serve({})
+        self.write({"remote/kustomization.yaml": {"resources": [f"{url}/a.yaml"]},
+                    "chart/Chart.yaml": "name: chart\n", "chart/templates/a.yaml": "{{ .Values.a }}\n"})
+        for folder, remedy in ("remote", "--fetch-remote-bases"), ("chart", "helm template"):
+            with self.subTest(folder):
+                self.assertIn(remedy, self.command("validate", "-R", "-f", folder, code=2))
+
     def test_a_part_that_is_left_out_excuses_only_its_patches(self):
         chart = {"helmCharts": [{"name": "shop"}], "resources": ["../own.yaml"]}
         self.write({"own.yaml": [config_map("own")], "typo/kustomization.yaml": chart | {"namespaze": "a"},
