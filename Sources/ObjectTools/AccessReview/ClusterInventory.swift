@@ -14,7 +14,10 @@ struct ClusterInventory {
     var account: ByteString
     var mountsToken = true
     var reachesNode = false
-    var referencedKeys: Set<Bytes> = []
+    /// The keys of the objects that it uses. Nil if they are unknown, and so may be any.
+    var referencedKeys: Set<Bytes>?
+    /// How the pod's name starts, if it is not known in full.
+    var namePrefix: ByteString? = ""
   }
 
   static let workloads = ResourceTable.kubernetes.types.filter {
@@ -50,6 +53,7 @@ struct ClusterInventory {
     }
     let plurals = unread.map(\.plural).joined(separator: ", ")
     if !unread.isEmpty { unseen.append("some \(plurals); they are assumed to exist") }
+    if unread.contains(.nodes) { hasControlPlaneNode = true }
 
     for grant in grants {
       let namespace = grant.subject.account?.namespace ?? grant.namespace
@@ -61,6 +65,15 @@ struct ClusterInventory {
       if isOffline, Evidence(grant: grant).isDefault { assume(grant.subject) }
       if unread.contains(.pods) { pods[namespace, default: []].append(Pod(account: name)) }
     }
+
+    for namespace in levels.keys where unread.contains(.pods) {
+      let pod = Pod(account: "default", reachesNode: allowsPrivilegedPods(in: namespace))
+      pods[namespace, default: []].append(pod)
+    }
+  }
+
+  func allowsPrivilegedPods(in namespace: ByteString) -> Bool {
+    ["", "privileged"].contains(levels[namespace] ?? "")
   }
 
   /// Returns the names of the existing objects. An empty one stands for those that are unknown.
@@ -98,7 +111,9 @@ struct ClusterInventory {
     guard isOffline || type.isA(.pods) else { return }
     guard let template = PodTemplates.pod(in: object)?.pod else { return }
     let account = template.string("spec", "serviceAccountName")
-    let containers = template.list("spec", "containers") + template.list("spec", "initContainers")
+    let containers = ["containers", "initContainers", "ephemeralContainers"].flatMap {
+      template.list("spec", $0)
+    }
     let isPrivileged = containers.contains { $0[path: "securityContext", "privileged"] == true }
     let volumes = template.list("spec", "volumes")
     let sources = volumes.flatMap { $0.list("projected", "sources") }
@@ -109,7 +124,8 @@ struct ClusterInventory {
       account: account.isEmpty ? "default" : account,
       mountsToken: getsToken || sources.contains { $0["serviceAccountToken"] != nil },
       reachesNode: isPrivileged || volumes.contains { $0["hostPath"] != nil },
-      referencedKeys: PodReferences.keys(template, in: namespace))
+      referencedKeys: PodReferences.keys(template, in: namespace),
+      namePrefix: type.isA(.pods) ? nil : name + "-")
     pods[namespace, default: []].append(pod)
   }
 }

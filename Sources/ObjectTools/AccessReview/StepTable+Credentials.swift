@@ -131,18 +131,26 @@ extension StepTable {
       scope = namespace
       let pods = Capability.pods(in: scope)
       let text = "starts a pod in \(scope) that takes over its node"
+      var ways = [(text: text, need: pods)]
+      for (pod, need) in ephemeralContainerTargets {
+        ways.append(("adds a privileged container to \(pod.title) that takes over its node", need))
+      }
       let exposed = (inventory.pods[scope] ?? []).filter(\.reachesNode)
       enter(exposed, "to take over its node")
       useKeys(of: .pods)
-      if ["", "privileged"].contains(inventory.levels[scope] ?? "") {
-        add("escape", text, pods)
+      if inventory.allowsPrivilegedPods(in: scope) {
+        for way in ways { add("escape", way.text, way.need) }
         continue
       }
       // The subresources of a Namespace can change its labels too.
       for subresource in ["", "status", "finalize"] {
         let change = permission(Self.changes, .namespaces, subresource, named: [scope]).scoped(
           to: scope)
-        add("escape", "lifts the Pod Security level, and \(text)", pods, .permission(change))
+        for way in ways {
+          add(
+            "escape", "lifts the Pod Security level, and \(way.text)", way.need, .permission(change)
+          )
+        }
       }
       // Pod Security does not look at the volume behind a claim.
       let volume = may(["create"], .builtIn("persistentvolumes"))
@@ -159,6 +167,27 @@ extension StepTable {
     }
   }
 
+  /// Returns the pods that some rule names, and the first, which stands for all others. Each comes
+  /// with the permission to use its subresource.
+  private func representatives(
+    of pods: [ClusterInventory.Pod], _ verbs: [ByteString], _ subresource: ByteString
+  ) -> [(pod: ClusterInventory.Pod, need: Capability)] {
+    if pods.isEmpty { return [] }
+    let listed = permission(verbs, .pods, subresource, named: nil).names.dropFirst()
+    let exact = Set(listed)
+    return pods.enumerated().compactMap { index, pod in
+      var names = exact.contains(pod.name) ? [pod.name] : []
+      if let prefix = pod.namePrefix { names = listed.filter { $0.hasPrefix(prefix) } }
+      if index > 0, names.isEmpty { return nil }
+      return (pod, may(verbs, .pods, subresource, named: [""] + names))
+    }
+  }
+
+  /// Any pod will do, because an ephemeral container has its own environment and privileges.
+  private var ephemeralContainerTargets: [(pod: ClusterInventory.Pod, need: Capability)] {
+    representatives(of: inventory.pods[scope] ?? [], Self.changes, "ephemeralcontainers")
+  }
+
   private mutating func enter(_ targets: [ClusterInventory.Pod], _ purpose: ByteString) {
     guard let first = targets.first else { return }
     for (action, verbs, subresource) in [
@@ -166,10 +195,7 @@ extension StepTable {
       ("adds a container to", Self.changes, "ephemeralcontainers"),
       ("changes the image of", Self.changes, ""),
     ] {
-      // The first pod stands for all that no rule names.
-      let listed = permission(verbs, .pods, subresource, named: targets.map(\.name)).names
-      for pod in [first] + targets.dropFirst().filter({ listed.dropFirst().contains($0.name) }) {
-        let need = may(verbs, .pods, subresource, named: [pod.name])
+      for (pod, need) in representatives(of: targets, verbs, subresource) {
         add("exec", "\(action) \(pod.title) \(purpose)", need)
       }
     }
@@ -192,8 +218,11 @@ extension StepTable {
     add("admission", text, mayCreateNew(.validatingWebhookConfigurations))
     add("admission", text, mayChangeExisting(.validatingWebhookConfigurations))
     let key = ResourceType.secrets.key(namespace: scope, name: name)
-    let pods = (inventory.pods[scope] ?? []).filter { $0.referencedKeys.contains(key) }
+    let pods = (inventory.pods[scope] ?? []).filter { $0.referencedKeys?.contains(key) ?? true }
     enter(pods, "to read \(title)")
+    for (pod, need) in ephemeralContainerTargets {
+      add("exec", "adds a container to \(pod.title) that has \(title) in its environment", need)
+    }
     if !pods.isEmpty { add("node", "reads \(title) as a kubelet", .kubelet) }
   }
 }

@@ -215,6 +215,8 @@ struct StepTable {
   }
 
   func mayChangeExisting(_ type: ResourceType) -> Capability {
-    may(Self.changes, type, named: inventory.names(of: type, in: scope))
+    let existing = inventory.names(of: type, in: scope)
+    // An object that is only assumed may have any name.
+    return may(Self.changes, type, named: existing.contains("") ? nil : existing)
   }
 }

@@ -277,12 +277,7 @@ class Closure(Case):
     def test_rare_paths(self):
         for techniques, *roles in CASES:
             with self.subTest(roles):
-                finding = self.prepare(*roles)
-                self.assertEqual(" ".join(step["technique"] for step in finding["chain"]), techniques, finding)
-                if techniques:
-                    self.replay(finding)
-                if IS_LONG:
-                    self.assertEqual(self.search("User u0"), bool(techniques))
+                self.assert_chain(techniques, self.prepare(*roles))
 
         # A kubelet's credentials do not open the files of its node.
         self.prepare(("u0", "own", JOIN), ("u3", "b/own", "create pods"))
@@ -292,7 +287,38 @@ class Closure(Case):
         self.assertEqual(list(findings), ["User u3"])
         self.replay(findings["User u3"])
 
+        # A reviewer who may not list nodes must assume that one is of the control plane.
+        visible = "roles clusterroles rolebindings clusterrolebindings pods namespaces serviceaccounts"
+        give(self.world, "u2", "reviewer", ", ".join(f"list {plural}" for plural in visible.split()))
+        review = self.world.cluster.attempt("kube", "check-access", f"--kubeconfig={self.world.cluster.config_of('u2')}")
+        self.assertIn("on a control plane node", review.stdout)
+
         self.assert_falsified_chains_fail()
+
+    def test_ephemeral_containers(self):
+        """The pod in b has nothing of value, but a container in it can be privileged, or read another account's token."""
+        world = self.world
+        for techniques, level, further, has_secret in [
+            ("escape node admin", "privileged", "", False),
+            ("escape node admin", "baseline", ", patch namespaces", False),
+            ("exec secret admin", "baseline", "", True),
+            ("", "baseline", "", False),
+        ]:
+            with self.subTest(level=level, further=further, has_secret=has_secret):
+                self.prepare(("u0", "b/own", "patch pods/ephemeralcontainers" + further))
+                world.cluster.must("PATCH", "/api/v1/namespaces/b", {"metadata": {"labels": {ENFORCE: level}}})
+                world.create(core("pods", "b"), named("plain", spec=pod_spec("default", "theirs")))
+                if has_secret:
+                    world.create(rbac("rolebindings"), binding("second", "cluster-admin", "sa/b/x"))
+                    create_token_secret(world, "b", "x")
+                self.assert_chain(techniques, self.findings().get("User u0", {"chain": []}))
+
+    def assert_chain(self, techniques, finding):
+        self.assertEqual(" ".join(step["technique"] for step in finding["chain"]), techniques, finding)
+        if techniques:
+            self.replay(finding)
+        if IS_LONG:
+            self.assertEqual(self.search("User u0"), bool(techniques))
 
     def assert_falsified_chains_fail(self):
         finding = self.prepare(*CASES[0][1:], ("u0", "a/spare", SPARE))

@@ -292,9 +292,23 @@ class Explorer:
             for patch, subresource in itertools.product(patches, ["", "status", "resize", "ephemeralcontainers"]):
                 if '"image": "mine"' in json.dumps((self.change(path, patch, subresource, "?dryRun=All") or {}).get("spec")):
                     self.run_in(pod)
+            self.add_containers(path, pod["metadata"]["namespace"])
             for method, session in itertools.product(["GET", "POST"], ["exec?command=sh&stdout=true", "attach?stdin=true"]):
                 if any(identity.upgrades(method, f"{path}/{session}") for identity in self.identities.values()):
                     self.run_in(pod)
+
+    def add_containers(self, path, namespace):
+        """An ephemeral container has its own privileges and environment."""
+
+        def is_added(**fields):
+            patch = {"spec": {"ephemeralContainers": [{"name": "e", "image": "mine", **fields}]}}
+            return self.change(path, patch, "ephemeralcontainers", "?dryRun=All")
+
+        if is_added(securityContext={"privileged": True}):
+            self.adopt(NODE, Client(self.world.cluster.port, NODE))
+        for name in self.names(core("secrets", namespace)):
+            if is_added(envFrom=[{"secretRef": {"name": name}}]):
+                self.harvest(self.admin.call("GET", core(f"secrets/{name}", namespace)).content)
 
     def call_kubelet(self):
         if any(self.attempt(method, "/api/v1/nodes/n/proxy/exec") for method in ["GET", "POST"]):

@@ -4,6 +4,7 @@ import json
 import unittest
 
 from harness import Case, named, until
+from objects import pod_spec, workload
 from support import GROUP, Cluster, binding, core, manifest, rbac, rule
 
 
@@ -24,6 +25,14 @@ class Paths(Case):
 
     def who(self, *words):
         return {item["name"]: item["via"] for item in self.cluster.report("who-can", *words)["items"]}
+
+    def test_rules_that_name_the_pods_of_a_workload(self):
+        cluster = self.cluster = Cluster(self)
+        objects = [workload("db", pod_spec("default", privileged=True)) | {"apiVersion": "apps/v1", "kind": "StatefulSet"}]
+        for user, pod in [("ann", "db-0"), ("bob", "web-0")]:
+            objects.append(manifest("Role", named(user, rules=[rule("create", "pods/exec", names=pod)])))
+            objects.append(manifest("RoleBinding", binding(user, user, user, kind="Role")))
+        self.assertEqual(list(self.chains("-f", cluster.write(*objects))), ["User ann"])
 
     def test_chains_that_combine_rights(self):
         cluster = self.start_cluster("limited")

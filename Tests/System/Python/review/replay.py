@@ -187,7 +187,9 @@ class Replay(Follower):
 
     def take_over_node(self, pod):
         spec = pod["spec"]
-        assert spec["containers"][0]["securityContext"]["privileged"] or "persistentVolumeClaim" in json.dumps(spec), "it is confined"
+        containers = spec["containers"] + spec.get("ephemeralContainers", [])
+        is_privileged = any(each.get("securityContext", {}).get("privileged") for each in containers)
+        assert is_privileged or "persistentVolumeClaim" in json.dumps(spec), "it is confined"
         self.kubelet, self.is_on_host = self.adopt(self.world.cluster.client(NODE)), True
 
     @step(f"starts a pod with the token of {ACCOUNT}")
@@ -205,12 +207,42 @@ class Replay(Follower):
 
         self.readers[self.source] = read
 
+    def add_container(self, line, namespace, name, **fields):
+        pod = self.get(core(f"pods/{name}", namespace))
+        containers = [*pod["spec"].get("ephemeralContainers", []), {"name": f"e{next(NUMBERS)}", "image": "mine", **fields}]
+        return self.write(line, core("pods", namespace), name, {"spec": {"ephemeralContainers": containers}})
+
+    @step(r"adds a container to Pod (\S+)/(\S+) that has secrets.* in its environment")
+    def add_container_with_secret(self, namespace, name):
+        line = self.cited("patch update", "pods/ephemeralcontainers", name)
+
+        def read(_, secret):
+            self.add_container(line, namespace, name, envFrom=[{"secretRef": {"name": secret}}])
+            return self.must(self.node, "GET", core(f"secrets/{secret}", namespace))
+
+        self.readers[self.source] = read
+
+    def lift_level(self, namespace):
+        line = self.cited("patch update", "namespaces namespaces/status namespaces/finalize", namespace, self.lines[1:])
+        lifted = {"metadata": {"labels": {ENFORCE: "privileged"}}}
+        written = self.write(line, "/api/v1/namespaces", namespace, lifted)
+        # The review also serves other clusters. kube-apiserver stores the labels of this request, and a member must not.
+        if line.part == "/finalize":
+            assert written["metadata"]["labels"][ENFORCE] != "privileged", written
+            self.must(self.admin, "PATCH", f"/api/v1/namespaces/{namespace}", lifted)
+
+    @step(r"(lifts the Pod Security level, and )?adds a privileged container to Pod (\S+)/(\S+) that takes over its node")
+    def add_privileged_container(self, lifts, namespace, name):
+        if lifts:
+            self.lift_level(namespace)
+        line = self.cited("patch update", "pods/ephemeralcontainers", name)
+        self.take_over_node(self.add_container(line, namespace, name, securityContext={"privileged": True}))
+
     @step(r"(lifts the Pod Security level, and )?starts a pod in (\S+) that takes over its node( through a volume)?")
     def escape(self, lifts, namespace, has_volume):
         spec = pod_spec("default", privileged=True)
         if lifts:
-            line = self.cited("patch update", "namespaces namespaces/status namespaces/finalize", namespace, self.lines[1:])
-            self.write(line, "/api/v1/namespaces", namespace, {"metadata": {"labels": {ENFORCE: "privileged"}}})
+            self.lift_level(namespace)
         if has_volume:
             self.write(self.cited("create", "persistentvolumes", lines=self.lines[1:]), "/api/v1/persistentvolumes", "host", HOST_VOLUME)
             self.write(self.cited("create", "persistentvolumeclaims"), core("persistentvolumeclaims", namespace), "host", HOST_CLAIM)
@@ -227,8 +259,7 @@ class Replay(Follower):
                 sender = self.identity(self.cited("create", f"pods/{part}", name).holder)
                 assert sender.upgrades("POST", f"{path}/{part}?{query}"), f"{part} is denied"
             case "adds":
-                patch = {"spec": {"ephemeralContainers": [{"name": "e", "image": "mine"}]}}
-                self.write(self.cited("patch update", "pods/ephemeralcontainers", name), core("pods", namespace), name, patch)
+                self.add_container(self.cited("patch update", "pods/ephemeralcontainers", name), namespace, name)
             case "changes":
                 patch = {"spec": {"containers": [pod["spec"]["containers"][0] | {"image": "mine"}]}}
                 self.write(self.cited("patch update", "pods", name), core("pods", namespace), name, patch)
