@@ -37,9 +37,9 @@ package struct AuditedUsage {
       unreadableLines += 1
       return
     }
-    // Calls of the etcd API have no decision, and neither has the first stage of a request.
+    // The first stage of a request has no decision.
     let decision = event.string("annotations", "authorization.k8s.io/decision")
-    if decision.isEmpty || event.string("requestURI").hasPrefix("/etcdserverpb.") { return }
+    if decision.isEmpty || Self.isOutsideKubernetesAPI(event.string("requestURI")) { return }
 
     let sender = Self.user(event["user"])
     let impersonated = event["impersonatedUser"].map(Self.user)
@@ -64,6 +64,12 @@ package struct AuditedUsage {
       if used.count + denied.count >= 2 * ReviewLimits.listedRights { return }
       if decision == "allow" { used.insert(right) } else { denied.insert(right) }
     }
+  }
+
+  /// Whether an event is a call of the etcd API, or records an issued credential.
+  private static func isOutsideKubernetesAPI(_ target: ByteString) -> Bool {
+    let prefixes = ["/etcdserverpb.", "/v3lockpb.", "/v3electionpb.", "/keelson.", "/grpc."]
+    return prefixes.contains { target.hasPrefix($0) }
   }
 
   private static func user(_ value: Value?) -> UserInfo {

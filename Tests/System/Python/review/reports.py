@@ -116,7 +116,11 @@ class Reports(Case):
         )
         self.assertEqual(json.loads(event)["user"]["extra"], {"authentication.kubernetes.io/credential-id": [issued["id"]]})
 
-        report = cluster.report("suggest-role", "carol", f"--audit-log={log}", "--resource-names")
+        # Calls of the etcd API need none of the suggested rights.
+        calls = self.folder / "calls.log"
+        methods = ["/etcdserverpb.KV/Put", "/keelson.v1.Batch/Txn", "/v3lockpb.Lock/Lock"]
+        calls.write_text("".join(json.dumps(json.loads(event) | {"verb": "delete", "requestURI": name}) + "\n" for name in methods))
+        report = cluster.report("suggest-role", "carol", f"--audit-log={log}", f"--audit-log={calls}", "--resource-names")
         self.assertEqual(report["items"][0]["rules"], [rule("get", "services", names="kubernetes")])
         self.assertEqual([row["verbs"] for row in report["unused"]], [["delete"]])
 
