@@ -35,7 +35,7 @@ struct CompletionTests {
   /// Generated once, because a debug build takes seconds for it.
   private static let scripts = Dictionary(
     uniqueKeysWithValues: CompletionShell.allCases.map {
-      ($0.rawValue, Keelsonctl.completionScript(for: $0))
+      ($0.rawValue, Completion.script(for: $0))
     })
 
   private func withScript(_ shell: CompletionShell, _ body: (String) throws -> Void) throws {
@@ -61,10 +61,7 @@ struct CompletionTests {
     ("keelsonctl barrier e", "enter"), ("keelsonctl get --keys", "--keys-only"),
   ]
 
-  /// fish parses the line again for each of the script's rules, which takes seconds for one completion.
-  @Test(
-    "fish completes commands, subcommands and flags", .release, needs("fish"),
-    arguments: TestSettings.size(Array(lines.suffix(1)), long: lines))
+  @Test("fish completes commands, subcommands and flags", needs("fish"), arguments: lines)
   func fish(line: String, expected: String) throws {
     try withScript(.fish) { path in
       let response = try shell(
@@ -72,6 +69,14 @@ struct CompletionTests {
       let replies = response.text.split(separator: "\n").map { $0.prefix { $0 != "\t" } }
       #expect(replies.contains { $0 == expected }, "\(response.text)")
     }
+  }
+
+  @Test("fish skips the flags of other commands with one condition for each command")
+  func fishConditions() throws {
+    let script = try #require(Self.scripts["fish"])
+    let rules = script.split(separator: "\n").map { $0.split(separator: "'", maxSplits: 4) }
+    let conditions = rules.filter { $0.count > 3 && $0[2] == " -n " }.map { $0[3] }
+    #expect(Set(conditions).count < conditions.count / 10)
   }
 
   /// Prints what zsh offers for the line $2 with the completions in the folder $1. Completions work only in a terminal,

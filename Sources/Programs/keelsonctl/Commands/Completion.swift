@@ -16,6 +16,24 @@ struct Completion: ParsableCommand {
     guard words.count == 1, let shell = CompletionShell(rawValue: words[0]) else {
       throw Failure.badArguments("completion command needs one of bash, zsh or fish")
     }
-    Output.write(Keelsonctl.completionScript(for: shell) + "\n")
+    Output.write(Self.script(for: shell) + "\n")
+  }
+
+  static func script(for shell: CompletionShell) -> String {
+    let script = Keelsonctl.completionScript(for: shell)
+    guard shell == .fish else { return script }
+    return script.split(separator: "\n", omittingEmptySubsequences: false)
+      .map(checkingCommandFirst).joined(separator: "\n")
+  }
+
+  /// Gives a flag's rule a first condition that all flags of its command share. Each condition parses the whole command
+  /// line, which takes seconds for thousands of flags, but fish evaluates equal conditions only once.
+  private static func checkingCommandFirst(_ rule: Substring) -> String {
+    let condition = "-n '__keelsonctl_should_offer_completions_for_flags_or_options "
+    let parts = rule.split(separator: "\"", maxSplits: 2)
+    guard parts.count == 3, parts[0].hasSuffix(condition) else { return String(rule) }
+
+    let command = "\"\(parts[1])\""
+    return "\(parts[0])\(command)' \(condition)\(command)\(parts[2])"
   }
 }
