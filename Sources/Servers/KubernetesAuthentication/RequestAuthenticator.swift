@@ -89,6 +89,7 @@ package final class RequestAuthenticator: Sendable {
       if configuration.anonymous == .rejected
         || !paths.isEmpty && !paths.contains(request.path)
       {
+        metrics.note(isSuccess: false)
         throw APIError(401, "Unauthorized", "Unauthorized")
       }
       metrics.note(isSuccess: true)

@@ -198,7 +198,7 @@ public final class Member: Sendable {
     here inlineRunner: InlineIterationRunner? = nil
   ) {
     if let refusal = shared.queue.add(submission, isSilent: inlineRunner != nil) {
-      shared.counters.refused.add(1, ordering: .relaxed)
+      if case .propose = submission.kind { shared.counters.refused.add(1, ordering: .relaxed) }
       return submission.refuse(refusal)
     }
     if let inlineRunner, !inlineRunner.runIteration(.submission) { shared.queue.signal() }

@@ -92,7 +92,7 @@ struct ServerMetrics {
     ) { Double(member.statistics.pendingProposals) }
     registry.computed(
       "etcd_server_proposals_failed_total",
-      help: "Proposals that were refused before they reached the log.",
+      help: "Proposals that were refused or timed out.",
       isCounter: true
     ) { Double(member.statistics.refusedProposals) }
     registry.computed(
@@ -120,7 +120,7 @@ struct ServerMetrics {
     }
     registry.computed(
       "keelson_log_batches_total",
-      help: "Batches of writes, each of which took one sync of the log.", isCounter: true
+      help: "Batches of writes that this member has proposed.", isCounter: true
     ) { Double(member.statistics.batches) }
     registry.computed(
       "keelson_log_sync_seconds_total", help: "Time that batches waited for the log.",
@@ -135,7 +135,8 @@ struct ServerMetrics {
   private func registerStore(in registry: MetricRegistry) {
     let member = member
     registry.computed(
-      "etcd_mvcc_db_total_size_in_bytes", help: "Bytes of the engine's files."
+      "etcd_mvcc_db_total_size_in_bytes",
+      help: "Bytes of the engine's files, or the size in use if that is larger."
     ) { Double(member.status.sizeOnDiskBytes) }
     registry.computed(
       "etcd_mvcc_db_total_size_in_use_in_bytes",
@@ -187,7 +188,7 @@ struct ServerMetrics {
     }
     registry.computed(
       "etcd_debugging_mvcc_slow_watcher_total",
-      help: "Watches that are behind, and read older changes from disk."
+      help: "Watches that are behind, and read older changes."
     ) { Double(watches.statistics.slowWatches) }
     registry.computed(
       "etcd_debugging_mvcc_pending_events_total", help: "Events that wait to be sent."

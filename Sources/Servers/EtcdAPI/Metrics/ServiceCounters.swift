@@ -39,12 +39,12 @@ struct ServiceCounters: Sendable {
       ),
       (
         "etcd_server_read_indexes_failed_total",
-        "Linearizable reads that failed because no majority confirmed the leader.",
+        "Linearizable reads of the etcd API that failed because no majority confirmed the leader.",
         failedReadIndexes
       ),
       (
         "etcd_server_slow_read_indexes_total",
-        "Linearizable reads that timed out.",
+        "Linearizable reads of the etcd API that timed out.",
         slowReadIndexes
       ),
     ] {

@@ -241,9 +241,8 @@ final class ReplicaThread: @unchecked Sendable {
 
   private func admit(_ submission: Submission, at now: MonotonicTime) {
     if submission.deadline < now {
-      submission.refuse(.timeout)
-      shared.counters.refused.add(1, ordering: .relaxed)
-      return
+      if case .propose = submission.kind { shared.counters.refused.add(1, ordering: .relaxed) }
+      return submission.refuse(.timeout)
     }
     if nextTick != nil, !replica.canServe, !replica.hasFailed { return park(submission) }
     switch submission.kind {
