@@ -220,6 +220,10 @@ struct ChartTests {
     #expect(chart["service.yaml"]["metadata"]["labels"]["keelson.dev/service"].isAbsent)
     #expect(service["spec"]["ports"].named("metrics")["port"] == 9379)
     #expect(chart["prometheusrule.yaml"]["spec"]["groups"].items.count > 0)
+    let renamed = try await Chart.rendering("everything")
+    let alert = renamed["prometheusrule.yaml"]["spec"]["groups"][0]["rules"][0]["expr"]
+    #expect(
+      alert.text?.contains(".*keelson.*|store") == true, "the job has the name of nameOverride")
     let dashboard = chart["dashboard.yaml"]["data"]["keelson.json"].text ?? ""
     let file = try String(
       contentsOfFile: Chart.path + "/files/keelson.dashboard.json", encoding: .utf8)

@@ -11,6 +11,12 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- $.Files.Get "files/keelson.rules.yaml" | trim | nindent 2 }}
+  {{- $rules := $.Files.Get "files/keelson.rules.yaml" }}
+  {{- /* The ServiceMonitor names the job after nameOverride. */}}
+  {{- $job := include "keelson.name" $ }}
+  {{- if not (contains "keelson" $job) }}
+  {{- $rules = replace ".*keelson.*" (printf ".*keelson.*|%s" $job) $rules }}
+  {{- end }}
+  {{- $rules | trim | nindent 2 }}
 {{- end }}
 {{- end }}

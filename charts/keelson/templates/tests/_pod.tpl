@@ -10,6 +10,9 @@ metadata:
     app.kubernetes.io/name: {{ include "keelson.name" . }}-test
     app.kubernetes.io/instance: {{ .Release.Name }}
     app.kubernetes.io/managed-by: {{ .Release.Service }}
+    {{- with .Values.commonLabels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   annotations:
     helm.sh/hook: test
     # The test that waits for the Services runs first.
