@@ -144,6 +144,42 @@ struct FormatTests {
     #expect(sample.failure(keys: keys) == "")
   }
 
+  @Test("have a manifest with the feature level, as 0.3.0 wrote it")
+  func manifestFixture() throws {
+    let text = """
+      {
+          "contentBytes": 155845,
+          "digest": 4161112270,
+          "featureLevel": 4,
+          "format": 1,
+          "id": "20270101t011212z-191-8c8f6cdf",
+          "index": 198,
+          "key": "",
+          "liveHash": 3169797540,
+          "name": "",
+          "records": 192,
+          "revision": 191,
+          "schedule": "default",
+          "storedBytes": 20692,
+          "time": "2027-01-01T01:12:12.66346291Z",
+          "timeline": "0ee5a2da9cc45a28",
+          "uid": ""
+      }
+
+      """
+    let timeline = try #require(TimelineID("0ee5a2da9cc45a28"))
+    func read(_ text: String) throws -> BackupManifest {
+      try BackupManifest(Bytes(text.utf8), id: "20270101t011212z-191-8c8f6cdf", in: timeline)
+    }
+
+    let manifest = try read(text)
+    #expect(manifest.level == FeatureLevel(rawValue: 4))
+    #expect(manifest.encoded == Bytes(text.utf8))
+
+    let earlier = try read(text.replacing(#""featureLevel": 4,"#, with: ""))
+    #expect(earlier.level == nil)
+  }
+
   @Test(
     "have a manifest that is checked",
     arguments: [

@@ -282,6 +282,37 @@ struct RollbackTests {
     #expect(versions?.map(\.outcome) == [.ready, .failed, .unknown, .unknown])
   }
 
+  @Test(
+    "reads and writes the entry of a rollback whose failed version has been dropped",
+    arguments: [
+      ("unknown", #""restoresFailure":true,"#, false),
+      ("ready", #""restoresFailure":true,"#, true),
+      ("unknown", "", true),
+    ] as [(ByteString, ByteString, Bool)])
+  func restoredFailureFixture(outcome: ByteString, field: ByteString, isGood: Bool) throws {
+    let text: ByteString = """
+      {"objects":1,"outcome":"\(outcome)","restores":9,\(field)\
+      "time":"2026-01-01T00:00:00Z","user":"ann","version":11}
+      """
+    let entry = try Value(json: Bytes(text.utf8))
+    let version = ApplySetHistory.Version(entry)
+    #expect(version.value == entry)
+    #expect((ApplySetHistory.lastWithoutFailure(among: [version]) != nil) == isGood)
+  }
+
+  @Test("reads and writes the entry of a version whose members were pruned without a new one")
+  func prunedFixture() throws {
+    let text = """
+      {"chunks":1,"objects":2,"outcome":"unknown","pruned":true,\
+      "time":"2027-01-01T01:12:02Z","user":"ann","version":1}
+      """
+    let entry = try Value(json: Bytes(text.utf8))
+    let version = ApplySetHistory.Version(entry)
+    #expect(version.isPruned)
+    #expect(version.value == entry.with("chunks", nil))
+    #expect(!ApplySetHistory.Version(entry.with("pruned", nil)).isPruned)
+  }
+
   /// Replaces the last line of version 1, and the user of all versions.
   private func rewrite(lastLine: ByteString, user: ByteString) async throws {
     let prefix: ByteString = "/keelson/kubernetes/applysets/registry/secrets/default/shop/"
