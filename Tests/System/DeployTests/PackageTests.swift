@@ -274,11 +274,22 @@ struct PackageTests {
     #expect(kept.output == "greeting\nhello\n", "\(kept)")
     server.kill()
 
+    let folders = ["/etc/keelson/pki", "/var/lib/keelson-backups", "/var/lib/keelson-mirror"]
+      .map { root.path + $0 }
+    for folder in folders {
+      try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+      try Data().write(to: URL(filePath: folder + "/kept"))
+    }
     let purged = try await root.run(["dpkg", "--purge", "keelson"])
     #expect(purged.code == 0, "\(purged)")
     #expect(purged.output.contains("/var/lib/keelson is not empty and stays"), "\(purged)")
     #expect(FileManager.default.fileExists(atPath: root.path + "/var/lib/keelson/member"))
-    for path in ["/etc/keelson", "/usr/lib/keelson", "/usr/bin/keelson"] {
+    for folder in folders {
+      #expect(FileManager.default.fileExists(atPath: folder + "/kept"), "\(folder) was emptied")
+    }
+    let left = try FileManager.default.contentsOfDirectory(atPath: root.path + "/etc/keelson")
+    #expect(left == ["pki"])
+    for path in ["/usr/lib/keelson", "/usr/bin/keelson"] {
       #expect(!FileManager.default.fileExists(atPath: root.path + path), "\(path) is still there")
     }
   }

@@ -49,6 +49,22 @@ struct WrongClockTests {
       environment: ["KUBECONFIG": server.dataDirectory + "/" + config, "HOME": server.folder.path])
   }
 
+  /// Returns the CA, the token signing keys and the revocations.
+  private func storedCredentials() async throws -> [String] {
+    var values: [String] = []
+    for name in ["authority", "token-keys", "revocations"] {
+      let value = try await keelsonctl("get /keelson/kubernetes/\(name)")
+      #expect(!value.isEmpty, "\(name)")
+      values.append(value)
+    }
+    return values
+  }
+
+  @discardableResult
+  private func keelsonctl(_ line: String) async throws -> String {
+    try await server.control(line.words, program: Programs.ours("keelsonctl")).succeeded()
+  }
+
   /// Expects that all certificates of the member are valid according to the real clock.
   private func expectValidCertificates() async throws {
     let response = try await kubectl()
@@ -69,10 +85,15 @@ struct WrongClockTests {
     try FileManager.default.copyItem(
       atPath: server.dataDirectory + "/kube/admin.kubeconfig",
       toPath: server.dataDirectory + "/copy")
+    try await keelsonctl("kube rotate-token-key")
+    try await keelsonctl("kube user ann --out \(server.folder.path)/ann")
+    try await keelsonctl("kube revoke ann")
+    let credentials = try await storedCredentials()
     try await restart(yearsAhead: years)
     if years != 2 { #expect(try await wait { server.log.contains(Self.remedy) }, "\(server.log)") }
     try await restart(yearsAhead: 0)
     #expect(file("kube/ca.crt") == authority)
+    #expect(try await storedCredentials() == credentials)
     try await expectValidCertificates()
     #expect(try await kubectl("copy").code == 0)
   }

@@ -26,6 +26,7 @@ class Bucket:
         self.errors: dict[str, list[tuple[int, bytes]]] = {}
         self.responds = threading.Event()
         self.responds.set()
+        self.has_held_a_request = False
         self.version = "null"
         bucket = self
 
@@ -56,6 +57,8 @@ class Bucket:
         self.url = f"s3://b?endpoint={self.endpoint}"
 
     def respond(self, request: Request, body: bytes) -> tuple[int, bytes]:
+        if not self.responds.is_set():
+            self.has_held_a_request = True
         self.responds.wait()
         self.requests.append(request)
         method, key, query, headers = request

@@ -56,6 +56,7 @@ class Reports(Case):
         target = f"--target=file://{folder}"
         self.start_archiving(f"file://{folder}")
         self.check_job_objects()
+        self.check_instance_is_secret()
 
         self.member.create(MAPS, named("prices", data={"tea": "old"}))
         self.archive()
@@ -84,12 +85,34 @@ class Reports(Case):
         must_run(PEERS / "bin/kubectl", "--kubeconfig", self.member.kubeconfig,
                  "wait", "backup/now", "--for=condition=Ready", "--timeout=80s")
 
+        for path in (schedule, JOBS + "/backups/now"):
+            for field in ("target", "keyFile"):
+                _, error = self.member.call("PATCH", path + "?fieldValidation=Strict", {"spec": {field: "file:///elsewhere"}})
+                self.assertIn("unknown field", error["message"])
+        for resource in ("backupschedules", "backups"):
+            self.assertNotIn(str(self.folder), json.dumps(self.member.get(f"{JOBS}/{resource}")))
+
+    def check_instance_is_secret(self) -> None:
+        """The random ID of the data directory proves membership to a peer, so no client may learn it."""
+        instance = int((self.member.data / "member/instance").read_text(), 16)
+        self.control("snapshot", "save", self.folder / "seen.db")
+        responses = [self.member.etcd(path, {}) for path in ("/v3/cluster/member/list", "/v3/maintenance/status")]
+        responses += [self.member.etcd(path) for path in ("/metrics", "/debug/vars")]
+        self.assertEqual({response.status for response in responses}, {200})
+        seen = (self.folder / "seen.db").read_bytes() + str([response.content for response in responses]).encode()
+        for form in (b"%x" % instance, b"%d" % instance, instance.to_bytes(8, "big"), instance.to_bytes(8, "little")):
+            self.assertEqual(seen.count(form), 0, form)
+
     def check_manual_backup(self, folder: Path) -> None:
         owner = os.geteuid() or 65534
         for path in (folder, *folder.rglob("*")):
             os.chown(path, owner, -1)
         self.control("backup", "create", f"--target=file://{folder}")
         self.assertEqual({file.stat().st_uid for file in folder.glob("*/full/*")}, {owner})
+
+        # Retention spares backups without a schedule: this one, and that of the Backup object.
+        listing = json.loads(must_run(PROGRAMS / "keelsonctl", "backup", "list", f"--target=file://{folder}", "-w", "json"))
+        self.assertEqual([backup["schedule"] for backup in listing["timelines"][0]["backups"]].count(""), 2)
 
     def test_timelines(self) -> None:
         target = f"--target=file://{self.folder}"
@@ -142,8 +165,12 @@ class Reports(Case):
         target = f"--target={bucket.url}&sse=aws:kms&sse-kms-key-id=alias/backups"
         self.start_archiving(target.removeprefix("--target="))
         self.assertEqual(self.metric("target_versioned"), 1)
+        # Writes do not wait for a target that hangs.
+        bucket.responds.clear()
         self.member.create(MAPS, named("prices"))
+        until(lambda: bucket.has_held_a_request, "the upload")
         self.member.must("DELETE", MAPS + "/prices")
+        bucket.responds.set()
         for _ in range(9):
             self.archive(os.urandom(1_000_000))
         self.member.restart()

@@ -121,6 +121,9 @@ class Access(Case):
         must_apply(member, [good])
         assert calls[-1] == ("good", False)
         assert member.get(f"{MAPS}/good")["data"]["seen"] == "yes"
+        member.create("/api/v1/namespaces/default/serviceaccounts", named("robot"))
+        tokens = [member.token, member.token_of("robot"), "unknown-token"]
+        assert [Client(member.port, token).status("/api") for token in tokens] == [200, 200, 401]
 
         member.process.stop()
         events = [event for event in map(json.loads, log.read_text().splitlines())
@@ -129,6 +132,7 @@ class Access(Case):
             ("get", 200), ("create", 201), ("get", 200), ("create", 422), ("get", 403), ("get", 200), ("create", 201), ("get", 200)]
         assert events[4]["impersonatedUser"]["username"] == "eve"
         assert "swordfish" not in log.read_text()
+        assert [token for token in tokens if token in log.read_text()] == []
 
 
 if __name__ == "__main__":

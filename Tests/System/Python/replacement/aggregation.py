@@ -21,7 +21,7 @@ from backends import (
     register,
     wait_for_reason,
 )
-from harness import MAPS, PROGRAMS, SERVICES, Case, Client, Member, Pair, must_run, named, until
+from harness import MAPS, PROGRAMS, RBAC, SERVICES, Case, Client, Member, Pair, must_run, named, until
 
 VERSION, REGISTRATION = "/apis/fruit.test/v1", f"{API_SERVICES}/v1.fruit.test"
 PEARS = f"{VERSION}/namespaces/default/pears"
@@ -62,6 +62,7 @@ class Extension(Case):
         self.assertEqual(self.member.get("/apis/fruit.test")["preferredVersion"]["version"], "v1")
         ann = Client(self.member.port, "ann-token")
         self.assertEqual(ann.status(PEARS), 403)
+        self.check_lists_are_not_filtered()
         grant(self.member, "ann", ["list"], ["pears"], "fruit.test")
         forged = {"X-Remote-User": "root", "X-Remote-Group": "system:masters", "X-Remote-Extra-A": "b", "Connection": "X-Remote-User"}
         self.assertEqual(ann.call("GET", PEARS, headers=forged)[0], 200)
@@ -75,6 +76,14 @@ class Extension(Case):
             self.assertEqual(self.member.status(path), 404, path)
         self.objects = Exchange.echo
         self.assertEqual(Stream(self, self.member, f"{PEARS}/a/console", UPGRADE).file.read(5), b"hello")
+
+    def check_lists_are_not_filtered(self) -> None:
+        """The extension would return the objects of all namespaces."""
+        grant(self.member, "bob", ["list-visible"], ["*"], "*")
+        self.member.create(f"{RBAC}/namespaces/default/rolebindings", named(
+            "bob", roleRef={"kind": "ClusterRole", "name": "cluster-admin"}, subjects=[{"kind": "User", "name": "bob"}]))
+        for path, status in [("/api/v1/configmaps", 200), (PEARS, 200), (f"{VERSION}/pears", 403)]:
+            self.assertEqual(self.member.call("GET", path, headers={"Impersonate-User": "bob"})[0], status, path)
 
     def test_flags(self) -> None:
         ca = Pair(self.folder / "proxy-ca")

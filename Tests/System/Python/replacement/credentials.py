@@ -134,6 +134,12 @@ class Anonymous(Case):
             binding = named("ann", roleRef={"kind": "ClusterRole", "name": "cluster-admin"})
             self.assertEqual(Client(member.port, "ann-token").status(f"{RBAC}/clusterrolebindings?dryRun=All", "POST", binding), ann)
 
+        # No setting makes the Kubernetes API serve without TLS.
+        member.process.stop()
+        plain = run(PROGRAMS / "keelson", *(flag.replace("https://", "http://") for flag in member.flags))
+        self.assertNotEqual(plain.returncode, 0)
+        self.assertRegex(plain.stderr, "--listen-kube-urls.*https")
+
 
 class TrustAnchors(Case):
     def setUp(self) -> None:

@@ -174,6 +174,18 @@ class Purposes(Limits):
         mirror = self.start(*control, "make-mirror", "--prefix=/app/", "--dest-user=app:word", cluster.endpoint)
         until(lambda: "storage budget" in mirror.log.read_text(), "the refusal")
         self.assertEqual(cluster.ctl("get", "/app/a"), "")
+        self.check_owner_renews_its_lease(cluster)
+
+    def check_owner_renews_its_lease(self, cluster: Teams) -> None:
+        """Both leases get a key that the user app may not write."""
+        foreign = cluster.ctl("lease", "grant", "600").split()[1]
+        root = cluster.environment.pop("KEELSONCTL_USER")
+        as_app = ["--user=app:word", "lease"]
+        own = cluster.ctl(*as_app, "grant", "600").split()[1]
+        for lease in own, foreign:
+            cluster.ctl(f"--user={root}", "put", f"/other/{lease}", "x", f"--lease={lease}")
+        self.assertIn("TTL(600)", cluster.ctl(*as_app, "keep-alive", "--once", own))
+        self.assertIn("permission denied", cluster.attempt(*as_app, "keep-alive", "--once", foreign).stderr)
 
 
 class BehindAPIServer(Limits):

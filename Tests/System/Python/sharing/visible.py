@@ -77,6 +77,21 @@ class Visible(Case):
         self.check_reviews(cluster)
         cluster.grant("ann", rule("get", "namespaces"))
         self.assertEqual(ann.get(NAMESPACES)["items"], cluster.get(NAMESPACES)["items"])
+        self.check_unfiltered_requests(cluster)
+
+    def check_unfiltered_requests(self, cluster: Teams) -> None:
+        """Each of these would succeed in part if it were filtered."""
+        cluster.bind("edit", "a")
+        self.assertIn(self.ann.status(ALL_MAPS, "DELETE"), [403, 405])
+        self.assertEqual(self.listed(ALL_MAPS), VISIBLE)
+
+        cluster.ctl("user", "add", "ann:word")
+        cluster.enable_etcd_authentication()
+        cluster.restart("--authorization-mode=registry")
+        cluster.environment["KEELSONCTL_USER"] = "ann:word"
+        read = ["get", "--prefix", "--keys-only"]
+        self.assertIn("/a/one", cluster.ctl(*read, "/registry/configmaps/a/"))
+        self.assertIn("permission denied", cluster.attempt(*read, "/registry/configmaps/").stderr)
 
     def check_pages(self, cluster: Teams) -> None:
         tokens, counts = [""], []
