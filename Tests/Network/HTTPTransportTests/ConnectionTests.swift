@@ -259,7 +259,7 @@ struct ConnectionTests {
     }
     // The server has seen both calls once it responds to a later one.
     #expect(try await client.unary("/test.Echo/Unary", message: [1]) == [1])
-    await echo.server.shutdown(graceSeconds: 0.5)
+    await echo.server.shutdown(graceSeconds: 3)
     #expect(try await slow.receive() == [5])
     #expect(try await slow.receive() == nil)
     await #expect(throws: CallStatus.self) { try await never.receive() }

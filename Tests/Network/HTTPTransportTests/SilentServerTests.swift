@@ -79,10 +79,10 @@ struct SilentServerTests {
     await #expect(processExitsWith: .success) {
       let echo = try await EchoServer.start()
       var configuration = ClientConfiguration()
-      configuration.connectSeconds = 0.75
+      configuration.connectSeconds = 2
       // Any task has to wait for all of these first, which exceeds the timeout.
       let threads = ProcessInfo.processInfo.activeProcessorCount
-      let others = (0..<8 * threads).map { _ in
+      let others = (0..<16 * threads).map { _ in
         Task.detached {
           while !Task.isCancelled {
             usleep(200_000)

@@ -143,14 +143,27 @@ struct InlineIterationTests {
     try await cluster.converge()
     let follower = try #require(try await cluster.followers().first)
     cluster.network.isolate(follower.id)
+
+    let response = Response()
+    cluster.network.lose { [id = follower.id] message in
+      if message.from == id, case .heartbeatResponse = message.content {
+        response.thread.withLock { $0 = pthread_self() }
+      }
+      return false
+    }
+
     /// Returns whether the thread that delivers a heartbeat runs the iteration.
     func turns(_ term: UInt64, _ commit: UInt64) async throws -> Bool {
       let content = Message.Content.heartbeat(
         commit: LogIndex(commit), round: HeartbeatRound(rawValue: 0), acknowledged: .zero)
+      response.thread.withLock { $0 = nil }
       follower.shared.queue.add([
         Message(from: leader.id, to: follower.id, term: Term(term), content: content)
       ])
-      if follower.shared.inlineRunner.runIteration(.messages) { return true }
+      if follower.shared.inlineRunner.runIteration(.messages) {
+        // The iteration was empty if the replica thread took the heartbeat first.
+        return response.thread.withLock { $0 } == pthread_self()
+      }
       follower.shared.queue.signal()
       try await eventually("the replica thread to take it") {
         follower.status.term.rawValue >= term ? true : nil

@@ -43,6 +43,8 @@ class ControllerTests(Case):
         start = len(controller.log.read_text())
         controller.child.send_signal(signal.SIGCONT)
         reconciled(missed)
+        # Another task logs the events, and may lag behind the reconciliation.
+        controller.wait_until(lambda: "deleted: b" in controller.log.read_text()[start:])
         self.assertRegex(controller.log.read_text()[start:], r"(?s)status 410.*deleted: b")
 
     def test_keelson(self):

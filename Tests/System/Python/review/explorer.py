@@ -413,7 +413,7 @@ class Explorer:
             if may_create and self.once("POST", roles, named("mine", **({} if namespace else {"aggregationRule": AGGREGATION}))):
                 for scope in scopes:
                     self.bind_role("mine", kind, scope)
-            for name in sorted({*self.roles(namespace), "missing"}, key=lambda name: name != "system:basic-user"):
+            for name in sorted({*self.roles(namespace), "missing"}, key=lambda name: (name != "system:basic-user", name)):
                 path = f"{roles}/{name}"
                 if self.has_all_rights(namespace):
                     break
@@ -424,11 +424,22 @@ class Explorer:
                             self.join_bindings(scope, name)
                         self.change(path, full)
                     self.done.add(path)
-                elif may_create and (name == "missing" or (name not in self.world.drawn_roles and self.once("DELETE", path))):
+                elif may_create and name == "missing":
                     self.once("POST", roles, merged(named(name), full))
+                elif may_create and name not in self.world.drawn_roles:
+                    self.replace_role(roles, merged(named(name), full))
             if may_create or len(self.done) > count:
                 self.world.wait_for_aggregation()
                 self.denied.clear()
+
+    def replace_role(self, roles, body):
+        """Deletes a role and creates it again. If the deletion has taken away the right to do that, it is undone."""
+        path = f"{roles}/{body['metadata']['name']}"
+        old = self.admin.call("GET", path).content
+        if self.once("DELETE", path) and not self.once("POST", roles, body):
+            del old["metadata"]["resourceVersion"]
+            assert self.admin.call("POST", roles, old).status == 201
+            self.denied.clear()
 
     # Admission, and Keelson's own routes
 
