@@ -54,9 +54,9 @@ struct KeelsonSimulatorTests {
   ]
 
   @Test(
-    "takes every rare path", .release,
+    "takes every rare path", .release, .long,
     .enabled(
-      if: KeelsonSimulatorTests.isOptimized, "too slow in a debug build: run `make test-release`"))
+      if: KeelsonSimulatorTests.isOptimized, "too slow in a debug build: run `make test-long`"))
   func rarePaths() throws {
     var total = Report()
     for seed in Self.rarePathSeeds { total.add(try Self.simulate(seed: seed)) }

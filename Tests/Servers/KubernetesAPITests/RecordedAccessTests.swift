@@ -19,6 +19,9 @@ struct RecordedAccessTests {
     "certificatesigningrequests", "clusterrolebindings", "clusterroles", "rolebindings", "roles",
   ]
 
+  /// A long campaign asks every recorded question, and other runs ask a random sample.
+  private static let oneIn = TestSettings.size(10, long: 1)
+
   private static let gadgets =
     #"{"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","#
     + #""metadata":{"name":"gadgets.shop.example"},"spec":{"group":"shop.example","scope":"Namespaced","#
@@ -54,11 +57,15 @@ struct RecordedAccessTests {
       queries[(line["user"]?.string).map(String.init) ?? "", default: []] += Self.queries(in: line)
     }
     try await checks.occupy(queries.values.flatMap { $0.map(\.query) })
+    var asked = 0
     var counts: [AccessChecks.Method: Int] = [:]
+    var random = SeededGenerator.fromEnvironment()
     for (user, all) in queries.sorted(by: { $0.key < $1.key }) {
       guard let requester = askers[user] else { continue }
-      let decisions = try await checks.decisions(about: requester, all.map(\.query))
-      for ((query, isAllowed), decision) in zip(all, decisions) {
+      let sample = all.filter { _ in Int.random(in: 0..<Self.oneIn, using: &random) == 0 }
+      asked += sample.count
+      let decisions = try await checks.decisions(about: requester, sample.map(\.query))
+      for ((query, isAllowed), decision) in zip(sample, decisions) {
         // A request about a namespace is one within it; a review may leave that out.
         let isOutside = query.resource == "namespaces" && query.namespace.isEmpty
         for (method, reply) in decision {
@@ -83,8 +90,10 @@ struct RecordedAccessTests {
         }
       }
     }
-    #expect(counts[.review] == 11_238 && counts[.webhook] == 11_238, "\(counts)")
-    #expect(counts[.api, default: 0] > 8_000 && counts[.keys, default: 0] > 4_000, "\(counts)")
+    #expect(TestSettings.isLong ? asked == 11_238 : asked > 1_000)
+    #expect(counts[.review] == asked && counts[.webhook] == asked, "\(counts)")
+    #expect(counts[.api, default: 0] > TestSettings.size(700, long: 8_000), "\(counts)")
+    #expect(counts[.keys, default: 0] > TestSettings.size(350, long: 4_000), "\(counts)")
     await checks.etcd.stop()
     await server.stop()
   }

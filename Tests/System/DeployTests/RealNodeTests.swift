@@ -28,14 +28,10 @@ struct RealNodeTests {
   @Test("kubeadm runs on Keelson, and the chart installs, upgrades, scales, restarts and restores")
   func chart() async throws { try await run(script: "chart.py", ["Essentials"]) }
 
-  @Test(
-    "the chart's other recipes work, and its failures are safe",
-    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason)))
+  @Test("the chart's other recipes work, and its failures are safe", .long)
   func chartRecipes() async throws { try await run(script: "chart.py", ["Others"], minutes: 60) }
 
-  @Test(
-    "a node and its pods end when their test is killed",
-    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason)))
+  @Test("a node and its pods end when their test is killed", .long)
   func killed() async throws {
     let script = try NodeScript("one_pod.py")
     defer { withExtendedLifetime(script) {} }

@@ -48,7 +48,7 @@ struct AccessReviewTests {
   func suggestedRole() async throws { try await runPythonTests("review/suggestion") }
 
   @Test(
-    "a kube-apiserver finds the same users, and asks its webhooks the same", .release,
+    "a kube-apiserver finds the same users, and asks its webhooks the same", .release, .long,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func sameSignIn() async throws {
     try await runPythonTests("review/sign_in", environment: ["COMPARE": "1"])

@@ -8,8 +8,7 @@ import Testing
 struct AdmissionDifferentialTests {
   @Test(
     "Pod Security, the default plugins, policies and every subresource give the same responses",
-    .release,
-    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason)))
+    .release, .long)
   func responses() async throws { try await responses(with: .defaults) }
 
   @Test("the responses are also the same with every feature on", .release)
@@ -21,7 +20,7 @@ struct AdmissionDifferentialTests {
       let server = try await APIServer(on: store, flags: ["--allow-privileged"])
       let outcome = try await member.python(
         "differential/admission_differential.py",
-        [store.folder.path + "/kubeconfig", "\(seed)", "\(TestSettings.size(300, long: 3_000))"])
+        [store.folder.path + "/kubeconfig", "\(seed)", "\(TestSettings.size(150, long: 3_000))"])
       let replay = TestSettings.replay(
         seed: seed, filter: "KubernetesTests.AdmissionDifferentialTests")
       try #require(

@@ -8,8 +8,7 @@ import Testing
 struct CRDDifferentialTests {
   @Test(
     "random CRDs get the same status, causes and warnings, and their rules the same estimated cost",
-    .release,
-    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason)))
+    .release, .long)
   func verdicts() async throws { try await verdicts(with: .defaults) }
 
   @Test("they are also the same with every feature on", .release)
@@ -20,7 +19,7 @@ struct CRDDifferentialTests {
     let store = try await KubernetesCluster()
     let server = try await APIServer(on: store)
     for seed in TestSettings.seeds(1, long: 10) {
-      let (crds, expressions) = TestSettings.size((300, 150), long: (1_000, 500))
+      let (crds, expressions) = TestSettings.size((150, 60), long: (1_000, 500))
       let outcome = try await cluster.python(
         "differential/crd_differential.py",
         [store.folder.path + "/kubeconfig", "\(seed)", "\(crds)", "\(expressions)"])

@@ -159,9 +159,7 @@ struct ControlPlaneProgramTests {
     """
   }.joined(separator: "---\n")
 
-  @Test(
-    "workloads become pods on nodes, also after a member restart", .release,
-    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason)))
+  @Test("workloads become pods on nodes, also after a member restart", .release, .long)
   func work() async throws { try await work(with: .defaults) }
 
   @Test("workloads also become pods with every feature on", .release)

@@ -261,7 +261,7 @@ struct LibraryTests {
   func controller() async throws { try await runController(with: "keelson") }
 
   @Test(
-    "also with a kube-apiserver", .release,
+    "also with a kube-apiserver", .release, .long,
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func peer() async throws { try await runController(with: "kube_apiserver") }
 }

@@ -78,7 +78,7 @@ struct SelectorTests {
 
   @Test(
     "indexed lists and watches equal a scan, across compactions, restarts and snapshot installs",
-    .testHooks)
+    .testHooks, .long)
   func model() async throws {
     var random = SeededGenerator.fromEnvironment()
     let replay = random.replay("SelectorTests/model")

@@ -49,6 +49,7 @@ struct SharingTests {
     .enabled(if: Programs.hasKubernetes, Comment(rawValue: Programs.kubernetesReason)))
   func flood() async throws {
     try await runPythonTests(
-      "sharing/flood", environment: ["FACTOR": TestSettings.size("2", long: "10")])
+      "sharing/flood", TestSettings.size(["Flood.test_member"], long: []),
+      environment: ["FACTOR": TestSettings.size("2", long: "10")])
   }
 }

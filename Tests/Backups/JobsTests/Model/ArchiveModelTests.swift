@@ -53,14 +53,14 @@ struct ArchiveModelTests {
     #expect(violation.description.prefix { $0 != "\n" }.contains(message))
   }
 
-  @Test("keeps few objects, and restores with few requests, at a change every second")
+  @Test("keeps few objects, and restores with few requests, at a change every second", .long)
   func costs() throws {
     var random = random
     let time = SimulatedTime()
     let target = SimulatedTarget(time)
     let cluster = try SimulatedCluster(members: 1, time, target, .init(minutes: 360, count: 28))
     var (objects, requests) = (0, 0)
-    for second in 1...TestSettings.size(7 * 3_600, long: 8 * 86_400) {
+    for second in 1...8 * 86_400 {
       time.milliseconds += 1_000
       try cluster.write(&random)
       cluster.runJobs()

@@ -18,8 +18,7 @@ struct JoinExplorationTests {
 
   /// All kinds of events together would take hours at this depth.
   @Test(
-    "keep them for five events around membership, or around restores",
-    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason)),
+    "keep them for five events around membership, or around restores", .long,
     arguments: 1...JoinModel.machinesMax,
     [
       [.restore, .restoreOne, .force, .add, .remove, .readd, .damage],

@@ -12,8 +12,7 @@ import Testing
 struct CustomResourceDifferentialTests {
   @Test(
     "random requests under random, changing schemas have the same status, causes and stored object",
-    .release,
-    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason)))
+    .release, .long)
   func randomRequests() async throws { try await randomRequests(with: .defaults) }
 
   @Test("they are also the same with every feature on", .release)
@@ -31,7 +30,7 @@ struct CustomResourceDifferentialTests {
       ours: try await ComparedServer(port: member.kubePorts[0], on: member),
       theirs: try await ComparedServer(port: reference.port, on: store),
       generator: SchemaGenerator(random: .fromEnvironment()))
-    while run.cases < TestSettings.size(400, long: 5_000), run.failures.count < 20 {
+    while run.cases < TestSettings.size(200, long: 5_000), run.failures.count < 20 {
       try await run.round()
     }
     let intended = run.intended.map { "\($0) \($1)" }.sorted()

@@ -9,8 +9,7 @@ import Testing
 struct KindDifferentialTests {
   @Test(
     "random writes, unusual requests and admission's calls of webhooks have the same outcome",
-    .release,
-    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason)))
+    .release, .long)
   func requests() async throws { try await requests(with: .defaults) }
 
   @Test("the outcome is also the same with every feature on", .release)
@@ -31,7 +30,7 @@ struct KindDifferentialTests {
   /// - Parameter cases: by default those whose differences are listed by number.
   private func requests(
     with features: KubernetesCluster.Features,
-    cases: Range<Int> = 0..<TestSettings.size(300, long: 1_000)
+    cases: Range<Int> = 0..<TestSettings.size(120, long: 1_000)
   ) async throws {
     // Naming one controller disables the others.
     let controllers = "--kube-controllers=root-ca-certificate-publisher"

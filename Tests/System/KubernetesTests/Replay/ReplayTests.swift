@@ -71,7 +71,7 @@ struct ReplayTests {
   private static let needsRecordings = Comment(rawValue: TestSettings.dataReason)
 
   @Test(
-    "to all requests of the recorded sessions",
+    "to all requests of the recorded sessions", .long,
     .enabled(if: Recordings.folder != nil, needsRecordings))
   func sessions() async throws { try await sessions(with: .defaults) }
 
@@ -88,7 +88,9 @@ struct ReplayTests {
     #expect(unused.isEmpty, "these differences are no more")
   }
 
-  @Test("to recorded changes of objects", .enabled(if: Recordings.folder != nil, needsRecordings))
+  @Test(
+    "to recorded changes of objects", .long, .enabled(if: Recordings.folder != nil, needsRecordings)
+  )
   func updates() async throws { try await updates(with: .defaults) }
 
   @Test(

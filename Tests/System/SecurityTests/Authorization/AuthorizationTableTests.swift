@@ -15,8 +15,7 @@ struct AuthorizationTableTests {
   }
 
   @Test(
-    "etcd decides the same, except for the listed differences",
-    .enabled(if: TestSettings.isLong, "\(TestSettings.longReason)"),
+    "etcd decides the same, except for the listed differences", .long,
     .enabled(if: Programs.hasPeers, Comment(rawValue: Programs.peersReason)))
   func etcd() async throws {
     let rows = AuthorizationRows.all.filter(\.isKnownToEtcd)

@@ -9,3 +9,11 @@ extension Trait where Self == Tag.List {
   /// a heavy tool or much time.
   public static var release: Self { .tags(Tag.release) }
 }
+
+extension Trait where Self == ConditionTrait {
+  /// Runs a test only in `make test-long`, because it repeats other tests at a larger scale or in
+  /// another setting.
+  public static var long: Self {
+    .enabled(if: TestSettings.isLong, Comment(rawValue: TestSettings.longReason))
+  }
+}
