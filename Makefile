@@ -6,8 +6,8 @@ CASES ?= 10000
 RELEASE := .build-release
 QUICK := .build-quick
 CHECK := .build-check
-# Huge pages and a larger cache in malloc save the compilers about a tenth of their time.
-SWIFT := GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000:glibc.malloc.top_pad=16777216 swift
+# The compilers run faster with jemalloc and huge pages. The programs do not link it.
+SWIFT := LD_PRELOAD=libjemalloc.so.2 MALLOC_CONF=thp:always,metadata_thp:always,dirty_decay_ms:-1 swift
 SWIFT_BUILD := $(SWIFT) build
 # The C++ is nearly all BoringSSL, whose 283 files spend half of their compile time on the same standard headers.
 PRECOMPILED = -Xcxx -include-pch -Xcxx $(CURDIR)/$(1)/standard-headers.pch
