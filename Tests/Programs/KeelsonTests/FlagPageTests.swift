@@ -16,7 +16,7 @@ struct FlagPageTests {
     To update it, run `KEELSON_REWRITE=1 make check FILTER=FlagPageTests`.
 
     Each flag can also be set by an environment variable: for `--data-dir`, `KEELSON_DATA_DIR` or `ETCD_DATA_DIR`.
-    The settings of a kube-apiserver have only the `KEELSON_` form.
+    The settings of a kube-apiserver, and those for proxying, have only the `KEELSON_` form.
     [operating.md](../operating.md#flags-environment-configuration-file) explains precedence and the configuration file.
     Durations use Go's syntax, such as `1h30m`. Lists are separated by commas.
 

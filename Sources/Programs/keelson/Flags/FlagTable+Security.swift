@@ -112,8 +112,8 @@ extension FlagDefinition {
       "Generates a self-signed certificate for client traffic at the first start."),
     works(
       "self-signed-cert-validity", .number, "1", .security,
-      "Validity of the certificates of --auto-tls and --peer-auto-tls, in years. A restart"
-        + " renews them."),
+      "Validity of the certificates of --auto-tls and --peer-auto-tls, in years. They are"
+        + " renewed before they expire."),
     works(
       "cipher-suites", .list, "", .security,
       "Cipher suites for TLS 1.2, by their IANA names, separated by commas. Empty means all"

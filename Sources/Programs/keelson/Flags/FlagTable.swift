@@ -45,7 +45,7 @@ extension FlagDefinition {
     works("data-dir", .text, "", .member, "Path to the data directory. Default: NAME.etcd."),
     works(
       "listen-client-urls", .list, "http://localhost:2379", .member,
-      "Comma-separated URLs to listen on for client traffic: http, https or unix."),
+      "Comma-separated URLs to listen on for client traffic: http, https, unix or unixs."),
     works(
       "listen-client-http-urls", .list, "", .member,
       "URLs to listen on for HTTP client traffic (the JSON gateway and web pages). --listen-client-urls"
@@ -199,7 +199,8 @@ extension FlagDefinition {
   private static let storage = [
     works(
       "quota-backend-bytes", .number, "0", .storage,
-      "Storage quota for all keys and values, including old revisions, in bytes. 0 means 2 GiB."),
+      "Storage quota for all keys and values, in bytes. 0 means 2 GiB."
+        + " Old revisions count unless compaction is adaptive."),
     works(
       "quota-reserve", .text, "auto", .storage,
       "\"on\", \"off\" or \"auto\": whether a store at its quota refuses only its largest groups of keys,"
@@ -281,7 +282,7 @@ extension FlagDefinition {
   private static let transport = [
     works(
       "max-concurrent-streams", .number, "16384", .transport,
-      "Maximum number of concurrent streams per connection. 0 means 16384."),
+      "Maximum number of concurrent streams per connection to the etcd API. 0 means 16384."),
     works(
       "grpc-keepalive-min-time", .duration, "5s", .transport,
       "Minimum interval between a client's keepalive pings. A client that pings more often is disconnected."
@@ -294,7 +295,7 @@ extension FlagDefinition {
       "Time to wait for the response to a keepalive ping before closing the connection."),
     works(
       "http-request-timeout", .duration, "2m", .transport,
-      "Maximum time for an HTTP/1.1 client to send a request, or to be idle."),
+      "Maximum time for an HTTP/1.1 client of the etcd API to send a request, or to be idle."),
     works(
       "shutdown-delay-duration", .duration, "0s", .transport,
       "Time to go on serving after SIGTERM while /readyz fails, so that load balancers can react."),

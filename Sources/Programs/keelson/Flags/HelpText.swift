@@ -19,7 +19,8 @@ enum HelpText {
         keelson --data-dir data --listen-kube-urls https://127.0.0.1:6443
 
       You can also set each flag with an environment variable: for --name, it is KEELSON_NAME or ETCD_NAME. A flag on
-      the command line wins over the variable. If you repeat a flag, the last one wins.
+      the command line wins over the variable. The settings of a kube-apiserver, and those for proxying, have only the
+      KEELSON_ form. If you repeat a flag that takes a single value, the last one wins.
 
 
       """
