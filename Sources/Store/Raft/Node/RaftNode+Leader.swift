@@ -93,6 +93,11 @@ extension RaftNode {
   }
 
   private mutating func send(_ entries: [LogEntry], after previous: EntryID, to slot: Int) {
+    // A probe is repeated after every heartbeat, so a large entry waits until the logs are known to match. A
+    // recovering member makes progress only through probes.
+    let isLarge = (entries.first?.payload.count ?? 0) > RaftLimits.raftAppendBytes
+    let isDeferred = isLarge && progress[slot].state == .probe && !progress[slot].isRecovering
+    let entries = isDeferred ? [] : entries
     let request = AppendRequest(
       previous: previous, entries: entries, commit: commitIndex, attempt: progress[slot].attempt)
     send(.append(request), to: progress[slot].member)
