@@ -17,6 +17,8 @@ struct PeerSendQueue: Sendable {
   /// The size limit of the queue. Further items are rejected.
   let limitBytes: Int
   private(set) var byteCount = 0
+  /// The size of the one large item that does not count towards the limit, or zero.
+  private var exemptBytes = 0
   private var items: Deque<PeerItem> = []
   /// The highest number of queued items so far. Large storage is freed when the queue has drained.
   private var peakCount = 0
@@ -29,13 +31,7 @@ struct PeerSendQueue: Sendable {
 
   /// Queues a message. Returns false if the queue is full.
   mutating func append(_ message: Message) -> Bool {
-    let item = PeerItem.message(message)
-    let bytes = item.byteCount
-    // An empty queue accepts an item of any size.
-    guard isEmpty || byteCount + bytes <= limitBytes else { return false }
-    items.append(item)
-    byteCount += bytes
-    return true
+    enqueue(.message(message))
   }
 
   /// Queues a request. Returns false if the queue is full.
@@ -43,12 +39,23 @@ struct PeerSendQueue: Sendable {
     _ method: PeerMethod, _ payload: Bytes, deadline: ContinuousClock.Instant,
     _ completion: @escaping Completion
   ) -> Bool {
-    guard calls.count < PeerLimits.peerCalls else { return false }
-    let item = PeerItem.request(number: lastCall + 1, method, payload)
-    let bytes = item.byteCount
-    guard isEmpty || byteCount + bytes <= limitBytes else { return false }
+    guard calls.count < PeerLimits.peerCalls,
+      enqueue(.request(number: lastCall + 1, method, payload))
+    else { return false }
     lastCall += 1
     calls[lastCall] = Call(deadline: deadline, completion: completion)
+    return true
+  }
+
+  /// Queues an item if there is room. One log entry can exceed the limit. It must not displace the small messages
+  /// around it, because Raft responds to their loss by sending that entry again.
+  private mutating func enqueue(_ item: PeerItem) -> Bool {
+    let bytes = item.byteCount
+    if exemptBytes == 0, bytes > limitBytes / 2, byteCount <= limitBytes {
+      exemptBytes = bytes
+    } else if byteCount - exemptBytes + bytes > limitBytes {
+      return false
+    }
     items.append(item)
     byteCount += bytes
     return true
@@ -76,6 +83,7 @@ struct PeerSendQueue: Sendable {
       items.removeFirst()
       sum += count
       byteCount -= count
+      if count == exemptBytes { exemptBytes = 0 }
       if case .request(let number, _, _) = item {
         // Skip requests that have already timed out.
         if calls[number] == nil { continue }
@@ -104,7 +112,7 @@ struct PeerSendQueue: Sendable {
     var messages = 0
     for item in items { if case .message = item { messages += 1 } }
     items = []
-    byteCount = 0
+    (byteCount, exemptBytes) = (0, 0)
     calls = [:]
     return (ended, messages)
   }

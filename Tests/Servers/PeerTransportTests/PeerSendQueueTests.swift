@@ -27,14 +27,16 @@ struct PeerSendQueueTests {
     queue.append(method, payload, deadline: deadline) { _ in }
   }
 
-  @Test("an item that does not fit is rejected, unless the queue is empty")
+  @Test("an item that does not fit is rejected, except for one large item")
   func bound() {
     var queue = PeerSendQueue(limitBytes: 1_000)
-    #expect(Self.put(5_000, into: &queue))
-    #expect(!Self.put(10, into: &queue))
-    let long = queue.take(upTo: 100)
-    #expect(long.count == 1)
-    #expect(queue.byteCount == 0)
+    for _ in 0..<2 {
+      for count in [10, 5_000, 10] { #expect(Self.put(count, into: &queue)) }
+      #expect(!Self.put(5_000, into: &queue))
+      let taken = queue.take(upTo: 10_000)
+      #expect(taken.count == 3)
+      #expect(queue.byteCount == 0)
+    }
     #expect(Self.put(400, into: &queue))
     #expect(Self.put(400, into: &queue))
     #expect(!Self.put(400, into: &queue))
