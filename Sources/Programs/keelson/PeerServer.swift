@@ -21,10 +21,11 @@ final class PeerServer: Sendable {
   }
 
   /// Creates the peer transport. Called once.
-  func connect(_ setup: PeerSetup) -> any PeerMessenger {
+  func connect(_ setup: PeerSetup, electionTimeout: Duration) -> any PeerMessenger {
     var configuration = PeerConfiguration(cluster: setup.cluster, member: setup.member)
     configuration.instance = setup.instance
     configuration.clientTLS = settings.clientTLS
+    configuration.electionTimeout = electionTimeout
     configuration.log = log
     if settings.checksNames {
       let checksMember = settings.checksMember

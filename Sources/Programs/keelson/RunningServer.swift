@@ -68,7 +68,8 @@ struct RunningServer: Sendable {
     let peers = PeerServer(settings.peers, log: configuration.log)
     configuration.sharesCAWithClients = TLSWarnings.sharesCAWithClients(settings)
     configuration.authenticatesPeers = settings.peers.requiresCertificates
-    configuration.connect = { peers.connect($0) }
+    let electionTimeout = Duration.milliseconds(configuration.electionTimeoutMilliseconds)
+    configuration.connect = { peers.connect($0, electionTimeout: electionTimeout) }
     if !settings.kubernetesURLs.isEmpty {
       CrashGuard.install(dataDirectory: configuration.dataDirectory)
       health.report([CrashGuard.problem], from: .crashes)

@@ -19,6 +19,8 @@ public struct PeerConfiguration: Sendable {
   public var refusal: (@Sendable (PeerIdentity, _ peerURLs: [String]) -> PeerRefusal?)?
   /// The total rate limit for outgoing snapshots.
   public var stateBytesPerSecond = PeerLimits.stateBytesPerSecond
+  /// How long the cluster lets a member pause.
+  public var electionTimeout = Duration.zero
   public var log: @Sendable (MemberNotice) -> Void = { _ in }
 
   public init(cluster: ClusterID, member: MemberID) {

@@ -235,6 +235,12 @@ final class PeerConnection: @unchecked Sendable {
     }
   }
 
+  /// Closing the bulk connection loses a forwarded write that is partly sent, so it outlasts a pause that the cluster
+  /// tolerates. The prompt connection should be replaced before an election starts.
+  private var pingTimeout: Duration {
+    max(PeerTimes.pingTimeout, purpose == .bulk ? dialer.configuration.electionTimeout : .zero)
+  }
+
   /// Sends a ping, because a connection over a broken link never closes by itself.
   private func ping() {
     loop.assertInEventLoop()
@@ -242,7 +248,7 @@ final class PeerConnection: @unchecked Sendable {
     isPinging = true
     let (start, before) = (ContinuousClock.Instant.now, (frames: framesReceived, bytes: bytesSent))
     shared.withLock { shared in
-      shared.queue.prependPing(deadline: start + PeerTimes.pingTimeout) { [weak self] result in
+      shared.queue.prependPing(deadline: start + pingTimeout) { [weak self] result in
         let end = ContinuousClock.Instant.now
         guard let self else { return }
         loop.execute { self.didPing(result, end - start, before) }

@@ -61,6 +61,17 @@ struct PeerTransportTests {
     }
   }
 
+  @Test("a large call outlasts a pause that is shorter than the election timeout")
+  func pausedPeer() async throws {
+    let patient = TestMember(1) { $0.electionTimeout = .seconds(30) }
+    try await pair(patient) { first, second in
+      second.peerHandler.state.withLock { $0.pauseSeconds = 5 }
+      let payload = Bytes(repeating: 1, count: 2 * PeerLimits.peerShortCallBytes)
+      let response = try await first.sendRequest(second.id, .propose, payload).get()
+      #expect(response.count == payload.count)
+    }
+  }
+
   /// A leader announces that a removal is committed only after it has applied it.
   @Test("a removed member still receives the messages sent at that time, and none after a while")
   func removalGracePeriod() async throws {

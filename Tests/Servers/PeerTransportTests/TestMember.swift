@@ -1,3 +1,4 @@
+import Glibc
 import KeelsonHTTPServer
 import KeelsonHTTPTransport
 import KeelsonMember
@@ -21,6 +22,8 @@ final class RecordingInbox: PeerHandler {
     var introduction = PeerIntroduction(member: .none, recordedInstances: [])
     var sinks: [RecordingSink] = []
     var refusesStates = false
+    /// How long a proposal blocks the listener, as in a paused process.
+    var pauseSeconds: UInt32 = 0
   }
 
   let state = Mutex(State())
@@ -69,7 +72,10 @@ final class RecordingInbox: PeerHandler {
     reply: @escaping @Sendable (Result<Bytes, PeerRefusal>) -> Void
   ) {
     switch method {
-    case .propose: reply(.success(payload.reversed()))
+    case .propose:
+      let seconds = state.withLock { $0.pauseSeconds }
+      if seconds > 0 { sleep(seconds) }
+      reply(.success(payload.reversed()))
     case .leases: break
     case .memberList: reply(.success([member == .none ? 1 : 0]))
     default: reply(.failure(PeerRefusal(.unknownMethod, "the method is not known")))
