@@ -84,6 +84,8 @@ package struct JoinStateMachine: Hashable, Sendable {
   private var mismatched: Set<MemberID> = []
   /// The members with other data that have called a restored member, and were reported.
   private var oldMembers: Set<MemberID> = []
+  /// The other initial members, from the agreement to bootstrap restored data until `admitted`.
+  private var restoredPeers: [MemberID]?
   /// The URLs of the latest peers that expected another member here.
   private var callerURLs: [String] = []
   private var isFetching = false
@@ -121,7 +123,11 @@ package struct JoinStateMachine: Hashable, Sendable {
       return [.deliver(holdOffers(in: messages.filter { $0.content != .hasBegun }, of: others))]
     case (_, .messages(let messages, _)): return [.deliver(messages)]
 
-    case (.member, .refused(let peer, .removed)): return [.exit(removedBy: peer)]
+    case (.member, .refused(let peer, .removed)):
+      // A cluster from an earlier restore of the same data has the same IDs. Its members cannot
+      // tell that this one belongs to another history before that history has begun.
+      if let restoredPeers, !restoredPeers.contains(peer) { return [] }
+      return [.exit(removedBy: peer)]
     case (.member, _): return []
 
     case (.proposing(let others), _) where replacesCluster: return restore(event, with: others)
@@ -154,6 +160,7 @@ package struct JoinStateMachine: Hashable, Sendable {
 
   mutating func enter(_ new: State) {
     (state, offers, quorumSince, mismatched, oldMembers) = (new, [:], nil, [], [])
+    restoredPeers = nil
     guard new == .member else { return }
     (content, knownURLs, callerURLs, followsCallers, lastReport) = (.nothing, [], [], false, nil)
   }
@@ -218,7 +225,11 @@ package struct JoinStateMachine: Hashable, Sendable {
     quorumSince = since
     let wait = max(settings.delay, areAll ? .zero : settings.missingMemberTimeout)
     guard mismatched.isEmpty, now >= since + wait else { return [] }
-    defer { enter(.member) }
+    let isRestore = holdsRestoredData
+    defer {
+      enter(.member)
+      restoredPeers = isRestore ? others : nil
+    }
     if others.isEmpty {
       let own = identity.member
       return [Message(from: own, to: own, term: .zero, content: .bootstrap(isNormal: false))]

@@ -33,6 +33,25 @@ struct JoinExplorationTests {
     }
   }
 
+  /// Machine 2 never ran in the first cluster, so it accepts machine 3 as a peer and calls it.
+  @Test(
+    "keep a restored member that the cluster of an earlier restore has removed",
+    arguments: [JoinModel.Event.Kind.restore, .restoreWithoutFlags],
+    [JoinModel.Event.Kind.force, .restartWithForceFlag])
+  func removalByEarlierRestore(restore: JoinModel.Event.Kind, force: JoinModel.Event.Kind) throws {
+    for installation in JoinModel.Installation.allCases {
+      var model = JoinModel(founders: 3, installation)
+      try model.perform(JoinModel.Event(kind: .restoreOne, machines: [0]))
+      try model.perform(JoinModel.Event(kind: .restoreOne, machines: [1]))
+      try model.perform(JoinModel.Event(kind: .add, machines: [3]))
+      try model.perform(JoinModel.Event(kind: restore, machines: [0, 1, 2]))
+      try model.perform(JoinModel.Event(kind: force, machines: [3]))
+
+      let expected: [[Int]] = [[0, 1, 2], [3]]
+      #expect(model.groups == expected, "\(installation)")
+    }
+  }
+
   /// A quick run searches only among the kinds of events that the bug needs.
   @Test(
     "reveal each planted bug",

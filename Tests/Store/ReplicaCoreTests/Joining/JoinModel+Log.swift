@@ -17,6 +17,7 @@ extension JoinModel {
         refresh(leader)
       }
       try checkElection(of: leader)
+      try step(leader, .admitted)
 
       var group = [leader]
       for member in self[disk: leader].list.members {
