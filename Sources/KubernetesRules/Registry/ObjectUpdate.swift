@@ -49,6 +49,10 @@ struct ObjectUpdate: Sendable {
     warnings += try target.applyGates(of: admission.settings, to: &new, replacing: old)
     if !target.type.isCustom, case .object(var members) = new {
       strategy.prepareForUpdate(&members, from: old, now: time)
+      // A strategy that changes the spec may write to skipped fields, which would be lost.
+      if partial?.skipsContent == true, members["spec"] != new["spec"] {
+        throw PartialUpdate.needsWholeObject
+      }
       new = .object(members)
     }
     let unavailable =

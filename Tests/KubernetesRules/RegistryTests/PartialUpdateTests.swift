@@ -116,6 +116,26 @@ struct PartialUpdateTests {
     #expect(partialWrites > 100)
   }
 
+  @Test("for the status of a Job that was stored without a selector")
+  func jobWithoutSelector() throws {
+    var server = ObjectServer()
+    let job = try yaml(
+      "{apiVersion: batch/v1, kind: Job, metadata: {name: a, namespace: default}, "
+        + "spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: i}]}}}}")
+    try #require(server.post(job).status == 201)
+    let created = try #require(server.get(job))
+    let labels: [ByteString] = ["spec", "template", "metadata", "labels"]
+    try server.put(created.with(path: ["spec", "selector"], nil).with(path: labels[...], nil))
+
+    let body = try yaml("{status: {active: 1}}").json
+    let outcome = try handle(
+      .init(
+        method: "PATCH", path: "/apis/batch/v1/namespaces/default/jobs/a/status", body: body,
+        contentType: Self.strategic), on: &server)
+    #expect(outcome.isWritten)
+    #expect(outcome.received.value(at: labels) == created.value(at: labels))
+  }
+
   @Test("for the statuses of a pod, whose rules read its containers")
   func podStatus() throws {
     var server = ObjectServer()
