@@ -93,6 +93,7 @@ struct RuleAnalyzerTests {
     arguments: [
       "int('a') == oldSelf.size", "oldSelf.tags.all(t, uint(int('-1')) > 0u)",
       "oldSelf.name.find('(') == ''", "oldSelf.name.findAll('[', 2).size() > 0",
+      "type(oldSelf) == duration", "oldSelf.tags.all(t, type(t) != timestamp)",
     ])
   func instantiation(_ rule: ByteString) throws {
     guard case .failure(.instantiation(_, let usesOldSelf)) = try analyze(rule) else {

@@ -12,8 +12,6 @@ extension TypedSyntax {
       if isQualifier(syntax) { continue }
       switch syntax.kind {
       case .bind: errors.append(Self.undeclared("cel", syntax))
-      case .identifier(let name, _) where ["timestamp", "duration"].contains(name):
-        if type(of: syntax) == .type { errors.append(Self.undeclared(name, syntax)) }
       case .call(let name, let target, let arguments):
         if name == "format" { isFormatArgument = true }
         if let error = callError(syntax, name, target, arguments) { errors.append(error) }
@@ -33,6 +31,11 @@ extension TypedSyntax {
   var instantiationError: ByteString? {
     var pending = [root]
     while let syntax = pending.popLast() {
+      if case .identifier(let name, _) = syntax.kind, ["timestamp", "duration"].contains(name),
+        !isQualifier(syntax), type(of: syntax) == .type
+      {
+        return "reference to undefined type: \(name)"
+      }
       do {
         if case nil = try Self.folded(syntax) { pending += syntax.children }
       } catch {

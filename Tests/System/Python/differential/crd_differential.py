@@ -30,7 +30,7 @@ class Verdict(NamedTuple):
 def comparable(cause: JSON) -> tuple[str, str, str]:
     """Drops the parts of a cause that depend on Go's structs, its order of maps, or the wording of the CEL compiler."""
     field, message = cause.get("field", ""), cause["message"]
-    message = re.sub(r"(?s)(compilation|program instantiation) failed: .*", "compilation failed", message)
+    message = re.sub(r"(?s)(compilation|instantiation) failed: .*", r"\1 failed", message)
     message = re.sub(r"(?s)^Invalid value: [\[{].*: (only \[|must have exactly one|must contain unique|must only have a single)", r"\1", message)
     message = re.sub(r"(?s)(must result in valid metadata).*", r"\1", message)
     if re.search(r"\.default\b", field) and not re.search("must |should |evaluating rule", message):
