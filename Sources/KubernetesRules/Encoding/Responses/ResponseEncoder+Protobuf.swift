@@ -68,8 +68,8 @@ extension ResponseEncoder {
       return (bytes, revised)
     }
     var value = try value(record)
-    if type.isCustom, !isWhole {
-      // A custom resource has no message, but the metadata of every built-in kind is encoded alike.
+    if !isWhole {
+      // The object's kind or version may have no message, but all metadata is encoded alike.
       let metadata = value["metadata"] ?? .emptyObject
       value = .object(["apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata])
     }
