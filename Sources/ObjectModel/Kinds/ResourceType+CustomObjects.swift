@@ -52,7 +52,12 @@ extension ResourceType {
       }
       return false
     }
-    return apiVersion
+    if let apiVersion, !apiVersion.utf8.contains(UInt8(ascii: "\\")) { return apiVersion }
+
+    // The name or the value may have an escape sequence.
+    guard let object = try? Value(json: bytes) else { return nil }
+    let decoded = GenericObject(object).apiVersion
+    return decoded.isEmpty ? nil : decoded
   }
 
   /// Without a webhook, an object of a version that the CRD no longer has is read as one of the storage version.

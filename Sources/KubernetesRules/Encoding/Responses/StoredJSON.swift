@@ -74,11 +74,13 @@ enum StoredJSON {
     return Edits(apiVersion: apiVersion, version: version, hasMarkup: scanned.hasMarkup)
   }
 
-  /// Scans the metadata, whose members kube-apiserver writes sorted. Returns nil if it is not an object.
+  /// Scans the metadata, whose members kube-apiserver writes sorted. Returns nil if it is not an
+  /// object, or if a name has an escape sequence and so could be any name.
   private static func findVersion(_ scanner: inout JSONScanner, _ bytes: Bytes) -> Range<Int>? {
     let name = "resourceVersion".utf8
     var found: Range<Int>?
     let isObject = scanner.skipMembers { scanner, other in
+      if bytes[other].contains(UInt8(ascii: "\\")) { return false }
       let quote = other.lowerBound - 1
       // Insert before the first member that sorts after `resourceVersion`.
       if found == nil, !bytes[other].lexicographicallyPrecedes(name) { found = quote..<quote }

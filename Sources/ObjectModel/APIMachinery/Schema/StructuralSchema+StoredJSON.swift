@@ -48,8 +48,9 @@ extension StructuralSchema {
           && (isEmbeddedResource ? Self.skipPlainMetadata(&scanner, bytes) : scanner.skipValue())
       }
     }
-    // A name with an escape sequence may be that of a property.
-    if declared == nil, !properties.isEmpty, bytes[name].contains(UInt8(ascii: "\\")) {
+    // A name with an escape sequence may be that of a property, or one of the three above.
+    let hasKnownNames = isResource || !properties.isEmpty
+    if declared == nil, hasKnownNames, bytes[name].contains(UInt8(ascii: "\\")) {
       return false
     }
     guard let schema = declared ?? additionalProperties else {

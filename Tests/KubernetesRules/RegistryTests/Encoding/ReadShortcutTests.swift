@@ -296,6 +296,51 @@ struct ReadShortcutTests {
     }
   }
 
+  @Test("recognize names and versions that have escape sequences")
+  func escapes() throws {
+    let type = try Self.gadgetTypes()[0]
+    let cases: [ByteString] = [
+      #""apiVersion":"shop.example/v1","metadata":{"\u0072esourceVersion":"1"}"#,
+      #""\u0061piVersion":"shop.example/v1","metadata":{"name":"a"}"#,
+      #""apiVersion":"shop.example\/v1","metadata":{"name":"a"}"#,
+    ]
+    let writer = ResponseEncoder(type, version: "v1", form: ResponseFormat(.json), now: 0)
+    for members in cases {
+      let stored: ByteString = #"{\#(members),"kind":"Gadget"}"#
+      let record = StoredRecord(key: [], value: Bytes(stored.utf8), modRevision: Revision(7))
+      let served = try Value(json: writer.responseBody(record))
+      let expected = try writer.value(record)
+      #expect(served == expected)
+      #expect(ResourceType.apiVersion(ofStored: record.value) == "shop.example/v1")
+    }
+  }
+
+  @Test("normalize embedded metadata whose name has an escape sequence")
+  func escapedEmbeddedMetadata() throws {
+    let schema = try yaml(
+      "{type: object, properties: {spec: {type: object, x-kubernetes-embedded-resource: true, "
+        + "x-kubernetes-preserve-unknown-fields: true}}}")
+    let version = Samples.definition.list("spec", "versions")[0]
+      .with(path: ["schema", "openAPIV3Schema"], schema)
+    var table = ResourceTable.kubernetes
+    let crd = Samples.definition.with(path: ["spec", "versions"], .array([version]))
+    let defined = table.define(crd)
+    let type = try #require(defined)
+    let stored: ByteString = #"{"apiVersion":"shop.example/v1","spec":{"\u006detadata":{"a":1}}}"#
+    #expect(!type.isNormalized(stored: Bytes(stored.utf8), in: "shop.example/v1"))
+  }
+
+  @Test("give the metadata of a long CRD as protobuf, even if it cannot be transcoded")
+  func longDefinition() throws {
+    let metadata = json(#"{"name":"a","managedFields":[{"manager":"m","fieldsV1":{"f:<":{}}}]}"#)
+      .with(path: ["annotations", "padding"], .string(ByteString(repeating: "x", count: 20_000)))
+    let crd = json(#"{"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition"}"#)
+      .with("metadata", metadata).with("spec", .object(["group": "shop.example"]))
+    let found = ResourceTable.kubernetes.types.first { $0.kind == "CustomResourceDefinition" }
+    let type = try #require(found)
+    try Self.compare(crd.json, type, "a long CRD")
+  }
+
   @Test("rest on a scanner that finds each special byte at each offset of a string")
   func scanner() {
     for offset in 0..<40 {
