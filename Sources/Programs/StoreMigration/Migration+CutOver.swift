@@ -96,9 +96,10 @@ extension Migration {
     try await follow { position in
       let now = ContinuousClock.now
       if let limit, now - begin > limit {
+        let state = reported.isEmpty ? "written to" : "used by kube-apiserver"
         throw Failure(
           .error,
-          "the source was still written to after \(GoSyntax.text(limit)): stop what writes to it, and run "
+          "the source was still \(state) after \(GoSyntax.text(limit)): stop what writes to it, and run "
             + "the command again with --overwrite --cut-over")
       }
       guard now >= nextLook else { return false }

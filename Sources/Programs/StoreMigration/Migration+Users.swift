@@ -7,7 +7,7 @@ extension Migration {
   /// not enable authentication.
   ///
   /// Does nothing if the source has no users or roles, or denies listing them.
-  /// - Returns: the users and grants that only the destination has.
+  /// - Returns: the users, roles and grants that only the destination has.
   @discardableResult
   package func copyUsers() async throws -> [String] {
     let (roles, users): ([String], [String])
@@ -22,7 +22,8 @@ extension Migration {
         "users and roles are not copied: the source denies listing them (\(error.message))")
       return []
     }
-    if roles.isEmpty, users.isEmpty { return [] }
+    // With nothing to copy, the migration does not need the right to list the destination's users.
+    if roles.isEmpty, users.isEmpty, (try? await destination.users()) == nil { return [] }
 
     var surplus: [String] = []
     let knownRoles = Set(try await destination.roles().names)
@@ -37,6 +38,7 @@ extension Migration {
         "the permission of the role \(Self.quoted(role)) for \(GoSyntax.quoted($0.keys.key))"
       }
     }
+    surplus += knownRoles.subtracting(roles).sorted().map { "the role \(Self.quoted($0))" }
 
     let knownUsers = Set(try await destination.users().names)
     var added: [String] = []

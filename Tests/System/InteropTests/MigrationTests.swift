@@ -180,8 +180,11 @@ struct MigrationTests {
         $0.name = "ann"
         $0.role = "reader"
       })
+    let _: Etcdserverpb_AuthRoleAddResponse = try await there.call(
+      "Auth/RoleAdd", Etcdserverpb_AuthRoleAddRequest.with { $0.name = "own" })
     let third = try Self.migrate(source, target, ["--overwrite", "--cut-over", "--quiet", "1s"])
     #expect(try await third.wait(seconds: 30) == 0, "\(third.output)\(third.errors)")
+    #expect(third.errors.contains(#"only the destination has the role "own","#), "\(third.errors)")
     #expect(third.errors.contains(#"has the role "reader" of the user "ann""#), "\(third.errors)")
     #expect(third.output.contains("revision is higher than \(revision + 1) "), "\(third.output)")
     #expect(try await Self.content(target)[Data("late".utf8)]?.first == Data("write".utf8))
