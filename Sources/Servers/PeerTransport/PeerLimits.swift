@@ -7,7 +7,7 @@ public enum PeerLimits {
   /// are dropped and the member is reported unreachable.
   public static let peerPromptBytes = 8 * 1024 * 1024
   /// The maximum size of the queue of log entries and large calls for one member. Beyond it, messages are dropped and
-  /// the member is reported unreachable.
+  /// the member is reported unreachable. One item of more than half this size is not counted.
   public static let peerBulkBytes = 32 * 1024 * 1024
   /// The maximum size of the messages batched into one frame. A larger message is sent alone.
   public static let peerFrameBytes = 262_144

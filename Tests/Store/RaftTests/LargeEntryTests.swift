@@ -5,7 +5,7 @@ import Testing
 @Suite("An entry that exceeds the size of a message")
 struct LargeEntryTests {
   @Test(
-    "is not repeated while a slow follower is probed",
+    "is not read or sent again while a slow follower is probed",
     arguments: [0, RaftLimits.raftWindowBytes])
   func probes(windowBytes: Int) {
     let ids = [MemberID(1), MemberID(2)]
@@ -17,19 +17,18 @@ struct LargeEntryTests {
     cluster.settle()
 
     let payload = Bytes(repeating: 1, count: RaftLimits.raftAppendBytes + 1)
-    follower.holdsDisk = true
     leader.step(.unreachable(follower.id))
     leader.step(.propose([ProposedEntry(payload: payload)]))
     for _ in 0..<8 {
       leader.step(.tick)
-      cluster.settle()
+      // Heartbeats have their own connection, and overtake the appends.
+      while cluster.deliver({ $0.content.word != "append" }) {}
     }
-    follower.holdsDisk = false
-    follower.sync()
     cluster.settle()
 
     let copies = cluster.trace.filter { $0.contains(": 2@1") }
     #expect(copies.count == 1)
+    #expect(leader.loadCount <= 1)
     #expect(follower.state.commands.map(\.count) == [payload.count])
   }
 }

@@ -48,6 +48,7 @@ final class TestMember {
   var holdsDisk = false
   /// Whether snapshots are started but not sent.
   var holdsSnapshots = false
+  private(set) var loadCount = 0
   var plantedBug: PlantedBug?
   private var writes: [Write] = []
   private var arrived: TestState?
@@ -162,6 +163,7 @@ final class TestMember {
       if !holdsDisk { sync() }
     case .apply(let through): apply(through: through)
     case .load(let member, let from, let through, let maxBytes):
+      loadCount += 1
       var bytes = 0
       var entries: [LogEntry] = []
       var index = from

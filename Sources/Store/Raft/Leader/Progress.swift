@@ -38,6 +38,8 @@ struct Progress: Sendable {
   var inFlight = InFlight()
   /// Whether an append that probes for the match index awaits its response.
   var hasProbe = false
+  /// The last entry for this follower that was larger than a message should be.
+  var largeEntry: LogIndex?
   /// Whether entries for this follower are being read from the log.
   var isLoading = false
   /// Whether the follower has responded since the last quorum check.
@@ -78,6 +80,10 @@ struct Progress: Sendable {
     case .snapshot: true
     }
   }
+
+  /// A probe is repeated after every heartbeat, so a large entry waits until the logs are known to match. A recovering
+  /// member is exempt, because it makes progress only through probes.
+  var probesWithoutEntries: Bool { state == .probe && largeEntry == nextIndex && !isRecovering }
 
   /// Records that entries were sent.
   mutating func sent(through last: LogIndex, bytes: Int, isEmpty: Bool) {

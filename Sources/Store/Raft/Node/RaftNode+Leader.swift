@@ -70,11 +70,12 @@ extension RaftNode {
     let previous = EntryID(index: before, term: term)
     // A probe is sent even without entries, to find where the logs match.
     guard next <= lastIndex || evenIfEmpty || progress[slot].state == .probe else { return false }
-    if next <= lastIndex, next < log.windowFirst {
+    let hasEntries = next <= lastIndex && !progress[slot].probesWithoutEntries
+    if hasEntries, next < log.windowFirst {
       requestLoad(for: slot, from: next)
       return false
     }
-    let entries = next <= lastIndex ? batch(from: next) : []
+    let entries = hasEntries ? batch(from: next) : []
     send(entries, after: previous, to: slot)
     return !entries.isEmpty
   }
@@ -93,11 +94,10 @@ extension RaftNode {
   }
 
   private mutating func send(_ entries: [LogEntry], after previous: EntryID, to slot: Int) {
-    // A probe is repeated after every heartbeat, so a large entry waits until the logs are known to match. A
-    // recovering member makes progress only through probes.
-    let isLarge = (entries.first?.payload.count ?? 0) > RaftLimits.raftAppendBytes
-    let isDeferred = isLarge && progress[slot].state == .probe && !progress[slot].isRecovering
-    let entries = isDeferred ? [] : entries
+    if let first = entries.first, first.payload.count > RaftLimits.raftAppendBytes {
+      progress[slot].largeEntry = first.index
+    }
+    let entries = progress[slot].probesWithoutEntries ? [] : entries
     let request = AppendRequest(
       previous: previous, entries: entries, commit: commitIndex, attempt: progress[slot].attempt)
     send(.append(request), to: progress[slot].member)
