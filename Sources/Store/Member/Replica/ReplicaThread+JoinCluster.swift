@@ -43,15 +43,18 @@ extension ReplicaThread {
   /// Marks the member as joined, after a successful linearizable read.
   func noteJoined() {
     if shared.hasJoined.load(ordering: .relaxed) { return }
-    noteAdmission()
+    noteAdmission(hasJoined: true)
     shared.hasData.store(true, ordering: .releasing)
     shared.hasJoined.store(true, ordering: .releasing)
     shared.publishPosition(of: replica)
     shared.notifyJoiningObserver(true)
   }
 
-  private func noteAdmission() {
-    if !replica.isRecovering { shared.stepJoining(.admitted) }
+  private func noteAdmission(hasJoined: Bool = false) {
+    if replica.isRecovering { return }
+    // Raft lets a restored member vote before its history has begun.
+    if !hasJoined, shared.joining.withLock({ $0.awaitsFirstLeader }) { return }
+    shared.stepJoining(.admitted)
   }
 
   /// Handles the member lists of peers. On this thread, no leader can admit the member meanwhile.

@@ -106,6 +106,9 @@ package struct JoinStateMachine: Hashable, Sendable {
 
   package var holdsRestoredData: Bool { content == .restoredData }
 
+  /// Whether the member has agreed to bootstrap restored data, and needs a leader to be `admitted`.
+  package var awaitsFirstLeader: Bool { restoredPeers != nil }
+
   /// Whether a majority is not enough to bootstrap.
   package var needsAllMembers: Bool { settings.needsAllMembers && content == .nothing }
 
