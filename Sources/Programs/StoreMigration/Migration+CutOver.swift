@@ -96,7 +96,7 @@ extension Migration {
     try await follow { position in
       let now = ContinuousClock.now
       if let limit, now - begin > limit {
-        let state = reported.isEmpty ? "written to" : "used by kube-apiserver"
+        let state = reported.isEmpty ? "written to" : "in use"
         throw Failure(
           .error,
           "the source was still \(state) after \(GoSyntax.text(limit)): stop what writes to it, and run "

@@ -23,7 +23,10 @@ extension Migration {
       return []
     }
     // With nothing to copy, the migration does not need the right to list the destination's users.
-    if roles.isEmpty, users.isEmpty, (try? await destination.users()) == nil { return [] }
+    if roles.isEmpty, users.isEmpty, (try? await destination.users()) == nil {
+      progress.log("users and roles are not compared: the destination did not list them")
+      return []
+    }
 
     var surplus: [String] = []
     let knownRoles = Set(try await destination.roles().names)
