@@ -1,5 +1,6 @@
 internal import KeelsonCiphers
 internal import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// One key of a provider, and the stored format of its values.
 struct EncryptionKey: Sendable {
@@ -97,7 +98,7 @@ struct EncryptionKey: Sendable {
     case .identity: plaintext = value.starts(with: Self.marker) ? nil : value
     // Without a MAC, only the format shows a wrong key. Its garbage must not be rewritten in place of the object.
     case .aescbc(let cipher):
-      plaintext = cipher.opened(box).flatMap { Self.isPlausible($0) ? $0 : nil }
+      plaintext = cipher.opened(box).flatMap { Self.isPlausible($0, at: key) ? $0 : nil }
     case .aesgcm(let secret): plaintext = AESGCM(key: secret, associatedData: key).opened(box)
     case .secretbox(let cipher): plaintext = cipher.opened(box)
     case .kms(let provider):
@@ -106,8 +107,21 @@ struct EncryptionKey: Sendable {
     return plaintext.map { ($0, false) }
   }
 
+  private static func isPlausible(_ bytes: Bytes, at key: Bytes) -> Bool {
+    isObject(bytes) || key.starts(with: ApplySetKeys.prefix) && isChunk(bytes)
+  }
+
+  /// Returns whether bytes may be part of an apply set's version: JSON lines, cut at any byte.
+  private static func isChunk(_ bytes: Bytes) -> Bool {
+    let sample = bytes.prefix(256)
+    guard sample.allSatisfy({ $0 >= 0x20 || $0 == UInt8(ascii: "\n") }) else { return false }
+    // Short garbage may look like text, but a short chunk is the last, and ends a line.
+    let endings = [Bytes("}\n".utf8), Bytes("\n".utf8)]
+    return sample.count < bytes.count || endings.contains(Bytes(bytes.suffix(2)))
+  }
+
   /// Returns whether bytes start as a stored object does, in protobuf, CBOR or JSON.
-  private static func isPlausible(_ bytes: Bytes) -> Bool {
+  private static func isObject(_ bytes: Bytes) -> Bool {
     bytes.starts(with: "k8s\0".utf8) || bytes.starts(with: [0xd9, 0xd9, 0xf7])
       || bytes.first == UInt8(ascii: "{") && bytes.last { $0 > 0x20 } == UInt8(ascii: "}")
   }

@@ -94,6 +94,21 @@ struct EncryptionKeysTests {
     #expect(wrong <= 1)
   }
 
+  @Test("aescbc decrypts a version of an apply set wherever it was cut")
+  func chunks() throws {
+    let keys = try EncryptionKeys.of(["secrets": [String(File.provider("aescbc", "k1"))]])
+    let key = Bytes("/keelson/kubernetes/applysets/registry/secrets/default/s/1.0".utf8)
+    let text = Bytes(String(repeating: "\"/registry/a\"\n{\"é\":1}\n", count: 20).utf8)
+    let chunks = (1...40).flatMap { [Bytes(text.suffix($0)), Bytes(text.dropLast($0))] }
+    for chunk in chunks {
+      #expect(try keys.decrypt(keys.encrypt(chunk, at: key), at: key).value == chunk)
+    }
+    for garbage in [Bytes("short text".utf8), [1] + text] {
+      let value = try keys.encrypt(garbage, at: key)
+      #expect(throws: EncryptionError.self) { try keys.decrypt(value, at: key) }
+    }
+  }
+
   @Test(
     "the first rule that matches a key's resource counts",
     arguments: [

@@ -4,7 +4,7 @@ import base64
 import unittest
 
 from every_feature import Webhook
-from harness import MAPS, Case, Member, must_run
+from harness import MAPS, Case, Member, encryption, must_run
 from support import apply, binding, collection, config_map, guard, manifest, must_apply
 
 BINDINGS = collection("RoleBinding", "default")
@@ -150,6 +150,16 @@ class Versions(Case):
         assert self.roll_back("list", 1)[0] == 200
         assert self.member.get(f"{path}/second")["items"] == items
         assert self.member.status(f"{BINDINGS}/hidden") == 404
+
+
+class EncryptedVersions(Case):
+    def test_each_provider_reads_them(self):
+        for provider in ["aescbc", "aesgcm", "secretbox"]:
+            member = Member(self, encryption(self.folder / f"{provider}.json", ["secrets"], "a", provider=provider), name=provider).start()
+            # The first version is stored in two chunks.
+            for value in ["é" * 300_000, "short"]:
+                must_apply(member, [config_map(name, k=value) for name in "ab"], "applySet=s")
+            assert must_apply(member, [], "applySet=s&rollbackTo=1")["summary"]["configured"] == 2
 
 
 if __name__ == "__main__":

@@ -48,9 +48,9 @@ def until(condition: Callable[[], Found | None], what: str, interval: float = 0.
     raise AssertionError(f"timed out waiting for {what}")
 
 
-def run(*words: Word, environment: Mapping[str, str] | None = None) -> subprocess.CompletedProcess[str]:
+def run(*words: Word, environment: Mapping[str, str] | None = None, stdin: str = "") -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        words, input="", capture_output=True, text=True, timeout=TIMEOUT_SECONDS, check=False,
+        words, input=stdin, capture_output=True, text=True, timeout=TIMEOUT_SECONDS, check=False,
         env={**os.environ, **(environment or {})})
 
 
@@ -247,12 +247,12 @@ def kubeconfig(path: Path, port: int, ca: Path, pair: Pair) -> Path:
     return path
 
 
-def encryption(path: Path, resources: Sequence[str], *letters: str, reads_plain: bool = False) -> str:
-    """Writes a configuration with an AES-GCM key for each letter, and returns its flag."""
+def encryption(path: Path, resources: Sequence[str], *letters: str, reads_plain: bool = False, provider: str = "aesgcm") -> str:
+    """Writes a configuration with a key for each letter, and returns its flag."""
     keys = [{"name": letter, "secret": base64.b64encode(letter.encode() * 32).decode()} for letter in letters]
     path.write_text(json.dumps({
         "apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration",
-        "resources": [{"resources": resources, "providers": [{"aesgcm": {"keys": keys}}] + [{"identity": {}}] * reads_plain}]}))
+        "resources": [{"resources": resources, "providers": [{provider: {"keys": keys}}] + [{"identity": {}}] * reads_plain}]}))
     return f"--encryption-provider-config={path}"
 
 
