@@ -5,7 +5,7 @@ import json
 import time
 import unittest
 
-from harness import PEERS, Case, encryption, must_run, named, pod, until
+from harness import PEERS, PROGRAMS, Case, encryption, must_run, named, pod, run, until
 from support import GROUP, Cluster, audit_flags, binding, core, manifest, rbac, rule
 
 READER = manifest("Role", named("reader", rules=[rule("get", "secrets", names="db"), rule("list", "deployments", "apps")]))
@@ -102,6 +102,8 @@ class Reports(Case):
         self.assertIn("anyone can log in", cluster.attempt("user", "add", "ann:").stderr)
         self.assertEqual(cluster.attempt("user", "add", "bob:secret").stderr, "")
         self.assertEqual(cluster.attempt("user", "passwd", "bob", "--interactive=false").returncode, 128)
+        command = [PROGRAMS / "keelsonctl", "user", "passwd", "bob", "--interactive=false"]
+        self.assertEqual(run(*command, stdin="\r\n", environment=cluster.environment).returncode, 128)
 
     def test_users_and_their_requests(self):
         cluster = Cluster(self, *audit_flags(self.folder))
