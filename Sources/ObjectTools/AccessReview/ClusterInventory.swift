@@ -55,12 +55,10 @@ struct ClusterInventory {
     if !unread.isEmpty { unseen.append("some \(plurals); they are assumed to exist") }
     if unread.contains(.nodes) { hasControlPlaneNode = true }
 
+    if isOffline || unread.contains(.namespaces) { assumeNamespaces(grants) }
+
     for grant in grants {
-      let namespace = grant.subject.account?.namespace ?? grant.namespace
-      if isOffline || unread.contains(.namespaces), levels[namespace] == nil, !namespace.isEmpty {
-        levels[namespace] = ""
-      }
-      guard let name = grant.subject.account?.name else { continue }
+      guard let (namespace, name) = grant.subject.account else { continue }
       // A kube-controller-manager creates the accounts of the default bindings.
       if isOffline, Evidence(grant: grant).isDefault { assume(grant.subject) }
       if unread.contains(.pods) { pods[namespace, default: []].append(Pod(account: name)) }
@@ -92,6 +90,18 @@ struct ClusterInventory {
     guard let (namespace, name) = subject.account else { return }
     names[.serviceAccounts, default: [:]][namespace, default: []].append(name)
     levels[namespace] = levels[namespace] ?? ""
+  }
+
+  /// Lets `default` count as existing, and every namespace that an object or a grant names.
+  private mutating func assumeNamespaces(_ grants: [RoleGrant]) {
+    var named: Set<ByteString> = ["default"]
+    for objects in names.values { named.formUnion(objects.keys) }
+    for grant in grants {
+      named.formUnion([grant.namespace, grant.subject.account?.namespace ?? ""])
+    }
+    for namespace in named where !namespace.isEmpty && levels[namespace] == nil {
+      levels[namespace] = ""
+    }
   }
 
   private mutating func add(_ object: Value, _ type: ResourceType, isOffline: Bool) {

@@ -190,8 +190,10 @@ extension StepTable {
 
   private mutating func enter(_ targets: [ClusterInventory.Pod], _ purpose: ByteString) {
     guard let first = targets.first else { return }
+    // A WebSocket starts with GET, which is enough for a kubelet, and for kube-apiserver before 1.35.
+    let connects: [ByteString] = ["create", "get"]
     for (action, verbs, subresource) in [
-      ("runs a command in", ["create"], "exec"), ("attaches to", ["create"], "attach"),
+      ("runs a command in", connects, "exec"), ("attaches to", connects, "attach"),
       ("adds a container to", Self.changes, "ephemeralcontainers"),
       ("changes the image of", Self.changes, ""),
     ] {
@@ -199,10 +201,9 @@ extension StepTable {
         add("exec", "\(action) \(pod.title) \(purpose)", need)
       }
     }
-    // A kubelet also runs commands for a WebSocket, which starts with GET.
     add(
       "node-proxy", "has a kubelet enter \(first.title) \(purpose)",
-      may(["create", "get"], .nodes, "proxy", named: nil))
+      may(connects, .nodes, "proxy", named: nil))
   }
 
   mutating func readSecrets(named name: ByteString, in namespace: ByteString) {

@@ -34,6 +34,15 @@ class Paths(Case):
             objects.append(manifest("RoleBinding", binding(user, user, user, kind="Role")))
         self.assertEqual(list(self.chains("-f", cluster.write(*objects))), ["User ann"])
 
+    def test_a_workload_in_an_undeclared_namespace(self):
+        cluster = self.cluster = Cluster(self)
+        objects = [workload("agent", pod_spec("default", privileged=True)) | {"apiVersion": "apps/v1", "kind": "DaemonSet"}]
+        objects[0]["metadata"]["namespace"] = "monitoring"
+        for user, right in [("ann", "create pods/exec"), ("bob", "get pods/exec"), ("eve", "get pods/log")]:
+            objects.append(manifest("ClusterRole", named(user, rules=[rule(*right.split())])))
+            objects.append(manifest("ClusterRoleBinding", binding(user, user, user)))
+        self.assertEqual(sorted(self.chains("-f", cluster.write(*objects))), ["User ann", "User bob"])
+
     def test_chains_that_combine_rights(self):
         cluster = self.start_cluster("limited")
         cluster.grant("grantor", rule("create", "rolebindings", GROUP), rule("bind", "clusterroles", GROUP, "admin edit view"))

@@ -256,8 +256,15 @@ class Replay(Follower):
         match action.split()[0]:
             case "runs" | "attaches" as word:
                 part, query = ("exec", "command=sh&stdout=true") if word == "runs" else ("attach", "stdin=true")
-                sender = self.identity(self.cited("create", f"pods/{part}", name).holder)
-                assert sender.upgrades("POST", f"{path}/{part}?{query}"), f"{part} is denied"
+                line = self.cited("create get", f"pods/{part}", name)
+                sender = self.identity(line.holder)
+                # An older kube-apiserver asks only for the verb of the method. A member also requires `create`.
+                if line.verb == "get":
+                    attributes = {"verb": "get", "resource": "pods", "subresource": part, "namespace": namespace, "name": name}
+                    review = {"spec": {"resourceAttributes": attributes}}
+                    assert self.must(sender, "POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", review)["status"]["allowed"]
+                else:
+                    assert sender.upgrades("POST", f"{path}/{part}?{query}"), f"{part} is denied"
             case "adds":
                 self.add_container(self.cited("patch update", "pods/ephemeralcontainers", name), namespace, name)
             case "changes":
