@@ -120,7 +120,7 @@ extension Migration {
   }
 
   /// Returns the addresses of the kube-apiservers that use the source. An idle one writes only every ten seconds, but
-  /// it keeps a key on a short lease, and deletes it when it stops.
+  /// it keeps a key on a short lease, and deletes it when its shutdown begins.
   private func runningAPIServers() async throws -> [String] {
     let prefix = Bytes("/registry/masterleases/".utf8)
     return try await source.range(RangeRequest(.prefix(prefix))).records
