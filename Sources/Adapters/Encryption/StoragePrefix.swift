@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 package import KeelsonPrimitives
+internal import KeelsonSerialization
 
 /// The `--etcd-prefix` of a kube-apiserver, which replaces `/registry/` in the keys of objects.
 package struct StoragePrefix: Sendable {
@@ -26,6 +27,17 @@ package struct StoragePrefix: Sendable {
   package func stored(_ key: Bytes) -> Bytes {
     if isStandard || !key.starts(with: Self.standard.root) { return key }
     return root + key.dropFirst(Self.standard.root.count)
+  }
+
+  /// Returns whether a stored key belongs to the cluster under this prefix. An apply set belongs to
+  /// the cluster of its parent object, and the members' own keys to the one under `/registry/`.
+  package func owns(_ key: Bytes) -> Bool {
+    if key.starts(with: ApplySetKeys.prefix) {
+      let parent = ApplySetKeys.parent(of: key)
+      // Another prefix may lie below this one.
+      return parent.starts(with: root) && ResourcePattern(key: canonical(parent)) != nil
+    }
+    return key.starts(with: Self.ownKeys) ? isStandard : key.starts(with: root)
   }
 
   /// Reverses `stored`.

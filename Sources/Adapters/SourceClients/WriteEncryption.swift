@@ -32,8 +32,9 @@ package actor WriteEncryption {
   package func encrypted(_ value: Bytes, at key: Bytes) async throws(StoreFailure) -> Bytes {
     guard let resource = ResourcePattern(key: key) else { return value }
     let stored = keys.prefix.stored(key)
-    // The members know nothing about the objects under another prefix.
-    let record = stored == key ? try await record() : nil
+    // The members know nothing about the objects and apply sets under another prefix.
+    let isReadByMembers = stored == key && StoragePrefix.standard.owns(key)
+    let record = isReadByMembers ? try await record() : nil
     do throws(EncryptionError) {
       if EncryptionKeys.isEncrypted(value.span) {
         try record?.checkWriting(resource, encrypted: value)

@@ -3,17 +3,17 @@ internal import KeelsonMVCC
 internal import KeelsonMember
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
+internal import KeelsonSerialization
 internal import KeelsonSnapshotFile
 
 /// Tests an EncryptionConfiguration on the records of a backup, as a restored member would use it.
 final class KeyCheck {
   private let keys: EncryptionKeys
-  private let prefixes: [Bytes]
   /// Why the newest value of each key cannot be read.
   private var unreadable: [Bytes: ByteString] = [:]
   /// Each failing call of a KMS plugin may take seconds, so the first ends the calls.
   private var kmsFailure: EncryptionError?
-  /// Whether a value under the prefixes is encrypted.
+  /// Whether a value of this `--etcd-prefix` is encrypted.
   private(set) var isEncrypted = false
   /// The first key with an encrypted value that belongs to another `--etcd-prefix`.
   private var foreignKey: Bytes?
@@ -25,7 +25,6 @@ final class KeyCheck {
 
   init(_ keys: EncryptionKeys) {
     self.keys = keys
-    prefixes = KeyUsage.prefixes(of: keys)
   }
 
   var isReadable: Bool { unreadable.isEmpty }
@@ -37,11 +36,10 @@ final class KeyCheck {
       return
     }
     let key = decoded.key
-    guard prefixes.contains(where: { key.starts(with: $0) }) else {
+    guard keys.prefix.owns(key) else {
       let value = decoded.value
-      if foreignKey == nil, !key.starts(with: Self.ownPrefix),
-        EncryptionKeys.isEncrypted(value.span)
-      {
+      let isInternal = key.starts(with: Self.ownPrefix) && !key.starts(with: ApplySetKeys.prefix)
+      if foreignKey == nil, !isInternal, EncryptionKeys.isEncrypted(value.span) {
         foreignKey = key
       }
       return

@@ -107,7 +107,9 @@ struct KubeReencrypt: AsyncParsableCommand {
         let page = try await store.client.range(request)
         total = scanned + Int(page.count)
         scanned += page.records.count
-        let covered = page.records.filter { store.keys.covers($0.key) }
+        let covered = page.records.filter {
+          store.keys.prefix.owns($0.key) && store.keys.covers($0.key)
+        }
         for result in await concurrently(
           covered, { [dryRun] in await Self.rewrite($0, in: store, isDryRun: dryRun) })
         {

@@ -3,7 +3,7 @@
 import json
 import unittest
 
-from harness import PEERS, PORTS, PROGRAMS, Case, EnvtestFiles, Word, encryption, must_run, named, run
+from harness import PEERS, PORTS, PROGRAMS, Case, EnvtestFiles, Member, Word, encryption, must_run, named, run
 
 SECRETS = "/api/v1/namespaces/default/secrets"
 
@@ -44,6 +44,32 @@ class Prefix(Case):
         self.assertIn("2 values rewritten", must_run(*control, "kube", "reencrypt", rotated))
         self.assertIn("b25l", must_run(*control, "kube", "get", "secrets", "-o", "yaml", rotated))
         self.assertEqual(must_run(*plain, "get", "--prefix", "/registry", "--keys-only"), "")
+
+
+class Rotation(Case):
+    def use(self, endpoint: str) -> None:
+        self.control: list[Word] = [PROGRAMS / "keelsonctl", "--command-timeout=60s", "--dial-timeout=60s", "--endpoints", endpoint]
+
+    def keys(self, letters: str) -> str:
+        return encryption(self.folder / f"keys-{letters}", ["secrets"], *letters)
+
+    def ctl(self, *words: Word) -> str:
+        return must_run(*self.control, *words)
+
+    def apply(self, *flags: str) -> None:
+        manifest = self.folder / "secret.json"
+        manifest.write_text(json.dumps(named("s", apiVersion="v1", kind="Secret", data={"a": "dHdv"})))
+        self.ctl("apply", "-f", manifest, "--applyset=shop", "--prune", *flags)
+
+    def snapshot(self) -> Word:
+        self.ctl("snapshot", "save", self.folder / "snapshot")
+        return self.folder / "snapshot"
+
+    def test_apply_sets_have_the_keys_of_their_prefix(self) -> None:
+        self.use(Member(self, self.keys("m")).start().endpoint)
+        self.apply("--etcd-prefix=/a", self.keys("a"))
+        self.assertRegex(self.ctl("kube", "reencrypt", self.keys("m")), "^0 values")
+        self.ctl("snapshot", "restore", self.snapshot(), "--data-dir", self.folder / "restored", self.keys("m"))
 
 
 if __name__ == "__main__":
