@@ -29,6 +29,12 @@ package struct StoragePrefix: Sendable {
     return root + key.dropFirst(Self.standard.root.count)
   }
 
+  /// The key prefixes below which this cluster has values. They do not overlap.
+  package var ranges: [Bytes] {
+    let reserved: Bytes = isStandard ? Self.ownKeys : ApplySetKeys.prefix + root.dropFirst()
+    return reserved.starts(with: root) ? [root] : [root, reserved]
+  }
+
   /// Returns whether a stored key belongs to the cluster under this prefix. An apply set belongs to
   /// the cluster of its parent object, and the members' own keys to the one under `/registry/`.
   package func owns(_ key: Bytes) -> Bool {

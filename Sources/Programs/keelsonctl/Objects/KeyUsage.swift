@@ -17,12 +17,6 @@ struct KeyUsage {
     var backups: [ByteString] = []
   }
 
-  /// The key prefixes that have encrypted values.
-  static func prefixes(of keys: EncryptionKeys) -> [Bytes] {
-    // The members' own keys belong to the cluster under `/registry/`.
-    [keys.prefix.root] + (keys.prefix.isStandard ? [Bytes("/keelson/kubernetes/".utf8)] : [])
-  }
-
   private let keys: EncryptionKeys
   private var uses: [ByteString: Uses]
   private var hasBackups = false
@@ -39,18 +33,50 @@ struct KeyUsage {
   }
 
   mutating func addStore(_ client: StoreClient) async throws {
+    for prefix in keys.prefix.ranges {
+      _ = try await addIfPermitted(prefix, in: client)
+    }
+  }
+
+  /// Adds the values below a prefix and their history. Returns false if the user may not read them.
+  private mutating func addIfPermitted(_ prefix: Bytes, in client: StoreClient) async throws -> Bool
+  {
     var newest: [Bytes: ByteString] = [:]
-    _ = try await EtcdHistory(KeelsonStore(client, .none)).forEachVersion(
-      of: Self.prefixes(of: keys)
-    ) {
-      let record = $0.record
-      if let name = newest[record.key] {
-        let end = max(uses[name]?.historyEnd ?? .zero, record.modRevision)
-        uses[name, default: Uses()].historyEnd = end
+    do {
+      try await Self.forEachVersion(below: prefix, in: client) { record in
+        if let name = newest[record.key] {
+          let end = max(uses[name]?.historyEnd ?? .zero, record.modRevision)
+          uses[name, default: Uses()].historyEnd = end
+        }
+        newest[record.key] = oldKey(of: record)
       }
-      newest[record.key] = oldKey(of: record)
+    } catch let error as KeelsonError where error.code == .permissionDenied {
+      unread.append("the keys below \(ByteString(decoding: prefix)) (permission denied)")
+      return false
     }
     for name in newest.values { uses[name, default: Uses()].live += 1 }
+    return true
+  }
+
+  /// Unlike `EtcdHistory.forEachVersion`, this sends no request for the author of each version.
+  private static func forEachVersion(
+    below prefix: Bytes, in client: StoreClient, _ body: (StoredRecord) -> Void
+  ) async throws {
+    var request = RangeRequest(.prefix(prefix))
+    request.limit = 1
+    let last = try await client.range(request).header.revision
+    let history = EtcdHistory(KeelsonStore(client, .none))
+    do {
+      try await history.forEachChange(below: prefix, in: Revision(1)...last, body)
+    } catch let error as KeelsonError where error.code == .compacted {
+      let compacted = error.compactRevision
+      _ = try await history.records(at: [prefix], revision: compacted) {
+        body($0)
+        return false
+      }
+      guard compacted < last else { return }
+      try await history.forEachChange(below: prefix, in: compacted.next...last, body)
+    }
   }
 
   /// Reads each full backup, and the changes up to the next one.
@@ -72,7 +98,7 @@ struct KeyUsage {
 
   private mutating func add(_ states: BackupHistory, as title: ByteString) throws {
     var names: Set<ByteString> = []
-    _ = try states.forEachVersion(of: Self.prefixes(of: keys)) {
+    _ = try states.forEachVersion(of: keys.prefix.ranges) {
       let record = $0.record
       if let name = oldKey(of: record) { names.insert(name) }
       // A restored member needs the keys that wrote then, even those of resources without objects.
@@ -92,6 +118,11 @@ struct KeyUsage {
 
     """
 
+  private var verdictIfUnused: ByteString {
+    guard unread.isEmpty else { return "may still be needed by what was not checked" }
+    return hasBackups ? "no longer needed" : "no longer needed by the store"
+  }
+
   var report: ByteString {
     var lines: [ByteString] = []
     for (name, found) in uses.sorted(by: { $0.key < $1.key }) {
@@ -104,13 +135,10 @@ struct KeyUsage {
         places.append("\(counted(found.backups.count, "backup")), the last: \(last)")
       }
       let isClear = name == EncryptionKeys.clearText
-      let verdict =
-        places.isEmpty
-        ? (hasBackups ? "no longer needed" : "no longer needed by the store")
-        : isClear ? "remains in" : "still needed by"
+      let verdict = places.isEmpty ? verdictIfUnused : isClear ? "remains in" : "still needed by"
       lines += ["\(name): \(verdict)"] + places.map { "  " + $0 }
     }
-    if lines.isEmpty { lines.append("Every value has its current key.") }
+    if lines.isEmpty, unread.isEmpty { lines.append("Every value has its current key.") }
     lines += unread.map { "Not checked, because it cannot be read: \($0)" }
     if !hasBackups {
       lines.append(

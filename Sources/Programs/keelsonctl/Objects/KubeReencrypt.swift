@@ -100,11 +100,16 @@ struct KubeReencrypt: AsyncParsableCommand {
   private func rewriteAll(in store: KeelsonStore) async throws -> Int {
     let meter = ProgressMeter(logsProgress: true)
     var (scanned, total, stale, failures) = (0, 0, 0, 0)
-    for prefix in KeyUsage.prefixes(of: store.keys) {
+    for prefix in store.keys.prefix.ranges {
       var request = RangeRequest(.prefix(prefix))
       request.limit = Int64(Self.pageRecords)
       while true {
-        let page = try await store.client.range(request)
+        let page: RangeResponse
+        do throws(KeelsonError) { page = try await store.client.range(request) } catch {
+          // Apply sets need root. The report names them as not checked.
+          if error.code == .permissionDenied, prefix.starts(with: ApplySetKeys.prefix) { break }
+          throw error
+        }
         total = scanned + Int(page.count)
         scanned += page.records.count
         let covered = page.records.filter {
@@ -155,6 +160,10 @@ struct KubeReencrypt: AsyncParsableCommand {
         guard let newer = try await store.client.get(record.key) else { return .success(false) }
         record = newer
       }
+    } catch let error as KeelsonError
+      where error.code == .permissionDenied && first.key.starts(with: ApplySetKeys.prefix)
+    {
+      failure = StoreFailure("only root may rewrite an apply set", isFinal: false)
     } catch {
       failure =
         error as? StoreFailure ?? (error as? KeelsonError).map(StoreFailure.init)

@@ -71,6 +71,23 @@ class Rotation(Case):
         self.assertRegex(self.ctl("kube", "reencrypt", self.keys("m")), "^0 values")
         self.ctl("snapshot", "restore", self.snapshot(), "--data-dir", self.folder / "restored", self.keys("m"))
 
+    def test_apply_sets_are_rewritten(self) -> None:
+        self.use(self.start_etcd(PROGRAMS / "keelson")[1])
+        self.apply("--etcd-prefix=/a", self.keys("a"))
+        self.ctl("kube", "reencrypt", "--etcd-prefix=/a", self.keys("ba"))
+        self.apply("--etcd-prefix=/a", self.keys("b"))
+
+    def test_what_is_denied_is_not_checked(self) -> None:
+        self.use(self.start_etcd(PROGRAMS / "keelson")[1])
+        for words in [
+            "user add root:secret", "user grant-role root root", "user add ann:secret", "role add a", "user grant-role ann a",
+            "role grant-permission a --prefix readwrite /a/", "auth enable",
+        ]:
+            self.ctl(*words.split())
+        report = self.ctl("kube", "reencrypt", "--user=ann:secret", "--etcd-prefix=/a", self.keys("ba"))
+        self.assertRegex(report, "Not checked.*/applysets/a/")
+        self.assertNotIn("no longer needed", report)
+
 
 if __name__ == "__main__":
     unittest.main()
