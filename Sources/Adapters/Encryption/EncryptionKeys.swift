@@ -178,6 +178,19 @@ public final class EncryptionKeys: Sendable {
     return name == label(of: keys(at: key)?[0] ?? .identity) ? nil : name
   }
 
+  /// Returns the key that a value of another `--etcd-prefix` needs, if that is an old key of this
+  /// configuration. It calls no KMS plugin.
+  package func oldKeyName(ofForeign value: Bytes, at key: Bytes) -> ByteString? {
+    guard Self.isEncrypted(value.span) else { return nil }
+    let found = keys(for: .credentials)?.first {
+      if $0.isKMS { return value.starts(with: $0.prefix) }
+      return (try? $0.opened(value, at: key, mayBlock: false)) != nil
+    }
+    guard let found else { return nil }
+    let name = found.isKMS ? Self.keyName(of: value) : label(of: found)
+    return writingKeyNames.contains(name) ? nil : name
+  }
+
   /// Names are not unique, and may contain colons, so a local key is identified by decrypting the value.
   func keyName(of value: Bytes, at key: Bytes) -> ByteString {
     let named = Self.keyName(of: value)

@@ -15,7 +15,12 @@ struct KeyUsage {
     /// The revision that replaced or deleted the last of the older versions.
     var historyEnd: Revision?
     var backups: [ByteString] = []
+    /// An example of the live values that belong to another `--etcd-prefix`.
+    var foreignKey: ByteString?
   }
+
+  /// The start of every `--etcd-prefix`. Clusters under different prefixes may share a key.
+  private static let allPrefixes = Bytes("/".utf8)
 
   private let keys: EncryptionKeys
   private var uses: [ByteString: Uses]
@@ -29,11 +34,15 @@ struct KeyUsage {
 
   /// Returns the name of a value's key, unless that is the current one or the value is a deletion.
   private func oldKey(of record: StoredRecord) -> ByteString? {
-    record.value.isEmpty ? nil : keys.oldKeyName(of: record.value, at: record.key)
+    if record.value.isEmpty { return nil }
+    return keys.prefix.owns(record.key)
+      ? keys.oldKeyName(of: record.value, at: record.key)
+      : keys.oldKeyName(ofForeign: record.value, at: record.key)
   }
 
   mutating func addStore(_ client: StoreClient) async throws {
-    for prefix in keys.prefix.ranges {
+    if try await addIfPermitted(Self.allPrefixes, in: client) { return }
+    for prefix in keys.prefix.ranges where prefix != Self.allPrefixes {
       _ = try await addIfPermitted(prefix, in: client)
     }
   }
@@ -55,6 +64,11 @@ struct KeyUsage {
       return false
     }
     for name in newest.values { uses[name, default: Uses()].live += 1 }
+    for (key, name) in newest where !keys.prefix.owns(key) {
+      let text = ByteString(decoding: key)
+      let example = min(uses[name]?.foreignKey ?? text, text)
+      uses[name]?.foreignKey = example
+    }
     return true
   }
 
@@ -98,11 +112,12 @@ struct KeyUsage {
 
   private mutating func add(_ states: BackupHistory, as title: ByteString) throws {
     var names: Set<ByteString> = []
-    _ = try states.forEachVersion(of: keys.prefix.ranges) {
+    _ = try states.forEachVersion(of: [Self.allPrefixes]) {
       let record = $0.record
       if let name = oldKey(of: record) { names.insert(name) }
       // A restored member needs the keys that wrote then, even those of resources without objects.
-      if record.key == EncryptionRecord.key, let then = try? EncryptionRecord(record.value) {
+      let isOwnRecord = keys.prefix.isStandard && record.key == EncryptionRecord.key
+      if isOwnRecord, let then = try? EncryptionRecord(record.value) {
         names.formUnion(then.oldKeyNames(in: keys))
       }
     }
@@ -128,6 +143,9 @@ struct KeyUsage {
     for (name, found) in uses.sorted(by: { $0.key < $1.key }) {
       var places: [ByteString] = []
       if found.live > 0 { places.append("\(counted(found.live, "value")) in the store") }
+      if let key = found.foreignKey {
+        places.append("values such as \(key) were not rewritten; --etcd-prefix selects them")
+      }
       if let end = found.historyEnd {
         places.append("history, until it is compacted to revision \(end)")
       }

@@ -1,6 +1,7 @@
 """keelsonctl on the store of a kube-apiserver that has its own prefix, and encrypts Secrets."""
 
 import json
+import re
 import unittest
 
 from harness import PEERS, PORTS, PROGRAMS, Case, EnvtestFiles, Member, Word, encryption, must_run, named, run
@@ -87,6 +88,20 @@ class Rotation(Case):
         report = self.ctl("kube", "reencrypt", "--user=ann:secret", "--etcd-prefix=/a", self.keys("ba"))
         self.assertRegex(report, "Not checked.*/applysets/a/")
         self.assertNotIn("no longer needed", report)
+
+    def test_another_prefix_needs_the_key(self) -> None:
+        self.use(self.start_etcd(PROGRAMS / "keelson")[1])
+        self.apply("--etcd-prefix=/a", self.keys("a"))
+        snapshot = self.snapshot()
+        reencrypt = ["kube", "reencrypt", self.keys("ba")]
+        for flags in [[], ["--etcd-prefix=/b"]]:
+            report = self.ctl(*reencrypt, *flags)
+            self.assertRegex(report, "/a/secrets/default/s .*--etcd-prefix")
+            self.assertNotIn("no longer needed", report)
+        self.ctl(*reencrypt, "--etcd-prefix=/a")
+        self.ctl("compaction", re.findall(r"compacted to revision (\d+)", self.ctl(*reencrypt))[0])
+        self.assertIn("no longer needed", self.ctl(*reencrypt))
+        self.assertIn("1 backup", self.ctl(*reencrypt, "--snapshot", snapshot))
 
 
 if __name__ == "__main__":
