@@ -156,7 +156,7 @@ struct KubeReencrypt: AsyncParsableCommand {
         transaction.conditions = [.modified(record.key, .equal, record.modRevision)]
         transaction.success = [.put(put)]
         transaction.purpose = .maintenance
-        if try await store.client.commit(transaction).succeeded { return .success(true) }
+        if try await commit(transaction, with: store.client) { return .success(true) }
         guard let newer = try await store.client.get(record.key) else { return .success(false) }
         record = newer
       }
@@ -171,5 +171,24 @@ struct KubeReencrypt: AsyncParsableCommand {
     }
     failure.message = "\(String(decoding: record.key, as: UTF8.self)): \(failure.message)"
     return .failure(failure)
+  }
+
+  /// Returns whether the conditions held. Members store values above `--max-request-bytes`, which a
+  /// client can write only in a batch.
+  private static func commit(_ transaction: Transaction, with client: StoreClient) async throws
+    -> Bool
+  {
+    let refusal: KeelsonError
+    do throws(KeelsonError) { return try await client.commit(transaction).succeeded } catch {
+      refusal = error
+    }
+    // The size limits of the client and of the server both have this code.
+    guard refusal.code == .invalidArgument else { throw refusal }
+
+    do throws(KeelsonError) { return try await client.commit(batch: transaction).succeeded } catch {
+      let lacksBatches = error.code == .unimplemented || error.code == .failedPrecondition
+      if lacksBatches { throw refusal }
+      throw error
+    }
   }
 }

@@ -103,6 +103,14 @@ class Rotation(Case):
         self.assertIn("no longer needed", self.ctl(*reencrypt))
         self.assertIn("1 backup", self.ctl(*reencrypt, "--snapshot", snapshot))
 
+    def test_value_above_the_request_limit(self) -> None:
+        member = Member(self, "--max-request-bytes=65536").start(self.keys("a"))
+        self.use(member.endpoint)
+        member.create(SECRETS, named("large", stringData={"a": "x" * 100_000}))
+        member.restart(self.keys("ba"))
+        member.process.wait_until(lambda: run(*self.control, "kube", "reencrypt", "--dry-run", self.keys("ba")).returncode == 0)
+        self.assertNotIn("in the store", self.ctl("kube", "reencrypt", self.keys("ba")))
+
 
 if __name__ == "__main__":
     unittest.main()
