@@ -57,6 +57,8 @@ final class BackupObjects: Sendable {
 /// and the cluster's own keys, with its CA and its token keys.
 struct ObjectCollector {
   private let keys: EncryptionKeys
+  /// Where the versions of this cluster's apply sets are stored.
+  private let applySets: Bytes
   private var live: [Bytes: Record] = [:]
   private var liveBytes = 0
   /// The prefix of another cluster in the same store, for the error if this one has no objects.
@@ -77,7 +79,14 @@ struct ObjectCollector {
     "clusterrolebindings", "clusterroles", "rolebindings", "roles",
   ]
 
-  init(_ keys: EncryptionKeys) { self.keys = keys }
+  init(_ keys: EncryptionKeys) {
+    self.keys = keys
+    applySets = Self.applySets(of: keys.prefix)
+  }
+
+  private static func applySets(of prefix: StoragePrefix) -> Bytes {
+    ApplySetKeys.prefix + prefix.root.dropFirst()
+  }
 
   /// Adds the next record, in revision order.
   mutating func add(_ stored: SnapshotRecord) throws {
@@ -85,7 +94,7 @@ struct ObjectCollector {
       throw SnapshotError.corrupt(detail: "the record at revision \(stored.revision.main)")
     }
     let key = record.key
-    guard key.starts(with: keys.prefix.root) || key.starts(with: ApplySetKeys.prefix) else {
+    guard key.starts(with: keys.prefix.root) || key.starts(with: applySets) else {
       if key.suffix(Self.landmark.count).elementsEqual(Self.landmark) {
         otherPrefix = ByteString(decoding: key.dropLast(Self.landmark.count))
       }
@@ -158,7 +167,13 @@ struct ObjectCollector {
     }
     return Record.make(
       revision: record.revision, createRevision: record.createRevision, version: record.version,
-      lease: .none, key: keys.prefix.canonical(record.key), value: value, previous: nil)
+      lease: .none, key: canonical(record.key), value: value, previous: nil)
+  }
+
+  /// The key of a version contains that of its set's parent, so it moves with the parent.
+  private func canonical(_ key: Bytes) -> Bytes {
+    guard key.starts(with: applySets) else { return keys.prefix.canonical(key) }
+    return Self.applySets(of: .standard) + key.dropFirst(applySets.count)
   }
 
   /// A snapshot has no time, but a running cluster renews its Leases every few seconds.

@@ -62,6 +62,18 @@ class Opening(Case):
 
 
 class OwnBackups(Opening):
+    def test_apply_sets_under_a_prefix(self):
+        keys = encryption(self.folder / "keys", ["secrets"], "a")
+        self.start_member(keys)
+        file = self.folder / "map.json"
+        file.write_text(json.dumps(named("a", apiVersion="v1", kind="ConfigMap")))
+        for prefix in "registry", "tenant":
+            self.control("apply", "-f", file, f"--applyset=of-{prefix}", f"--etcd-prefix=/{prefix}", keys)
+        self.open(self.save(), "--etcd-prefix=/tenant", keys)
+        listed = must_run(PROGRAMS / "keelsonctl", "applyset", "list", "-A", f"--kubeconfig={self.config}")
+        self.assertIn("of-tenant", listed)
+        self.assertNotIn("of-registry", listed)
+
     def test_nothing_runs(self):
         encrypted = ["secrets", "rolebindings.rbac.authorization.k8s.io", "customresourcedefinitions.apiextensions.k8s.io"]
         keys = encryption(self.folder / "keys", encrypted, "a")
