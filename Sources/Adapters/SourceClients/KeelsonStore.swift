@@ -52,14 +52,21 @@ package struct KeelsonStore: WritableObjectStore {
 
   package func records(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord] {
     var records: [StoredRecord] = []
-    for start in stride(from: 0, to: keys.count, by: Self.readsMax) {
-      let part = keys[start..<min(keys.count, start + Self.readsMax)].map(stored)
+    var rest = keys[...]
+    var reads = Self.readsMax
+    while !rest.isEmpty {
+      let part = rest.prefix(reads).map(stored)
       var transaction = Transaction()
       transaction.success = part.map { key in
         .range(RangeRequest(key.last == UInt8(ascii: "/") ? .prefix(key) : .key(key)))
       }
       let response: TransactionResponse
       do throws(KeelsonError) { response = try await client.commit(transaction) } catch {
+        // The etcd API does not tell a server's `--max-txn-ops`.
+        if error.message == "etcdserver: too many operations in txn request", part.count > 1 {
+          reads = part.count / 2
+          continue
+        }
         var failure = StoreFailure(error)
         if error.code == .permissionDenied {
           let names = part.map { String(decoding: $0, as: UTF8.self) }
@@ -71,6 +78,7 @@ package struct KeelsonStore: WritableObjectStore {
       for case .range(let found) in response.results {
         records += found.records.map(readable)
       }
+      rest = rest.dropFirst(part.count)
     }
     return records
   }
@@ -82,7 +90,7 @@ package struct KeelsonStore: WritableObjectStore {
     _ = try await writing.encrypted(value, at: key)
   }
 
-  /// The number of reads per transaction, below the default of `--max-txn-ops`.
+  /// The most reads per transaction, below the default of `--max-txn-ops`.
   private static let readsMax = 100
 
   /// The default timeout is for small requests.

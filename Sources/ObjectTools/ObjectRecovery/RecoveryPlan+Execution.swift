@@ -9,6 +9,7 @@ extension RecoveryPlan {
   private static let batchObjects = 32
   private static let batchBytes = 1 << 20
   private static let attemptsMax = 16
+  private static let tooManyOperations = "etcdserver: too many operations in txn request"
 
   /// Writes the stored bytes of the past objects back, as new revisions. Admission does not run.
   ///
@@ -17,7 +18,10 @@ extension RecoveryPlan {
     async throws(StoreFailure)
   {
     var allocator: ServiceAllocator?
-    for (number, batch) in batches().enumerated() {
+    var pending = Array(batches().reversed())
+    var number = 0
+    while let batch = pending.popLast() {
+      defer { number += 1 }
       for attempt in 1...Self.attemptsMax {
         if allocator == nil, batch.contains(where: { items[$0].past.type.isA(.services) }) {
           allocator = try await store.allocator()
@@ -41,7 +45,16 @@ extension RecoveryPlan {
         transaction.add(records)
         // Watchers get the owners first.
         transaction.writes.append(transaction.writes.removeFirst())
-        if case .written = try await store.commit(oversized: transaction) {
+        let outcome: WriteOutcome
+        do throws(StoreFailure) { outcome = try await store.commit(oversized: transaction) } catch {
+          guard error.message == Self.tooManyOperations, batch.count > 1 else { throw error }
+          // The server has a lower `--max-txn-ops`. The half with the owners goes first.
+          let half = batch.count / 2
+          pending += [Array(batch[half...]), Array(batch[..<half])]
+          allocator = nil
+          break
+        }
+        if case .written = outcome {
           for index in batch { items[index].isCommitted = items[index].isWritten }
           break
         }

@@ -5,7 +5,7 @@ import unittest
 
 from every_feature import Webhook
 from harness import MAPS, Case, Member, encryption, must_run
-from support import apply, binding, collection, config_map, guard, manifest, must_apply
+from support import apply, binding, collection, config_map, control, guard, manifest, must_apply, text
 
 BINDINGS = collection("RoleBinding", "default")
 IGNORE = "keelson.dev/ignore-fields"
@@ -160,6 +160,21 @@ class EncryptedVersions(Case):
             for value in ["é" * 300_000, "short"]:
                 must_apply(member, [config_map(name, k=value) for name in "ab"], "applySet=s")
             assert must_apply(member, [], "applySet=s&rollbackTo=1")["summary"]["configured"] == 2
+
+
+class RecoveredSets(Case):
+    def test_a_low_limit_of_operations(self):
+        member = Member(self, "--unsafe-no-fsync", "--max-txn-ops=8", "--kube-controllers=*,-garbagecollector").start()
+        direct = f"--endpoints={member.endpoint}"
+        owner = member.create(MAPS, config_map("owner"))["metadata"]
+        maps = [config_map(f"c{number}") for number in range(20)]
+        for item in maps:
+            item["metadata"]["ownerReferences"] = [{"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": owner["uid"]}]
+        control("apply", "-f", "-", "--applyset=s", direct, stdin=text(maps))
+        control("applyset", "status", "s", direct)
+        for name in ["owner", *(item["metadata"]["name"] for item in maps)]:
+            member.must("DELETE", f"{MAPS}/{name}")
+        assert "21 objects recovered" in control("kube", "recover", "configmap/owner", "--yes", direct)
 
 
 if __name__ == "__main__":
