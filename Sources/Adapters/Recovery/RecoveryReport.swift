@@ -26,7 +26,7 @@ package struct RecoveryReport: Sendable {
   /// What is lost or left out, apart from the conflicts.
   package let omissions: [ByteString]
   /// What the user may have to repair by hand.
-  package let notes: [ByteString]
+  package internal(set) var notes: [ByteString]
   /// The limits of the search, each with its level, as in `note: …`.
   package let warnings: [ByteString]
   /// Why nothing may be written, if so.

@@ -54,6 +54,7 @@ package struct StoreRecovery {
   /// Finds the objects, and compares them with the store.
   package func prepare(from origin: Origin) async throws -> Preparation {
     var search = try request.search(in: await store.table())
+    search.storageRoot = keys.prefix.root
     let findings = try await fill(&search, from: origin)
     if let lost = search.missing.first(where: { $0.name != nil })
       ?? (search.objects.isEmpty && search.undecided.isEmpty ? search.missing.first : nil)
@@ -93,6 +94,7 @@ package struct StoreRecovery {
     try await preparation.plan.confirm(in: store)
     var report = preparation.report
     report.objects = objects(of: preparation.plan)
+    report.notes = preparation.plan.notes
     return report
   }
 

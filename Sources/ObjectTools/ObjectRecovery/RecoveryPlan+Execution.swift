@@ -22,6 +22,10 @@ extension RecoveryPlan {
     var number = 0
     while let batch = pending.popLast() {
       defer { number += 1 }
+      // Versions count for the storage budget of their namespace.
+      if batch.contains(where: { items[$0].past.type.isA(.resourceQuotas) }) {
+        await recoverVersions(in: store)
+      }
       for attempt in 1...Self.attemptsMax {
         if allocator == nil, batch.contains(where: { items[$0].past.type.isA(.services) }) {
           allocator = try await store.allocator()
@@ -62,6 +66,7 @@ extension RecoveryPlan {
         try await reread(batch, in: store, givesUp: attempt == Self.attemptsMax)
       }
     }
+    await recoverVersions(in: store)
   }
 
   /// Turns the written objects that a controller has deleted since into conflicts.

@@ -49,9 +49,11 @@ public struct RecoveryPlan: Sendable {
   /// The objects, in key order.
   public internal(set) var items: [Item]
   /// What the user may have to repair by hand.
-  public private(set) var notes: [ByteString] = []
+  public internal(set) var notes: [ByteString] = []
   /// What is lost or left out, apart from the conflicts.
   package private(set) var omissions: [ByteString] = []
+  /// The versions that may have to follow their parents, by the parents' indexes in `items`.
+  var pendingVersions: [Int: PastVersions] = [:]
 
   private static let volumes = ResourceType.builtIn("persistentvolumes")
 
@@ -82,6 +84,7 @@ public struct RecoveryPlan: Sendable {
       items[index].live = live[items[index].past.record.key]
       items[index].action = Self.action(for: items[index], overwrites: overwrites)
     }
+    await planVersions(search, in: store, overwrites: overwrites)
     try await checkEncryption(search, in: store, membersDecrypt)
     checkContainers(live)
     if items.contains(where: { $0.isWritten && $0.past.type.isA(.services) }),

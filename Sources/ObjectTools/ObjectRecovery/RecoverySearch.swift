@@ -54,6 +54,10 @@ public struct RecoverySearch {
   package private(set) var undecided: Set<Bytes> = []
   /// Who began the last deletion of each selected object, if that is recorded.
   private(set) var deleters: [Bytes: ChangeAuthor] = [:]
+  /// The versions of the apply sets among the objects, by the keys of their parents.
+  private(set) var versions: [Bytes: PastVersions] = [:]
+  /// The key prefix under which the objects are stored, which is a part of the keys of versions.
+  package var storageRoot = Bytes(ResourceType.root.utf8)
   private(set) var table: ResourceTable
   private let filter: ((Value) -> Bool)?
   private var keys: Set<Bytes> = []
@@ -148,24 +152,31 @@ public struct RecoverySearch {
     {
       state.apply(record)
     }
-    var (found, rest) = (roots.map(\.object), roots[...])
+    var (found, rest) = (roots, roots[...])
     if let start = first.revision, let end = last.revision, start < end {
       try await source.forEachChange(below: Bytes("/registry/".utf8), in: start.next...end) {
         change in
         while let root = rest.first, root.revision ?? end < change.modRevision {
-          found += state.take(of: rest.removeFirst().object)
+          found += state.take(of: rest.removeFirst().object).map { ($0, root.revision) }
         }
         state.apply(change)
       }
     }
-    for root in rest { found += state.take(of: root.object) }
+    for root in rest { found += state.take(of: root.object).map { ($0, root.revision) } }
     undecided.formUnion(state.encrypted)
-    for object in found {
+    var sets: [PastVersions] = []
+    for (object, revision) in found {
       if table.type(ofKey: object.record.key) == nil {
         lostCRDs.insert(object.type.qualifiedName)
       } else if keys.insert(object.record.key).inserted {
         objects.append(object)
+        if let set = PastVersions(of: object, at: revision, root: storageRoot) {
+          sets.append(set)
+        }
       }
+    }
+    for set in await PastVersions.read(sets, from: source) {
+      versions[set.parent.record.key] = set
     }
     revisions.formUnion(roots.compactMap(\.revision))
   }

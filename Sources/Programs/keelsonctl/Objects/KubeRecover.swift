@@ -191,6 +191,9 @@ struct KubeRecover: AsyncParsableCommand {
     if let refusal = outcome.refusal { throw Failure(.error, refusal) }
     let planned = Set(plan.objects.map(line))
     for text in outcome.objects.map(line) where !planned.contains(text) { Output.write(text) }
+    for note in outcome.notes where !plan.notes.contains(note) {
+      Output.write("note: \(TerminalText.printable(note))\n")
+    }
     try finish(outcome)
   }
 

@@ -4,7 +4,7 @@ import base64
 import unittest
 
 from every_feature import Webhook
-from harness import MAPS, Case, Member, encryption, must_run
+from harness import MAPS, Case, Member, encryption, must_run, until
 from support import apply, binding, collection, config_map, control, guard, manifest, must_apply, text
 
 BINDINGS = collection("RoleBinding", "default")
@@ -175,6 +175,39 @@ class RecoveredSets(Case):
         for name in ["owner", *(item["metadata"]["name"] for item in maps)]:
             member.must("DELETE", f"{MAPS}/{name}")
         assert "21 objects recovered" in control("kube", "recover", "configmap/owner", "--yes", direct)
+
+    def test_versions_return_with_their_parent(self):
+        keys = encryption(self.folder / "keys", ["secrets"], "a")
+        member = Member(self, "--unsafe-no-fsync", keys).start()
+        api, direct = f"--kubeconfig={member.kubeconfig}", f"--endpoints={member.endpoint}"
+        namespaces = ["api", "direct", "keyless"]
+
+        def record(namespace, names):
+            maps = [config_map(name, namespace) for name in names]
+            control("apply", "-f", "-", "--applyset=s", "--prune", "-n", namespace, api, stdin=text(maps))
+
+        def recover(*words):
+            return control("kube", "recover", "--yes", *words)
+
+        for namespace in namespaces:
+            must_apply(member, [manifest("Namespace", namespace)])
+            record(namespace, "ab")
+            record(namespace, "abc")
+            member.must("DELETE", f"/api/v1/namespaces/{namespace}")
+        versions = ["get", "/keelson/kubernetes/applysets/", "--prefix", "--keys-only", direct]
+        until(lambda: not control(*versions), "the versions to be deleted", interval=1)
+        until(lambda: all(member.status(f"/api/v1/namespaces/{name}") == 404 for name in namespaces), "the namespaces to be deleted")
+
+        assert "not recovered" not in recover("namespace/api", api)
+        assert "not recovered" not in recover("namespace/direct", direct, keys)
+        assert recover("namespace/keyless", direct).count("secret/s in keyless are not recovered") == 1
+        assert "not recovered" not in recover("secret/s", "-n", "keyless", "--overwrite", api)
+        for namespace in namespaces:
+            maps = collection("ConfigMap", namespace)
+            record(namespace, "a")
+            assert member.status(f"{maps}/b") == 404
+            control("rollback", "--applyset=s", "-n", namespace, "--to=1", "--yes", api)
+            assert member.status(f"{maps}/b") == 200
 
 
 if __name__ == "__main__":
