@@ -118,6 +118,10 @@ struct ClusterInventory {
     default: names[type, default: [:]][namespace, default: []].append(name)
     }
 
+    if isOffline, type.isA(.deployments) {
+      names[.builtIn("replicasets"), default: [:]][namespace, default: []].append("")
+    }
+
     guard isOffline || type.isA(.pods) else { return }
     guard let template = PodTemplates.pod(in: object)?.pod else { return }
     let account = template.string("spec", "serviceAccountName")

@@ -4,8 +4,22 @@ import json
 import unittest
 
 from harness import Case, named, until
-from objects import pod_spec, workload
+from objects import ENFORCE, pod_spec, workload
 from support import GROUP, Cluster, binding, core, manifest, rbac, rule
+
+STRONG = manifest("ClusterRoleBinding", binding("strong", "cluster-admin", "sa/default/s"))
+
+
+def confined(namespace="default"):
+    return manifest("Namespace", {"metadata": {"name": namespace, "labels": {ENFORCE: "baseline"}}})
+
+
+def deployment(spec):
+    return workload("web", spec) | {"apiVersion": "apps/v1", "kind": "Deployment"}
+
+
+def ann_may(*words, kind="Role"):
+    return [manifest(kind, named("ann", rules=[rule(*words)])), manifest(f"{kind}Binding", binding("ann", "ann", "ann", kind=kind))]
 
 
 class Paths(Case):
@@ -22,6 +36,9 @@ class Paths(Case):
     def chains(self, *flags):
         items = self.cluster.report("check-access", *flags)["items"]
         return {item["subject"]: " ".join(step["technique"] for step in item["chain"]) for item in items if item["check"] == "escalation"}
+
+    def assert_ann_escalates(self, *objects):
+        self.assertIn("User ann", self.chains("-f", self.cluster.write(*objects)))
 
     def who(self, *words):
         return {item["name"]: item["via"] for item in self.cluster.report("who-can", *words)["items"]}
@@ -42,6 +59,10 @@ class Paths(Case):
             objects.append(manifest("ClusterRole", named(user, rules=[rule(*right.split())])))
             objects.append(manifest("ClusterRoleBinding", binding(user, user, user)))
         self.assertEqual(sorted(self.chains("-f", cluster.write(*objects))), ["User ann", "User bob"])
+
+    def test_manifests_imply_replica_sets(self):
+        self.cluster = Cluster(self)
+        self.assert_ann_escalates(deployment(pod_spec("default")), *ann_may("patch", "replicasets", "apps"))
 
     def test_chains_that_combine_rights(self):
         cluster = self.start_cluster("limited")
