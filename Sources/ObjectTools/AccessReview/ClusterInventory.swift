@@ -34,6 +34,8 @@ struct ClusterInventory {
   /// The token Secrets of each namespace.
   private(set) var tokenSecrets: [ByteString: [(name: ByteString, account: ByteString)]] = [:]
   private(set) var pods: [ByteString: [Pod]] = [:]
+  /// The accounts that pods and token Secrets use, by namespace, if not all accounts are known.
+  private(set) var impliedAccounts: [ByteString: Set<ByteString>] = [:]
   private(set) var hasControlPlaneNode = false
   private var names: [ResourceType: [ByteString: [ByteString]]] = [:]
   private var unread: [ResourceType] = []
@@ -56,6 +58,12 @@ struct ClusterInventory {
     if unread.contains(.nodes) { hasControlPlaneNode = true }
 
     if isOffline || unread.contains(.namespaces) { assumeNamespaces(grants) }
+    if isOffline || unread.contains(.serviceAccounts) {
+      impliedAccounts = pods.mapValues { Set($0.map(\.account)) }
+      for (namespace, secrets) in tokenSecrets {
+        impliedAccounts[namespace, default: []].formUnion(secrets.map(\.account))
+      }
+    }
 
     for grant in grants {
       guard let (namespace, name) = grant.subject.account else { continue }

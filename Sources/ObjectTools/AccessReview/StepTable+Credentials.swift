@@ -38,7 +38,12 @@ extension StepTable {
     guard group.isGroup, group.name.hasPrefix("system:serviceaccounts") else { return [] }
     let home = ByteString(group.name.dropFirst("system:serviceaccounts:".count))
     return (home.isEmpty ? namespaces : [home]).flatMap { namespace in
-      (["default"] + inventory.names(of: .serviceAccounts, in: namespace)).map {
+      let known = ["default"] + inventory.names(of: .serviceAccounts, in: namespace)
+      var others = inventory.impliedAccounts[namespace] ?? []
+      for resource in ["serviceaccounts", "serviceaccounts/token"] {
+        others.formUnion(names(of: resource, in: namespace).dropFirst())
+      }
+      return (known + others.subtracting(known).sorted()).map {
         AccessSubject(account: $0, in: namespace)
       }
     }
@@ -73,7 +78,7 @@ extension StepTable {
   }
 
   private mutating func obtainToken(of target: AccessSubject, _ name: ByteString) {
-    let exists = inventory.has(target)
+    let exists = inventory.has(target) || inventory.impliedAccounts[scope]?.contains(name) == true
     let account = exists ? nil : may(["create"], .serviceAccounts, named: [name])
     let namespace = inventory.levels[scope] == nil ? may(["create"], .namespaces) : nil
     let title = exists ? target.title : "\(target.title), which it creates first"

@@ -181,7 +181,10 @@ struct StepTable {
 
   /// Returns the empty name, and those that rules list for a resource and that are `among` some.
   /// All other names are alike, so most objects share one permission.
-  func names(of resource: ByteString, among candidates: [ByteString]? = nil) -> [ByteString] {
+  func names(
+    of resource: ByteString, among candidates: [ByteString]? = nil, in namespace: ByteString? = nil
+  ) -> [ByteString] {
+    let scope = namespace ?? scope
     if candidates == [] || candidates == [""] { return candidates ?? [] }
     let listed = [["", resource], ["", "*"], [scope, resource], [scope, "*"]].compactMap {
       ruleNames[$0]

@@ -4,7 +4,7 @@ import json
 import unittest
 
 from harness import Case, named, until
-from objects import ENFORCE, pod_spec, workload
+from objects import ENFORCE, pod_spec, token_secret, workload
 from support import GROUP, Cluster, binding, core, manifest, rbac, rule
 
 STRONG = manifest("ClusterRoleBinding", binding("strong", "cluster-admin", "sa/default/s"))
@@ -63,6 +63,20 @@ class Paths(Case):
     def test_manifests_imply_replica_sets(self):
         self.cluster = Cluster(self)
         self.assert_ann_escalates(deployment(pod_spec("default")), *ann_may("patch", "replicasets", "apps"))
+
+    def test_manifests_imply_accounts(self):
+        cluster = self.cluster = Cluster(self)
+        group = manifest("ClusterRoleBinding", binding("all", "cluster-admin", "group/system:serviceaccounts:default"))
+        web = deployment(pod_spec("s"))
+        for name, objects in {
+            "bound": [STRONG, web, *ann_may("create", "pods")],
+            "pod": [group, web, *ann_may("create", "pods/exec")],
+            "token": [group, manifest("Secret", token_secret("t", "s")), *ann_may("get", "secrets", "", "t")],
+            "rule": [group, *ann_may("impersonate", "serviceaccounts", "", "s")],
+        }.items():
+            with self.subTest(name):
+                self.assert_ann_escalates(confined(), *objects)
+        self.assertIn("missing-account", cluster.attempt("kube", "check-access", "-f", cluster.write(STRONG, web)).stdout)
 
     def test_chains_that_combine_rights(self):
         cluster = self.start_cluster("limited")
