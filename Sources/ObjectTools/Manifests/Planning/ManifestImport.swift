@@ -260,10 +260,11 @@ package struct ManifestImport {
       if !options.isOffline {
         queue.add(warnings: unsupported.warnings(for: manifest, isInSet: options.membership != nil))
       }
+      if options.isOffline { makeGeneratedNameUnique(&manifest) }
       if options.isOffline || options.membership != nil, applied.contains(manifest.key) {
         let notice = [manifest.errorMessage("it occurs more than once in the input")]
         guard options.isOffline else { return queue.add(.rejected(notice)) }
-        if manifest.object[path: "metadata", "name"] != nil { queue.add(warnings: notice) }
+        queue.add(warnings: notice)
       }
       applied.insert(manifest)
       if withdrawals.removeValue(forKey: manifest.key) != nil { return }
@@ -296,6 +297,18 @@ package struct ManifestImport {
     case .unknown(let notice) where notice.isSkipped:
       if pass == .remaining { queue.add(.skipped(notice)) }
     case .unknown(let error): reject([error])
+    }
+  }
+
+  /// Numbers the objects that share a `generateName`, because a server would create each of them.
+  private func makeGeneratedNameUnique(_ manifest: inout Manifest) {
+    guard manifest.object.string("metadata", "name").isEmpty else { return }
+    let placeholder = manifest.name
+    var number = 1
+    while applied.contains(manifest.key) {
+      number += 1
+      let suffix: ByteString = "\(number)"
+      manifest.name = ByteString(decoding: placeholder.utf8.dropLast(suffix.utf8.count)) + suffix
     }
   }
 

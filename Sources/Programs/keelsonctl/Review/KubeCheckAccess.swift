@@ -143,6 +143,30 @@ struct KubeCheckAccess: AsyncParsableCommand {
     return Findings(merging: parts, unseen: unseen, rewording: repository.revealed)
   }
 
+  /// Describes the roles and bindings that a cluster's manifests define in different ways.
+  private func replacedDefinitions(in cluster: ClusterManifests, of repository: Repository)
+    -> [ByteString]
+  {
+    var definitions: [ByteString: Set<Value>] = [:]
+    _ = repository.forEachObject(in: cluster) { object, _, _ in
+      let isRBAC = object.string("apiVersion").hasPrefix("rbac.authorization.k8s.io/")
+      var name = object.string("metadata", "name")
+      guard isRBAC, !name.isEmpty else { return }
+
+      let kind = object.string("kind")
+      if kind.hasPrefix("Role") {
+        let written = object.string("metadata", "namespace")
+        name = "\(written.isEmpty ? ByteString(namespace ?? "default") : written)/\(name)"
+      }
+      // The labels of a ClusterRole decide which roles aggregate it.
+      let labels = kind == "ClusterRole" ? object[path: "metadata", "labels"] : nil
+      definitions["\(kind) \(name)", default: []].insert(object.with("metadata", labels))
+    }
+    return definitions.filter { $0.value.count > 1 }.keys.sorted().map {
+      "all but the last of the different manifests for \(repository.revealed($0))"
+    }
+  }
+
   private func unseen(in repository: Repository) -> [ByteString] {
     var omissions = repository.skipped.compactMap(\.omission).filter { $0.cause != .otherTool }
     for cluster in repository.clusters {
@@ -154,6 +178,7 @@ struct KubeCheckAccess: AsyncParsableCommand {
 
     var unseen: [ByteString] = omissions.map { "\($0.cause.title): \($0.subject)" }
     unseen += repository.unread.map { "\($0.file): \($0.message)" }
+    unseen += repository.clusters.flatMap { replacedDefinitions(in: $0, of: repository) }
     let variables = repository.unknownVariables.sorted().joined(separator: ", ")
     if !variables.isEmpty { unseen.append("the values of \(variables): give --var NAME=VALUE") }
     return unseen

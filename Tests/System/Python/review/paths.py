@@ -78,6 +78,14 @@ class Paths(Case):
                 self.assert_ann_escalates(confined(), *objects)
         self.assertIn("missing-account", cluster.attempt("kube", "check-access", "-f", cluster.write(STRONG, web)).stdout)
 
+    def test_manifests_of_one_name(self):
+        cluster = self.cluster = Cluster(self)
+        role, first = ann_may("create", "pods")
+        bindings = [first, manifest("RoleBinding", binding("ann", "view", "bob"))]
+        self.assertNotIn("default/ann", str(cluster.report("check-access", "-f", cluster.write(role, first, first))["unseen"]))
+        self.assert_ann_escalates(role, *(each | {"metadata": {"generateName": "g-"}} for each in bindings))
+        self.assertIn("RoleBinding default/ann", str(cluster.report("check-access", "-f", cluster.write(role, *bindings))["unseen"]))
+
     def test_chains_that_combine_rights(self):
         cluster = self.start_cluster("limited")
         cluster.grant("grantor", rule("create", "rolebindings", GROUP), rule("bind", "clusterroles", GROUP, "admin edit view"))
