@@ -28,7 +28,10 @@ package struct ClusterAccess {
     for type in RBACIndex.types where !type.isNamespaced || namespace != "" {
       var objects: [SourceObject] = []
       try await read(type, in: namespace) { objects.append($0) }
-      for object in objects { set(object.key, object.value) }
+      for object in objects {
+        let original = isOffline ? Self.defaultObjects[object.key] : nil
+        set(object.key, object.value.map { Self.reconciled($0, with: original) })
+      }
     }
     if isOffline { aggregate() }
   }
@@ -41,6 +44,36 @@ package struct ClusterAccess {
   }
 
   static let defaultGrants = Set(defaults.allGrants)
+
+  private static let defaultObjects = Dictionary(
+    uniqueKeysWithValues: BootstrapPolicy.items.map { ($0.key, $0.object) })
+
+  /// Adds what an apply keeps of a default role or binding, and what a server restores.
+  private static func reconciled(_ manifest: Value, with original: Value?) -> Value {
+    guard let original, manifest.string("roleRef", "name") == original.string("roleRef", "name")
+    else { return manifest }
+    var merged = manifest
+    var labels = manifest[path: "metadata", "labels"] ?? .object([:])
+    for label in original[path: "metadata", "labels"]?.object?.members ?? [] {
+      labels = labels.with(label.name, labels[label.name] ?? label.value)
+    }
+    merged = merged.with(path: ["metadata", "labels"], labels)
+    if manifest.string("metadata", "annotations", BootstrapPolicy.automatic) == "false" {
+      return merged
+    }
+
+    let selectors = [original, manifest].map { $0.list("aggregationRule", "clusterRoleSelectors") }
+    if !selectors[0].isEmpty {
+      let rule = Value.object(["clusterRoleSelectors": .array(selectors[0] + selectors[1])])
+      merged = merged.with("aggregationRule", rule)
+    }
+    if original["roleRef"] != nil {
+      return merged.with("subjects", .array(original.list("subjects") + manifest.list("subjects")))
+    }
+    let rules = PolicyRule.all(of: original)
+    let added = PolicyRule.all(of: manifest).filter { !rules.contains($0) }
+    return merged.with("rules", .array((rules + added).map(\.value)))
+  }
 
   /// Whether roles or bindings could not be read.
   package var isIncomplete: Bool { RBACIndex.types.contains(where: unreadTypes.contains) }

@@ -86,6 +86,12 @@ class Paths(Case):
         self.assert_ann_escalates(role, *(each | {"metadata": {"generateName": "g-"}} for each in bindings))
         self.assertIn("RoleBinding default/ann", str(cluster.report("check-access", "-f", cluster.write(role, *bindings))["unseen"]))
 
+    def test_manifests_add_to_default_roles(self):
+        self.cluster = Cluster(self)
+        for bound, role in [("edit", named("edit")), ("view", named("system:aggregate-to-view", rules=[rule("create", "pods")]))]:
+            with self.subTest(bound):
+                self.assert_ann_escalates(manifest("ClusterRole", role), manifest("RoleBinding", binding("ann", bound, "ann")))
+
     def test_chains_that_combine_rights(self):
         cluster = self.start_cluster("limited")
         cluster.grant("grantor", rule("create", "rolebindings", GROUP), rule("bind", "clusterroles", GROUP, "admin edit view"))
