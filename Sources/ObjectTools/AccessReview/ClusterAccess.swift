@@ -17,6 +17,8 @@ package struct ClusterAccess {
 
   private(set) var index = RBACIndex()
   private(set) var roles: [RoleName: Value] = [:]
+  /// The roles of the bindings without subjects, which have no grants, by namespace and name.
+  private(set) var emptyBindings: [ByteString: [ByteString: RoleName]] = [:]
   let source: any ObjectSource
 
   /// - Parameter namespace: the only one whose Roles and RoleBindings matter; empty for none.
@@ -108,6 +110,14 @@ package struct ClusterAccess {
     for type in [ResourceType.roles, .clusterRoles] {
       guard let (namespace, name) = type.identity(ofKey: key) else { continue }
       roles[RoleName(namespace: namespace ?? "", name: name)] = object
+    }
+    for type in [ResourceType.roleBindings, .clusterRoleBindings] {
+      guard let (namespace, name) = type.identity(ofKey: key) else { continue }
+      let scope = namespace ?? ""
+      let role = object?.list("subjects").isEmpty == true ? object?["roleRef"] : nil
+      emptyBindings[scope, default: [:]][name] = role.map {
+        RoleName(namespace: $0["kind"] == "Role" ? scope : "", name: $0.string("name"))
+      }
     }
   }
 

@@ -7,6 +7,7 @@ internal import KeelsonPrimitives
 /// The rows that change roles and bindings, or that bypass them.
 extension StepTable {
   private var bindings: ResourceType { scope.isEmpty ? .clusterRoleBindings : .roleBindings }
+  private var emptyBindings: [ByteString: RoleName] { access.emptyBindings[scope] ?? [:] }
   var place: ByteString { scope.isEmpty ? "" : " in \(scope)" }
 
   /// The roles that a rule can single out. One without a name stands for a new role.
@@ -18,7 +19,9 @@ extension StepTable {
 
   private var listedOrBoundRoles: [RoleName] {
     var seen: Set<RoleName> = []
-    return ((grants[scope] ?? []).map(\.roleName) + listedRoles).filter { seen.insert($0).inserted }
+    let held = (grants[scope] ?? []).map(\.roleName)
+    let vacant = emptyBindings.sorted { $0.key < $1.key }.map(\.value)
+    return (held + listedRoles + vacant).filter { seen.insert($0).inserted }
   }
 
   mutating func holdAllRights(in namespace: ByteString) {
@@ -140,11 +143,13 @@ extension StepTable {
 
   /// The role of an existing binding cannot change, but its subjects can.
   func bindingWrites(for role: RoleName) -> [Permission] {
-    let existing = roleGrants[.role(role, in: scope)]?.map(\.binding)
-    let change = existing.map { [permission(Self.changes, bindings, named: $0)] }
+    var existing = roleGrants[.role(role, in: scope)]?.map(\.binding) ?? []
+    existing += emptyBindings.filter { $0.value == role }.keys.sorted()
+    let change = existing.isEmpty ? [] : [permission(Self.changes, bindings, named: existing)]
     let free = names(of: bindings.plural).filter { name in
-      name.isEmpty || grants[scope]?.contains { $0.binding == name } != true
+      if emptyBindings[name] != nil { return false }
+      return name.isEmpty || grants[scope]?.contains { $0.binding == name } != true
     }
-    return [permission(["create"], bindings, named: free)] + (change ?? [])
+    return [permission(["create"], bindings, named: free)] + change
   }
 }

@@ -313,12 +313,22 @@ class Closure(Case):
                     create_token_secret(world, "b", "x")
                 self.assert_chain(techniques, self.findings().get("User u0", {"chain": []}))
 
+    def test_a_binding_without_subjects(self):
+        self.prepare(("u0", "own", "bind clusterroles cluster-admin, patch clusterrolebindings glass"))
+        self.world.create(rbac("rolebindings"), binding("glass", "cluster-admin"))
+        self.assert_replayed("binds ClusterRole cluster-admin")
+
     def assert_chain(self, techniques, finding):
         self.assertEqual(" ".join(step["technique"] for step in finding["chain"]), techniques, finding)
         if techniques:
             self.replay(finding)
         if IS_LONG:
             self.assertEqual(self.search("User u0"), bool(techniques))
+
+    def assert_replayed(self, text):
+        findings = self.findings()
+        self.assertIn(text, json.dumps(findings.get("User u0")))
+        self.replay(findings["User u0"])
 
     def assert_falsified_chains_fail(self):
         finding = self.prepare(*CASES[0][1:], ("u0", "a/spare", SPARE))

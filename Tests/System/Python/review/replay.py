@@ -314,7 +314,8 @@ class Replay(Follower):
             line = self.cited("patch update", plural, lines=lines)
             existing = [each for each in self.get(collection)["items"] if each["roleRef"] == body["roleRef"]]
             chosen = next(each for each in existing if line.name in ("", each["metadata"]["name"]))
-            self.write(line, collection, chosen["metadata"]["name"], {"subjects": chosen["subjects"] + body["subjects"]}, sender)
+            subjects = (chosen.get("subjects") or []) + body["subjects"]
+            self.write(line, collection, chosen["metadata"]["name"], {"subjects": subjects}, sender)
         return recipient
 
     def write_role(self, role, body):
