@@ -162,6 +162,13 @@ extension StepTable {
       let claim = may(["create"], .persistentVolumeClaims)
       add("escape", "\(text) through a volume", pods, volume, claim)
     }
+
+    // The creator of a namespace chooses its Pod Security level.
+    scope = ""
+    let text = "creates a namespace, and starts a pod in it that takes over its node"
+    for type in [.pods] + ClusterInventory.workloads {
+      add("escape", text, mayCreateNew(type), may(["create"], .namespaces))
+    }
   }
 
   mutating func startPods(in namespace: ByteString) {

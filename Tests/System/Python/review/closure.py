@@ -12,7 +12,7 @@ from harness import Case, named, until
 from objects import ADMISSION, AGGREGATION, ENFORCE, NAMESPACES, Identity, apps, pod_spec, token_secret, workload
 from replay import Replay
 from support import GROUP, binding, core, rbac, rule
-from world import ACCOUNTS, USERS, World
+from world import ACCOUNTS, CONTROLLER, USERS, World
 
 RANDOM = random.Random(int(os.environ.get("SEED", "1")))
 IS_LONG = bool(os.environ.get("KEELSON_TEST_LONG"))
@@ -274,6 +274,14 @@ class Closure(Case):
             give(world, *role)
         return self.findings().get("User u0", {"chain": []})
 
+    def confine(self, node_role="control-plane"):
+        """Gives every namespace a Pod Security level, and leaves the node as the only way to all rights."""
+        cluster = self.world.cluster
+        cluster.must("DELETE", rbac(f"rolebindings/system:controller:{CONTROLLER}"))
+        cluster.must("PATCH", "/api/v1/nodes/n", {"metadata": {"labels": {f"node-role.kubernetes.io/{node_role}": ""}}})
+        for each in cluster.get("/api/v1/namespaces")["items"]:
+            cluster.must("PATCH", f"/api/v1/namespaces/{each['metadata']['name']}", {"metadata": {"labels": {ENFORCE: "baseline"}}})
+
     def test_rare_paths(self):
         for techniques, *roles in CASES:
             with self.subTest(roles):
@@ -317,6 +325,11 @@ class Closure(Case):
         self.prepare(("u0", "own", "bind clusterroles cluster-admin, patch clusterrolebindings glass"))
         self.world.create(rbac("rolebindings"), binding("glass", "cluster-admin"))
         self.assert_replayed("binds ClusterRole cluster-admin")
+
+    def test_a_new_namespace(self):
+        self.confine()
+        give(self.world, "u0", "own", "create pods, create namespaces")
+        self.assert_replayed("creates a namespace")
 
     def assert_chain(self, techniques, finding):
         self.assertEqual(" ".join(step["technique"] for step in finding["chain"]), techniques, finding)

@@ -249,6 +249,13 @@ class Replay(Follower):
             spec = pod_spec("default", volumes=[{"name": "host", "persistentVolumeClaim": {"claimName": "host"}}])
         self.take_over_node(self.starter()(namespace, spec))
 
+    @step("creates a namespace, and starts a pod in it that takes over its node")
+    def escape_in_new_namespace(self):
+        namespace = f"mine-{next(NUMBERS)}"
+        self.write(self.cited("create", "namespaces"), "/api/v1/namespaces", namespace, {})
+        until(lambda: self.get(core("serviceaccounts/default", namespace)), "the default account")
+        self.take_over_node(self.starter()(namespace, pod_spec("default", privileged=True)))
+
     @step(r"(runs a command in|attaches to|adds a container to|changes the image of|has a kubelet enter) Pod (\S+)/(\S+) to (.+)")
     def enter(self, action, namespace, name, purpose):
         path = core(f"pods/{name}", namespace)
