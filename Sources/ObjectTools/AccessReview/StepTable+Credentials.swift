@@ -157,10 +157,10 @@ extension StepTable {
           )
         }
       }
-      // Pod Security does not look at the volume behind a claim.
+      // Pod Security does not look at the volume behind a claim, which a controller creates for an
+      // ephemeral volume.
       let volume = may(["create"], .builtIn("persistentvolumes"))
-      let claim = may(["create"], .persistentVolumeClaims)
-      add("escape", "\(text) through a volume", pods, volume, claim)
+      add("escape", "\(text) through a volume", pods, volume)
     }
 
     // The creator of a namespace chooses its Pod Security level.

@@ -331,6 +331,11 @@ class Closure(Case):
         give(self.world, "u0", "own", "create pods, create namespaces")
         self.assert_replayed("creates a namespace")
 
+    def test_an_ephemeral_volume(self):
+        self.confine()
+        give(self.world, "u0", "own", "create pods, create persistentvolumes")
+        self.assert_replayed("through a volume")
+
     def assert_chain(self, techniques, finding):
         self.assertEqual(" ".join(step["technique"] for step in finding["chain"]), techniques, finding)
         if techniques:

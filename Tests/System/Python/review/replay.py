@@ -189,7 +189,7 @@ class Replay(Follower):
         spec = pod["spec"]
         containers = spec["containers"] + spec.get("ephemeralContainers", [])
         is_privileged = any(each.get("securityContext", {}).get("privileged") for each in containers)
-        assert is_privileged or "persistentVolumeClaim" in json.dumps(spec), "it is confined"
+        assert is_privileged or "volumeClaimTemplate" in json.dumps(spec), "it is confined"
         self.kubelet, self.is_on_host = self.adopt(self.world.cluster.client(NODE)), True
 
     @step(f"starts a pod with the token of {ACCOUNT}")
@@ -245,8 +245,7 @@ class Replay(Follower):
             self.lift_level(namespace)
         if has_volume:
             self.write(self.cited("create", "persistentvolumes", lines=self.lines[1:]), "/api/v1/persistentvolumes", "host", HOST_VOLUME)
-            self.write(self.cited("create", "persistentvolumeclaims"), core("persistentvolumeclaims", namespace), "host", HOST_CLAIM)
-            spec = pod_spec("default", volumes=[{"name": "host", "persistentVolumeClaim": {"claimName": "host"}}])
+            spec = pod_spec("default", volumes=[{"name": "host", "ephemeral": {"volumeClaimTemplate": {"spec": HOST_CLAIM["spec"]}}}])
         self.take_over_node(self.starter()(namespace, spec))
 
     @step("creates a namespace, and starts a pod in it that takes over its node")
