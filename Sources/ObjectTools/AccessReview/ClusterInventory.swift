@@ -7,7 +7,7 @@ internal import KeelsonPrimitives
 
 /// The objects on which the steps of a chain depend, besides roles and bindings.
 struct ClusterInventory {
-  /// A pod, or in manifests a workload that will have pods.
+  /// A pod, a CronJob, or in manifests any workload that will have pods.
   struct Pod {
     var name = ""
     var title = "a pod"
@@ -130,7 +130,10 @@ struct ClusterInventory {
       names[.builtIn("replicasets"), default: [:]][namespace, default: []].append("")
     }
 
-    guard isOffline || type.isA(.pods) else { return }
+    // A CronJob may have no pod between its runs.
+    let isScheduled = type.kind == "CronJob" && object[path: "spec", "suspend"] != true
+    let isTemplate = isOffline || isScheduled
+    guard isTemplate || type.isA(.pods) else { return }
     guard let template = PodTemplates.pod(in: object)?.pod else { return }
     let account = template.string("spec", "serviceAccountName")
     let containers = ["containers", "initContainers", "ephemeralContainers"].flatMap {
@@ -139,8 +142,8 @@ struct ClusterInventory {
     let isPrivileged = containers.contains { $0[path: "securityContext", "privileged"] == true }
     let volumes = template.list("spec", "volumes")
     let sources = volumes.flatMap { $0.list("projected", "sources") }
-    // In manifests, admission has not yet added the token's volume.
-    let getsToken = isOffline && template[path: "spec", "automountServiceAccountToken"] != false
+    // In a template, admission has not yet added the token's volume.
+    let getsToken = isTemplate && template[path: "spec", "automountServiceAccountToken"] != false
     let pod = Pod(
       name: name, title: "\(type.kind) \(namespace)/\(name)",
       account: account.isEmpty ? "default" : account,

@@ -336,6 +336,12 @@ class Closure(Case):
         give(self.world, "u0", "own", "create pods, create persistentvolumes")
         self.assert_replayed("through a volume")
 
+    def test_a_cron_job_between_runs(self):
+        self.world.create(rbac("rolebindings"), binding("strong", "cluster-admin", "sa/a/x"))
+        give(self.world, "u0", "a/own", "create pods/exec")
+        self.world.create("/apis/batch/v1/namespaces/a/cronjobs", workload("nightly", pod_spec("x"), "cronjobs"))
+        self.assert_replayed("runs a command in CronJob a/nightly")
+
     def assert_chain(self, techniques, finding):
         self.assertEqual(" ".join(step["technique"] for step in finding["chain"]), techniques, finding)
         if techniques:

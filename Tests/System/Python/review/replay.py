@@ -31,10 +31,18 @@ from support import binding, core, rbac, rule
 ACCOUNT = r"ServiceAccount (\S+)/([^\s,]+)(, which it creates first)?"
 ROLE = r"(a new \w+|\w*Role \S+)"
 RIGHTS = r"(all rights(?: in \S+)?|the right to .+?)"
+ENTERS = "(runs a command in|attaches to|adds a container to|changes the image of|has a kubelet enter)"
 WRITES = "create update patch"
 
 
 class Replay(Follower):
+    def run(self):
+        """Starts the next pod of each CronJob first, under the name of the CronJob."""
+        for each in self.get("/apis/batch/v1/cronjobs")["items"]:
+            pod = named(each["metadata"]["name"], spec=each["spec"]["jobTemplate"]["spec"]["template"]["spec"])
+            self.must(self.admin, "POST", core("pods", each["metadata"]["namespace"]), pod)
+        super().run()
+
     @step("has all rights")
     def arrive(self):
         return self.actor
@@ -212,7 +220,7 @@ class Replay(Follower):
         containers = [*pod["spec"].get("ephemeralContainers", []), {"name": f"e{next(NUMBERS)}", "image": "mine", **fields}]
         return self.write(line, core("pods", namespace), name, {"spec": {"ephemeralContainers": containers}})
 
-    @step(r"adds a container to Pod (\S+)/(\S+) that has secrets.* in its environment")
+    @step(r"adds a container to (?:Pod|CronJob) (\S+)/(\S+) that has secrets.* in its environment")
     def add_container_with_secret(self, namespace, name):
         line = self.cited("patch update", "pods/ephemeralcontainers", name)
 
@@ -231,7 +239,7 @@ class Replay(Follower):
             assert written["metadata"]["labels"][ENFORCE] != "privileged", written
             self.must(self.admin, "PATCH", f"/api/v1/namespaces/{namespace}", lifted)
 
-    @step(r"(lifts the Pod Security level, and )?adds a privileged container to Pod (\S+)/(\S+) that takes over its node")
+    @step(r"(lifts the Pod Security level, and )?adds a privileged container to (?:Pod|CronJob) (\S+)/(\S+) that takes over its node")
     def add_privileged_container(self, lifts, namespace, name):
         if lifts:
             self.lift_level(namespace)
@@ -255,7 +263,7 @@ class Replay(Follower):
         until(lambda: self.get(core("serviceaccounts/default", namespace)), "the default account")
         self.take_over_node(self.starter()(namespace, pod_spec("default", privileged=True)))
 
-    @step(r"(runs a command in|attaches to|adds a container to|changes the image of|has a kubelet enter) Pod (\S+)/(\S+) to (.+)")
+    @step(rf"{ENTERS} (?:Pod|CronJob) (\S+)/(\S+) to (.+)")
     def enter(self, action, namespace, name, purpose):
         path = core(f"pods/{name}", namespace)
         pod = self.get(path)
