@@ -130,7 +130,7 @@ package struct ClusterAccess {
         if next["aggregationRule"] == nil { rules += next.list("rules") }
         for selector in next.list("aggregationRule", "clusterRoleSelectors") {
           pending += all.filter {
-            guard let labels = $0.value[path: "metadata", "labels"] else { return false }
+            let labels = $0.value[path: "metadata", "labels"]
             return ObjectRules.selects(selector, labels) && seen.insert($0.key).inserted
           }.map(\.value)
         }

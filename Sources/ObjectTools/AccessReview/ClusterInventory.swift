@@ -100,12 +100,16 @@ struct ClusterInventory {
     levels[namespace] = levels[namespace] ?? ""
   }
 
-  /// Lets `default` count as existing, and every namespace that an object or a grant names.
+  /// Lets the built-in namespaces count as existing, and those that an object or a grant names.
   private mutating func assumeNamespaces(_ grants: [RoleGrant]) {
-    var named: Set<ByteString> = ["default"]
+    var named: Set<ByteString> = ["default", "kube-node-lease"]
+    let prefix = "system:serviceaccounts:"
     for objects in names.values { named.formUnion(objects.keys) }
     for grant in grants {
       named.formUnion([grant.namespace, grant.subject.account?.namespace ?? ""])
+      if grant.subject.isGroup, grant.subject.name.hasPrefix(prefix) {
+        named.insert(ByteString(grant.subject.name.dropFirst(prefix.count)))
+      }
     }
     for namespace in named where !namespace.isEmpty && levels[namespace] == nil {
       levels[namespace] = ""
@@ -117,7 +121,8 @@ struct ClusterInventory {
     let (namespace, name) = (metadata.string("namespace"), metadata.string("name"))
     switch type {
     case .namespaces: levels[name] = metadata.string("labels", "pod-security.kubernetes.io/enforce")
-    case .nodes where metadata[path: "labels", "node-role.kubernetes.io/control-plane"] != nil:
+    case .nodes where metadata[path: "labels", "node-role.kubernetes.io/control-plane"] != nil,
+      .nodes where metadata[path: "labels", "node-role.kubernetes.io/master"] != nil:
       hasControlPlaneNode = true
     case .secrets where object["type"] == "kubernetes.io/service-account-token":
       let account = metadata.string("annotations", "kubernetes.io/service-account.name")
@@ -140,6 +145,9 @@ struct ClusterInventory {
       template.list("spec", $0)
     }
     let isPrivileged = containers.contains { $0[path: "securityContext", "privileged"] == true }
+    let seesHost = (containers + [template["spec"] ?? .null]).contains {
+      $0["hostPID"] == true || $0[path: "securityContext", "windowsOptions", "hostProcess"] == true
+    }
     let volumes = template.list("spec", "volumes")
     let sources = volumes.flatMap { $0.list("projected", "sources") }
     // In a template, admission has not yet added the token's volume.
@@ -148,7 +156,7 @@ struct ClusterInventory {
       name: name, title: "\(type.kind) \(namespace)/\(name)",
       account: account.isEmpty ? "default" : account,
       mountsToken: getsToken || sources.contains { $0["serviceAccountToken"] != nil },
-      reachesNode: isPrivileged || volumes.contains { $0["hostPath"] != nil },
+      reachesNode: isPrivileged || seesHost || volumes.contains { $0["hostPath"] != nil },
       referencedKeys: PodReferences.keys(template, in: namespace),
       namePrefix: type.isA(.pods) ? nil : name + "-")
     pods[namespace, default: []].append(pod)

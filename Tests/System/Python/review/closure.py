@@ -342,6 +342,12 @@ class Closure(Case):
         self.world.create("/apis/batch/v1/namespaces/a/cronjobs", workload("nightly", pod_spec("x"), "cronjobs"))
         self.assert_replayed("runs a command in CronJob a/nightly")
 
+    def test_host_processes_on_a_node_with_the_old_label(self):
+        self.world.create(core("pods", "b"), named("agent", spec=pod_spec("default") | {"hostPID": True}))
+        self.confine("master")
+        give(self.world, "u0", "b/own", "create pods/exec")
+        self.assert_replayed("on a control plane node")
+
     def assert_chain(self, techniques, finding):
         self.assertEqual(" ".join(step["technique"] for step in finding["chain"]), techniques, finding)
         if techniques:

@@ -92,6 +92,15 @@ class Paths(Case):
             with self.subTest(bound):
                 self.assert_ann_escalates(manifest("ClusterRole", role), manifest("RoleBinding", binding("ann", bound, "ann")))
 
+    def test_manifests_aggregate_roles_without_labels(self):
+        self.cluster = Cluster(self)
+        selector = {"matchExpressions": [{"key": "kubernetes.io/bootstrapping", "operator": "DoesNotExist"}]}
+        self.assert_ann_escalates(
+            manifest("ClusterRole", named("plain", rules=[rule("create", "pods")])),
+            manifest("ClusterRole", named("all", aggregationRule={"clusterRoleSelectors": [selector]})),
+            manifest("RoleBinding", binding("ann", "all", "ann")),
+        )
+
     def test_chains_that_combine_rights(self):
         cluster = self.start_cluster("limited")
         cluster.grant("grantor", rule("create", "rolebindings", GROUP), rule("bind", "clusterroles", GROUP, "admin edit view"))

@@ -197,7 +197,7 @@ class Replay(Follower):
         spec = pod["spec"]
         containers = spec["containers"] + spec.get("ephemeralContainers", [])
         is_privileged = any(each.get("securityContext", {}).get("privileged") for each in containers)
-        assert is_privileged or "volumeClaimTemplate" in json.dumps(spec), "it is confined"
+        assert is_privileged or spec.get("hostPID") or "volumeClaimTemplate" in json.dumps(spec), "it is confined"
         self.kubelet, self.is_on_host = self.adopt(self.world.cluster.client(NODE)), True
 
     @step(f"starts a pod with the token of {ACCOUNT}")
