@@ -101,6 +101,11 @@ class Paths(Case):
             manifest("RoleBinding", binding("ann", "all", "ann")),
         )
 
+    def test_a_wrong_prefix(self):
+        result = Cluster(self).attempt("kube", "check-access", "--etcd-prefix=/other")
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertIn("give --etcd-prefix", result.stderr)
+
     def test_chains_that_combine_rights(self):
         cluster = self.start_cluster("limited")
         cluster.grant("grantor", rule("create", "rolebindings", GROUP), rule("bind", "clusterroles", GROUP, "admin edit view"))
