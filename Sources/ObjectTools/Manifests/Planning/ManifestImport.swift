@@ -264,7 +264,7 @@ package struct ManifestImport {
       if options.isOffline || options.membership != nil, applied.contains(manifest.key) {
         let notice = [manifest.errorMessage("it occurs more than once in the input")]
         guard options.isOffline else { return queue.add(.rejected(notice)) }
-        queue.add(warnings: notice)
+        if manifest.object[path: "metadata", "name"] != nil { queue.add(warnings: notice) }
       }
       applied.insert(manifest)
       if withdrawals.removeValue(forKey: manifest.key) != nil { return }
@@ -302,7 +302,10 @@ package struct ManifestImport {
 
   /// Numbers the objects that share a `generateName`, because a server would create each of them.
   private func makeGeneratedNameUnique(_ manifest: inout Manifest) {
-    guard manifest.object.string("metadata", "name").isEmpty else { return }
+    // A dependent is read again in a later pass, which finds it by its name.
+    guard manifest.owners.isEmpty, manifest.object.string("metadata", "name").isEmpty else {
+      return
+    }
     let placeholder = manifest.name
     var number = 1
     while applied.contains(manifest.key) {
