@@ -116,7 +116,8 @@ package struct ClusterAccess {
       let scope = namespace ?? ""
       let role = object?.list("subjects").isEmpty == true ? object?["roleRef"] : nil
       emptyBindings[scope, default: [:]][name] = role.map {
-        RoleName(namespace: $0["kind"] == "Role" ? scope : "", name: $0.string("name"))
+        let isNamespaced = $0.string("kind") == ResourceType.roles.kind
+        return RoleName(namespace: isNamespaced ? scope : "", name: $0.string("name"))
       }
     }
   }

@@ -23,6 +23,7 @@ struct ClusterInventory {
   static let workloads = ResourceTable.kubernetes.types.filter {
     $0.strategy.traits.podTemplatePath != nil
   }
+  private static let cronJobs = ResourceType.builtIn("cronjobs")
   private static let types: [ResourceType] = [
     .secrets, .namespaces, .serviceAccounts, .nodes, .pods, .mutatingWebhookConfigurations,
     .validatingWebhookConfigurations, .mutatingAdmissionPolicies,
@@ -136,7 +137,7 @@ struct ClusterInventory {
     }
 
     // A CronJob may have no pod between its runs.
-    let isScheduled = type.kind == "CronJob" && object[path: "spec", "suspend"] != true
+    let isScheduled = type.isA(Self.cronJobs) && object[path: "spec", "suspend"] != true
     let isTemplate = isOffline || isScheduled
     guard isTemplate || type.isA(.pods) else { return }
     guard let template = PodTemplates.pod(in: object)?.pod else { return }
