@@ -148,6 +148,7 @@ public struct RecoveryPlan: Sendable {
     if items.contains(where: { $0.isWritten && $0.past.record.isEncrypted }) {
       notes.append(
         "without --encryption-provider-config, the owners and the deletionTimestamp of encrypted objects are not checked"
+          + ", and apply sets among them return without their versions"
       )
     }
 
