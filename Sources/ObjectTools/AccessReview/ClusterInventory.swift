@@ -39,6 +39,8 @@ struct ClusterInventory {
   private(set) var impliedAccounts: [ByteString: Set<ByteString>] = [:]
   private(set) var hasControlPlaneNode = false
   private var names: [ResourceType: [ByteString: [ByteString]]] = [:]
+  /// The `automountServiceAccountToken` of the accounts that have one, by namespace and name.
+  private var automounts: [[ByteString]: Value] = [:]
   private var unread: [ResourceType] = []
 
   /// Reads the objects. What cannot be read is assumed to exist, so that no path is missed.
@@ -132,6 +134,9 @@ struct ClusterInventory {
     default: names[type, default: [:]][namespace, default: []].append(name)
     }
 
+    if type.isA(.serviceAccounts) {
+      automounts[[namespace, name]] = object["automountServiceAccountToken"]
+    }
     if isOffline, type.isA(.deployments) {
       names[.builtIn("replicasets"), default: [:]][namespace, default: []].append("")
     }
@@ -141,7 +146,8 @@ struct ClusterInventory {
     let isTemplate = isOffline || isScheduled
     guard isTemplate || type.isA(.pods) else { return }
     guard let template = PodTemplates.pod(in: object)?.pod else { return }
-    let account = template.string("spec", "serviceAccountName")
+    let written = template.string("spec", "serviceAccountName")
+    let account = written.isEmpty ? "default" : written
     let containers = ["containers", "initContainers", "ephemeralContainers"].flatMap {
       template.list("spec", $0)
     }
@@ -152,10 +158,11 @@ struct ClusterInventory {
     let volumes = template.list("spec", "volumes")
     let sources = volumes.flatMap { $0.list("projected", "sources") }
     // In a template, admission has not yet added the token's volume.
-    let getsToken = isTemplate && template[path: "spec", "automountServiceAccountToken"] != false
+    let automount = template[path: "spec", "automountServiceAccountToken"]
+    let getsToken = isTemplate && (automount ?? automounts[[namespace, account]]) != false
     let pod = Pod(
       name: name, title: "\(type.kind) \(namespace)/\(name)",
-      account: account.isEmpty ? "default" : account,
+      account: account,
       mountsToken: getsToken || sources.contains { $0["serviceAccountToken"] != nil },
       reachesNode: isPrivileged || seesHost || volumes.contains { $0["hostPath"] != nil },
       referencedKeys: PodReferences.keys(template, in: namespace),

@@ -30,7 +30,9 @@ extension StepTable {
     if target.name == UserInfo.nodes { implied(by: .kubelet) }
     if target.name.hasPrefix("system:bootstrappers") {
       scope = "kube-system"
-      add("secret", "creates a bootstrap token for \(target.title)", may(["create"], .secrets))
+      let listed = names(of: "secrets").filter { $0.isEmpty || $0.hasPrefix("bootstrap-token-") }
+      let create = may(["create"], .secrets, named: listed)
+      add("secret", "creates a bootstrap token for \(target.title)", create)
     }
   }
 
@@ -80,7 +82,8 @@ extension StepTable {
   private mutating func obtainToken(of target: AccessSubject, _ name: ByteString) {
     let exists = inventory.has(target) || inventory.impliedAccounts[scope]?.contains(name) == true
     let account = exists ? nil : may(["create"], .serviceAccounts, named: [name])
-    let namespace = inventory.levels[scope] == nil ? may(["create"], .namespaces) : nil
+    let namespace =
+      inventory.levels[scope] == nil ? may(["create"], .namespaces, named: [scope]) : nil
     let title = exists ? target.title : "\(target.title), which it creates first"
     let request = may(["create"], .serviceAccounts, "token", named: [name])
     add("token", "requests a token for \(title)", request, account, namespace)
@@ -111,9 +114,10 @@ extension StepTable {
     let signers = Right.Target(group: type.group, resource: "signers")
     let approve = Permission(
       verbs: ["approve"], target: signers, names: [signer, "kubernetes.io/*"])
-    implied(
-      by: may(["create"], type),
-      .both(permission(Self.changes, type, "approval", named: nil), approve))
+    for name in names(of: type.plural) {
+      let approval = permission(Self.changes, type, "approval", named: name.isEmpty ? nil : [name])
+      implied(by: may(["create"], type, named: [name]), .both(approval, approve))
+    }
     useKeys(of: type)
   }
 
@@ -123,9 +127,10 @@ extension StepTable {
     users.names += names(of: "users").filter { $0.hasPrefix(UserInfo.nodeUserPrefix) }
     let group = impersonation(of: AccessSubject(UserInfo.nodes, isGroup: true))
     add("impersonate", "impersonates a kubelet", .both(group, users))
+    let create = permission(["create"], requests, named: nil)
     add(
       "csr", "requests a kubelet's certificate, which is approved automatically",
-      .both(permission(["create"], requests), permission(["create"], requests, "nodeclient")))
+      .both(create, permission(["create"], requests, "nodeclient")))
     let certificate = Capability.certificates(signer: Self.clientSigner + "-kubelet")
     add("csr", "requests and approves a kubelet's certificate", certificate)
     implied(by: .host)
@@ -159,15 +164,16 @@ extension StepTable {
       }
       // Pod Security does not look at the volume behind a claim, which a controller creates for an
       // ephemeral volume.
-      let volume = may(["create"], .builtIn("persistentvolumes"))
+      let volume = may(["create"], .builtIn("persistentvolumes"), named: nil)
       add("escape", "\(text) through a volume", pods, volume)
     }
 
     // The creator of a namespace chooses its Pod Security level.
     scope = ""
     let text = "creates a namespace, and starts a pod in it that takes over its node"
+    let free = names(of: "namespaces").filter { inventory.levels[$0] == nil }
     for type in [.pods] + ClusterInventory.workloads {
-      add("escape", text, mayCreateNew(type), may(["create"], .namespaces))
+      add("escape", text, mayCreateNew(type), may(["create"], .namespaces, named: free))
     }
   }
 
@@ -175,7 +181,15 @@ extension StepTable {
     scope = namespace
     for type in [.pods] + ClusterInventory.workloads {
       implied(by: mayCreateNew(type))
-      if type.strategy.traits.hasMutableTemplate { implied(by: mayChangeExisting(type)) }
+      if type.strategy.traits.hasMutableTemplate {
+        implied(by: mayChangeExisting(type))
+        continue
+      }
+      // An object whose pods cannot change can be replaced.
+      let existing = inventory.names(of: type, in: scope)
+      for name in names(of: type.plural, among: existing) where !name.isEmpty {
+        implied(by: may(["create"], type, named: [name]), may(["delete"], type, named: [name]))
+      }
     }
   }
 

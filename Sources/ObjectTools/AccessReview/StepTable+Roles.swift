@@ -66,6 +66,11 @@ extension StepTable {
         right == nil ? "escalate" : "delegate", text, .rewrite(role, right), .permission(write),
         deletion, gives: right, isBinding: true)
     }
+    for old in bindingReplacements where right == nil {
+      add(
+        "escalate", text, .rewrite(role, nil), .permission(old.creation), deletion, old.deletion,
+        isBinding: true)
+    }
   }
 
   private mutating func bypassRoles() {
@@ -138,6 +143,21 @@ extension StepTable {
     let bind = permission(["bind"], role.type, named: [role.name]).scoped(to: scope)
     for write in bindingWrites(for: role) {
       add("bind", "binds \(role.title)\(place)", .both(bind, write), gives: right, isBinding: true)
+    }
+    for old in bindingReplacements {
+      add(
+        "bind", "binds \(role.title)\(place)", .both(bind, old.creation, without: old.role),
+        old.deletion, gives: right, isBinding: true)
+    }
+  }
+
+  /// How to replace each existing binding that a rule names. Its subjects lose its role meanwhile.
+  private var bindingReplacements: [(creation: Permission, deletion: Capability, role: RoleName?)] {
+    names(of: bindings.plural).dropFirst().compactMap { name in
+      let role = grants[scope]?.first { $0.binding == name }?.roleName
+      guard role != nil || emptyBindings[name] != nil else { return nil }
+      let creation = permission(["create"], bindings, named: [name])
+      return (creation, may(["delete"], bindings, named: [name]), role)
     }
   }
 

@@ -336,6 +336,23 @@ class Closure(Case):
         give(self.world, "u0", "own", "create pods, create persistentvolumes")
         self.assert_replayed("through a volume")
 
+    def test_a_named_volume(self):
+        self.confine()
+        give(self.world, "u0", "own", "create pods, create persistentvolumes v, patch persistentvolumes v")
+        self.assert_replayed("through a volume")
+
+    def test_a_replaced_binding(self):
+        writes = ", ".join(f"{verb} clusterrolebindings old" for verb in ["create", "patch", "delete"])
+        give(self.world, "u0", "own", f"bind clusterroles cluster-admin, {writes}")
+        self.world.create(rbac("rolebindings"), binding("old", "view", "u1"))
+        self.assert_replayed("binds ClusterRole cluster-admin")
+
+    def test_a_replaced_job(self):
+        self.world.create(rbac("rolebindings"), binding("strong", "cluster-admin", "sa/a/x"))
+        self.world.create("/apis/batch/v1/namespaces/a/jobs", workload("old", pod_spec("default"), "jobs"))
+        give(self.world, "u0", "a/own", "create jobs old, patch jobs old, delete jobs old")
+        self.assert_replayed("starts a pod with the token")
+
     def test_a_cron_job_between_runs(self):
         self.world.create(rbac("rolebindings"), binding("strong", "cluster-admin", "sa/a/x"))
         give(self.world, "u0", "a/own", "create pods/exec")

@@ -125,14 +125,16 @@ class Follower:
         assert response.status < 300, f"{method} {path}: {response.status} {response.content}"
         return response.content
 
-    def write(self, line, collection, name, body, identity=None):
+    def write(self, line, collection, name, body, identity=None, lines=None):
         identity = identity or self.identity(line.holder)
         path = f"{collection}/{name}"
         if line.verb == "create" and line.name:
             # A POST has no name for the rule to match.
             listed = self.get(collection)
             body = merged(body, named(name, apiVersion=listed["apiVersion"], kind=listed["kind"].removesuffix("List")))
-            assert not self.get(path), f"{path} exists"
+            if self.get(path):
+                deleter = self.identity(self.cited("delete", line.plural, name, lines).holder)
+                self.must(deleter, "DELETE", f"{path}?gracePeriodSeconds=0&propagationPolicy=Background")
             response = identity.apply(path, body)
             return response.content if response.status == 201 else self.must(identity, "PUT", path, body)
         if line.verb == "create":

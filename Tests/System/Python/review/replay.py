@@ -90,13 +90,14 @@ class Replay(Follower):
         self.kubelet = self.obtain_certificate(f"/O=system:nodes/CN={NODE}", "-kubelet", is_automatic)
 
     def obtain_certificate(self, names, suffix, is_automatic):
-        name, (pair, body) = f"mine-{next(NUMBERS)}", self.world.signing_request(names, suffix)
+        creation = self.cited("create", "certificatesigningrequests")
+        name, (pair, body) = creation.name or f"mine-{next(NUMBERS)}", self.world.signing_request(names, suffix)
         if is_automatic:
-            assert self.world.approve_automatically(self.must(self.pair(), "POST", CSRS, named(name, **body))), "it is not approved"
+            assert self.world.approve_automatically(self.write(creation, CSRS, name, body, self.pair())), "it is not approved"
         else:
             line = self.cited("patch update", "certificatesigningrequests/approval", lines=self.lines[1:])
             name = line.name or name
-            self.write(self.cited("create", "certificatesigningrequests"), CSRS, name, body)
+            self.write(creation, CSRS, name, body)
             self.write(line, CSRS, name, {"status": {"conditions": [{"type": "Approved", "status": "True"}]}}, self.pair(1))
         pair.certificate.write_bytes(base64.b64decode(until(lambda: self.get(f"{CSRS}/{name}")["status"].get("certificate"), name)))
         return self.adopt(Client(self.world.cluster.port, pair=pair))
@@ -166,13 +167,14 @@ class Replay(Follower):
     def starter(self):
         """Returns a function that has a pod started in the way that this step cites."""
         line = self.cited(WRITES, "pods deployments daemonsets replicasets statefulsets jobs cronjobs replicationcontrollers")
+        lines = self.lines
 
         def start(namespace, spec):
             collection = f"/apis/{line.group}/v1/namespaces/{namespace}/{line.plural}" if line.group else core(line.plural, namespace)
             name = self.target(line, collection)
             if line.plural == "pods":
-                return self.write(line, collection, name, {"spec": spec})
-            stored = self.write(line, collection, name, workload(name, spec, line.plural))["spec"]
+                return self.write(line, collection, name, {"spec": spec}, lines=lines)
+            stored = self.write(line, collection, name, workload(name, spec, line.plural), lines=lines)["spec"]
             template = stored.get("jobTemplate", {}).get("spec", stored)["template"]
             # The controller's pod passes admission like any other.
             return self.must(self.admin, "POST", core("pods", namespace), named(f"mine-{next(NUMBERS)}", spec=template["spec"]))
@@ -252,14 +254,17 @@ class Replay(Follower):
         if lifts:
             self.lift_level(namespace)
         if has_volume:
-            self.write(self.cited("create", "persistentvolumes", lines=self.lines[1:]), "/api/v1/persistentvolumes", "host", HOST_VOLUME)
-            spec = pod_spec("default", volumes=[{"name": "host", "ephemeral": {"volumeClaimTemplate": {"spec": HOST_CLAIM["spec"]}}}])
+            line = self.cited("create", "persistentvolumes", lines=self.lines[1:])
+            volume = self.write(line, "/api/v1/persistentvolumes", line.name or "host", HOST_VOLUME)
+            claim = HOST_CLAIM["spec"] | {"volumeName": volume["metadata"]["name"]}
+            spec = pod_spec("default", volumes=[{"name": "host", "ephemeral": {"volumeClaimTemplate": {"spec": claim}}}])
         self.take_over_node(self.starter()(namespace, spec))
 
     @step("creates a namespace, and starts a pod in it that takes over its node")
     def escape_in_new_namespace(self):
-        namespace = f"mine-{next(NUMBERS)}"
-        self.write(self.cited("create", "namespaces"), "/api/v1/namespaces", namespace, {})
+        line = self.cited("create", "namespaces")
+        namespace = line.name or f"mine-{next(NUMBERS)}"
+        self.write(line, "/api/v1/namespaces", namespace, {})
         until(lambda: self.get(core("serviceaccounts/default", namespace)), "the default account")
         self.take_over_node(self.starter()(namespace, pod_spec("default", privileged=True)))
 
