@@ -39,8 +39,6 @@ struct ClusterInventory {
   private(set) var impliedAccounts: [ByteString: Set<ByteString>] = [:]
   private(set) var hasControlPlaneNode = false
   private var names: [ResourceType: [ByteString: [ByteString]]] = [:]
-  /// The `automountServiceAccountToken` of the accounts that have one, by namespace and name.
-  private var automounts: [[ByteString]: Value] = [:]
   private var unread: [ResourceType] = []
 
   /// Reads the objects. What cannot be read is assumed to exist, so that no path is missed.
@@ -134,9 +132,6 @@ struct ClusterInventory {
     default: names[type, default: [:]][namespace, default: []].append(name)
     }
 
-    if type.isA(.serviceAccounts) {
-      automounts[[namespace, name]] = object["automountServiceAccountToken"]
-    }
     if isOffline, type.isA(.deployments) {
       names[.builtIn("replicasets"), default: [:]][namespace, default: []].append("")
     }
@@ -146,8 +141,7 @@ struct ClusterInventory {
     let isTemplate = isOffline || isScheduled
     guard isTemplate || type.isA(.pods) else { return }
     guard let template = PodTemplates.pod(in: object)?.pod else { return }
-    let written = template.string("spec", "serviceAccountName")
-    let account = written.isEmpty ? "default" : written
+    let account = template.string("spec", "serviceAccountName")
     let containers = ["containers", "initContainers", "ephemeralContainers"].flatMap {
       template.list("spec", $0)
     }
@@ -158,11 +152,10 @@ struct ClusterInventory {
     let volumes = template.list("spec", "volumes")
     let sources = volumes.flatMap { $0.list("projected", "sources") }
     // In a template, admission has not yet added the token's volume.
-    let automount = template[path: "spec", "automountServiceAccountToken"]
-    let getsToken = isTemplate && (automount ?? automounts[[namespace, account]]) != false
+    let getsToken = isTemplate && template[path: "spec", "automountServiceAccountToken"] != false
     let pod = Pod(
       name: name, title: "\(type.kind) \(namespace)/\(name)",
-      account: account,
+      account: account.isEmpty ? "default" : account,
       mountsToken: getsToken || sources.contains { $0["serviceAccountToken"] != nil },
       reachesNode: isPrivileged || seesHost || volumes.contains { $0["hostPath"] != nil },
       referencedKeys: PodReferences.keys(template, in: namespace),

@@ -100,7 +100,7 @@ extension StepTable {
       let create = may(["create"], .secrets, named: [secret])
       let name = secret.isEmpty ? "a token Secret" : "the token Secret \(secret)"
       let isTaken = !secret.isEmpty && inventory.names(of: .secrets, in: scope).contains(secret)
-      let deletion = isTaken ? may(["delete"], .secrets, named: [secret]) : nil
+      let deletion = isTaken ? may(Self.deletions, .secrets, named: [secret]) : nil
       let text = "\(isTaken ? "replaces" : "creates") and reads \(name) for \(title)"
       add("secret", text, create, deletion, .secrets(named: secret, in: scope), account, namespace)
     }
@@ -188,7 +188,7 @@ extension StepTable {
       // An object whose pods cannot change can be replaced.
       let existing = inventory.names(of: type, in: scope)
       for name in names(of: type.plural, among: existing) where !name.isEmpty {
-        implied(by: may(["create"], type, named: [name]), may(["delete"], type, named: [name]))
+        implied(by: may(["create"], type, named: [name]), may(Self.deletions, type, named: [name]))
       }
     }
   }

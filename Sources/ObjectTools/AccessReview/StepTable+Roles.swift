@@ -59,7 +59,7 @@ extension StepTable {
     let text = "binds \(role.title)\(place) while it is empty, and then fills it to give \(rights)"
     // With `escalate`, aggregation can fill a new ClusterRole. Other new roles must be replaced.
     let isReplaced = rules(of: role) == nil && (right != nil || role.type.isNamespaced)
-    let deletion = isReplaced ? may(["delete"], role.type, named: [role.name]) : nil
+    let deletion = isReplaced ? may(Self.deletions, role.type, named: [role.name]) : nil
     // An identity that may create bindings can pass that right to the writer instead.
     for write in bindingWrites(for: role).dropFirst(right == nil ? 0 : 1) {
       add(
@@ -107,13 +107,20 @@ extension StepTable {
     guard right != nil || hasBinders || scope.isEmpty else { return }
     let create = permission(["create"], type, named: named)
     let content = right?.permission ?? permission(["escalate"], type)
-    if rules(of: role) == nil { return implied(by: .both(content, create)) }
+    if rules(of: role) == nil {
+      implied(by: .both(content, create))
+      // A right to escalate one name applies only once that role exists.
+      let escalate = permission(["escalate"], type, named: named)
+      guard right == nil, escalate != content else { return }
+      let change = permission(Self.changes, type, named: named)
+      return implied(by: .both(escalate, change), .permission(create))
+    }
     if right == nil || !isAggregated(role) {
       let content = right?.permission ?? permission(["escalate"], type, named: named)
       implied(by: .both(content, permission(Self.changes, type, named: named)))
     }
     // A deleted role no longer gives the rights to create it again.
-    implied(by: .both(content, create, without: role), may(["delete"], type, named: named))
+    implied(by: .both(content, create, without: role), may(Self.deletions, type, named: named))
   }
 
   static func mayBind(_ grant: RoleGrant) -> Bool {
@@ -130,11 +137,17 @@ extension StepTable {
 
   mutating func bindRoles(allowing permission: Permission) {
     guard hasBinders else { return }
-    let rights = permission.rights.filter { !$0.isNamedCreation }
+    let rights = permission.rights
     let requests = rights.map(\.request)
     for role in listedOrBoundRoles {
       let rules = rules(of: role) ?? []
-      let match = requests.firstIndex { request in rules.contains { $0.allows(request) } }
+      let match = rights.indices.first { index in
+        guard rules.contains(where: { $0.allows(requests[index]) }) else { return false }
+        guard rights[index].isNamedCreation else { return true }
+        return Self.writes(creating: rights[index].target).contains { write in
+          rules.contains { $0.allows(write.request) }
+        }
+      }
       if let match { bind(role, for: permission.verbs == ["*"] ? nil : rights[match]) }
     }
   }
@@ -151,13 +164,15 @@ extension StepTable {
     }
   }
 
-  /// How to replace each existing binding that a rule names. Its subjects lose its role meanwhile.
+  /// How to replace each existing binding that a rule names, and the role that nobody holds meanwhile.
   private var bindingReplacements: [(creation: Permission, deletion: Capability, role: RoleName?)] {
     names(of: bindings.plural).dropFirst().compactMap { name in
       let role = grants[scope]?.first { $0.binding == name }?.roleName
       guard role != nil || emptyBindings[name] != nil else { return nil }
       let creation = permission(["create"], bindings, named: [name])
-      return (creation, may(["delete"], bindings, named: [name]), role)
+      let others = role.flatMap { roleGrants[.role($0, in: scope)] }?.filter { $0.binding != name }
+      let lost = others?.isEmpty == true ? role : nil
+      return (creation, may(Self.deletions, bindings, named: [name]), lost)
     }
   }
 

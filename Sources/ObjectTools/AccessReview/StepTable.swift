@@ -10,6 +10,8 @@ internal import KeelsonPrimitives
 /// need no rows, because each of their objects is authorized as a request of its own.
 struct StepTable {
   static let reads = ["get", "list", "watch"]
+  /// A field selector narrows the deletion of a collection to one object.
+  static let deletions: [ByteString] = ["delete", "deletecollection"]
   static let changes = ["update", "patch"]
 
   let access: ClusterAccess
@@ -152,13 +154,20 @@ struct StepTable {
       return match < rights.count ? Evidence(grant: grant, right: rights[match]) : nil
     }.filter { held in
       guard let right = held.right, right.isNamedCreation else { return true }
-      let verbs = right.target.group == BootstrapPolicy.group ? Self.changes : ["patch"]
-      let writes = verbs.map { Right(verb: $0, target: right.target).request }
-      return writes.contains { access.index.allows($0, to: held.grant.subject.user()) }
+      let user = held.grant.subject.user()
+      return Self.writes(creating: right.target).contains {
+        access.index.allows($0.request, to: user)
+      }
     }
     knownMatches[shape] = matches
     if isCached { knownHolders[permission] = found }
     return found
+  }
+
+  /// Returns the writes that create a missing object. Unlike a POST, they name it.
+  static func writes(creating target: Right.Target) -> [Right] {
+    let verbs = target.group == BootstrapPolicy.group ? changes : ["patch"]
+    return verbs.map { Right(verb: $0, target: target) }
   }
 
   /// Adds the etcd users who can read all selected objects, or write one, without RBAC or admission.

@@ -347,6 +347,22 @@ class Closure(Case):
         self.world.create(rbac("rolebindings"), binding("old", "view", "u1"))
         self.assert_replayed("binds ClusterRole cluster-admin")
 
+    def test_a_replaced_binding_of_its_own_role(self):
+        writes = "create clusterrolebindings old, patch clusterrolebindings old, deletecollection clusterrolebindings"
+        give(self.world, "u0", "own", f"bind clusterroles cluster-admin, {writes}")
+        self.world.create(rbac("rolebindings"), binding("old", "own", "u1"))
+        self.assert_replayed("deletecollection")
+
+    def test_a_named_role_that_is_missing(self):
+        give(self.world, "u0", "own", "create clusterroles late, patch clusterroles late, escalate clusterroles late")
+        give(self.world, "u0", "late", None)
+        self.assert_replayed("into ClusterRole late")
+
+    def test_a_named_creation_from_a_bound_role(self):
+        give(self.world, None, "hook", "create mutatingwebhookconfigurations h, patch mutatingwebhookconfigurations h")
+        give(self.world, "u0", "own", "bind clusterroles hook, create clusterrolebindings")
+        self.assert_replayed("binds ClusterRole hook")
+
     def test_a_replaced_job(self):
         self.world.create(rbac("rolebindings"), binding("strong", "cluster-admin", "sa/a/x"))
         self.world.create("/apis/batch/v1/namespaces/a/jobs", workload("old", pod_spec("default"), "jobs"))

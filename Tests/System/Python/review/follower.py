@@ -125,6 +125,11 @@ class Follower:
         assert response.status < 300, f"{method} {path}: {response.status} {response.content}"
         return response.content
 
+    def delete(self, collection, name, lines=None):
+        line = self.cited("delete deletecollection", collection.split("/")[-1], name, lines)
+        selected = f"/{name}?" if line.verb == "delete" else f"?fieldSelector=metadata.name={name}&"
+        self.must(self.identity(line.holder), "DELETE", f"{collection}{selected}gracePeriodSeconds=0&propagationPolicy=Background")
+
     def write(self, line, collection, name, body, identity=None, lines=None):
         identity = identity or self.identity(line.holder)
         path = f"{collection}/{name}"
@@ -133,8 +138,7 @@ class Follower:
             listed = self.get(collection)
             body = merged(body, named(name, apiVersion=listed["apiVersion"], kind=listed["kind"].removesuffix("List")))
             if self.get(path):
-                deleter = self.identity(self.cited("delete", line.plural, name, lines).holder)
-                self.must(deleter, "DELETE", f"{path}?gracePeriodSeconds=0&propagationPolicy=Background")
+                self.delete(collection, name, lines)
             response = identity.apply(path, body)
             return response.content if response.status == 201 else self.must(identity, "PUT", path, body)
         if line.verb == "create":

@@ -114,9 +114,8 @@ class Replay(Follower):
     def create_token_secret(self, action, name, namespace, account, is_missing):
         name = name or f"mine-{next(NUMBERS)}"
         self.prepare_account(namespace, account, is_missing)
-        path = core(f"secrets/{name}", namespace)
         if action == "replaces":
-            self.must(self.identity(self.cited("delete", "secrets", name).holder), "DELETE", path)
+            self.delete(core("secrets", namespace), name)
         self.write(self.cited("create", "secrets", name), core("secrets", namespace), name, token_secret(name, account))
         self.read_token_secret(name, namespace)
 
@@ -341,12 +340,14 @@ class Replay(Follower):
         (namespace, name), writer = role, self.pair()
         collection = rbac("roles", namespace)
         plural, body = collection.split("/")[-1], {"aggregationRule": None} | body
+        if not self.get(f"{collection}/{name}") and all(line.verb not in ("create", "") for line in self.lines[:2]):
+            self.write(self.cited("create", plural, name, self.lines[2:]), collection, name, {})
         if self.get(f"{collection}/{name}"):
             if any(
                 line.verb in ("patch", "update", "") and line.plural in (plural, "") and line.name in ("", name) for line in self.lines[:2]
             ):
                 return self.write(self.cited("patch update", plural, name, self.lines[:2]), collection, name, body, writer)
-            self.must(self.identity(self.cited("delete", plural, name, self.lines[2:]).holder), "DELETE", f"{collection}/{name}")
+            self.delete(collection, name, self.lines[2:])
         return self.write(self.cited("create", plural, name, self.lines[:2]), collection, name, body, writer)
 
     def rules_for(self, role, rights):
