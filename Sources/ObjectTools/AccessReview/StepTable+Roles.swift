@@ -164,7 +164,7 @@ extension StepTable {
     }
   }
 
-  /// How to replace each existing binding that a rule names, and the role that nobody holds meanwhile.
+  /// The permissions to replace each binding that a rule names, and the role that is then unbound.
   private var bindingReplacements: [(creation: Permission, deletion: Capability, role: RoleName?)] {
     names(of: bindings.plural).dropFirst().compactMap { name in
       let role = grants[scope]?.first { $0.binding == name }?.roleName

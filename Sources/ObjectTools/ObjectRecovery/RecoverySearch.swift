@@ -152,7 +152,8 @@ public struct RecoverySearch {
     {
       state.apply(record)
     }
-    var (found, rest) = (roots, roots[...])
+    var found = roots
+    var rest = roots[...]
     if let start = first.revision, let end = last.revision, start < end {
       try await source.forEachChange(below: Bytes("/registry/".utf8), in: start.next...end) {
         change in

@@ -112,7 +112,8 @@ struct PeerSendQueue: Sendable {
     var messages = 0
     for item in items { if case .message = item { messages += 1 } }
     items = []
-    (byteCount, exemptBytes) = (0, 0)
+    byteCount = 0
+    exemptBytes = 0
     calls = [:]
     return (ended, messages)
   }
