@@ -44,7 +44,7 @@ struct LeaseTests {
     var others = client.keepAlive(other).makeAsyncIterator()
     // The client gives a lease up unless the server returns within the TTL after a renewal.
     _ = try await others.next()
-    etcd.kill()
+    try etcd.kill()
     try etcd.start()
 
     // Longer than the TTL.

@@ -126,7 +126,7 @@ struct StoreClientTests {
     let etcd = try RealEtcd()
     let client = try client(etcd.endpoint)
     try await client.put("a", "1")
-    etcd.kill()
+    try etcd.kill()
     async let value = client.get("a", timeout: .after(.seconds(20)))
     try etcd.start()
     #expect(try await value?.valueText == "1")

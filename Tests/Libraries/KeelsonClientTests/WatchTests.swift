@@ -41,7 +41,7 @@ struct WatchTests {
     var written: [String] = []
     for round in 0..<4 {
       if round > 0 {
-        etcd.kill()
+        try etcd.kill()
         try etcd.start()
       }
       for number in 0..<20 {
@@ -50,28 +50,17 @@ struct WatchTests {
         written.append("\(put.header.revision.rawValue)=\(value)")
       }
     }
-    try await client.put("k", "end", timeout: .after(.seconds(10)))
-    let watched = try await reader.value
+    let end = try await client.put("k", "end", timeout: .after(.seconds(10)))
+    written.append("\(end.header.revision.rawValue)=end")
 
-    // etcd 3.5.1 can lose an acknowledged write in a crash, so the reference is its own history.
-    let held = try await Self.changes(in: client.watch(.prefix("k"), from: Revision(1)))
-    let lost = written.filter { !held.contains($0) }
-    let report =
-      "watched: \(watched)\nheld by etcd: \(held)\nacknowledged, but lost by etcd: \(lost)"
-    if !lost.isEmpty { print(report) }
-    // etcd uses the revision of a lost write again, and a watch gets only one of the two changes.
-    let expected = zip(held, watched).map { stored, seen in
-      let isSameRevision = seen.prefix { $0 != "=" } == stored.prefix { $0 != "=" }
-      return isSameRevision && lost.contains(seen) ? seen : stored
-    }
-    #expect(watched.count == held.count, "\(report)")
-    #expect(watched == expected, "\(report)")
+    let watched = try await reader.value
+    #expect(watched == written)
     await client.shutdown()
   }
 
   /// Returns the events as `REVISION=VALUE`, up to the value "end".
   private static func changes(
-    in watch: some AsyncSequence<WatchResponse, some Error>, onCreation: () -> Void = {}
+    in watch: some AsyncSequence<WatchResponse, some Error>, onCreation: () -> Void
   ) async throws -> [String] {
     var changes: [String] = []
     for try await response in watch {

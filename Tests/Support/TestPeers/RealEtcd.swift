@@ -49,6 +49,16 @@ public final class RealEtcd: Sendable {
     try blockUntil("etcd to start: \(process.log)") { process.isReady }
   }
 
-  /// Kills the server.
-  public func kill() { server.kill() }
+  /// Kills a server without TLS or authentication, once its WAL has all acknowledged writes.
+  public func kill() throws {
+    // A single etcd before 3.5.5 acknowledges a write while its Raft loop is still saving it. A
+    // linearizable read needs a later iteration of that loop, so it waits for the WAL.
+    let etcdctl = try Programs.peer("bin/etcdctl")
+    let read = Tool.run([
+      etcdctl, "--endpoints", endpoint, "--dial-timeout=30s", "--command-timeout=30s", "get", "any",
+    ])
+    guard read.status == 0 else { throw HarnessError("cannot read from etcd: \(read.errors)") }
+
+    server.kill()
+  }
 }

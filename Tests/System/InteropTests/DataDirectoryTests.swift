@@ -209,6 +209,8 @@ struct DataDirectoryTests {
     try await etcd.start()
     let store = try await WireClient(port: etcd.clientPort)
     for number in 0..<20 { try await store.put("k\(number)", String(repeating: "v", count: 1_500)) }
+    // The read waits until the WAL has the whole last record, as in `RealEtcd.kill`.
+    _ = try await store.range(.with { $0.key = Data("k0".utf8) })
     etcd.kill()
     let log = etcd.dataDirectory + "/member/wal/0000000000000000-0000000000000000.wal"
     var bytes = try Data(contentsOf: URL(filePath: log))

@@ -35,6 +35,11 @@ class EtcdCase(MirrorCase):
             PEERS / "bin/etcd", f"--data-dir={self.folder}/source", "--bcrypt-cost=4", "--max-txn-ops=5000", "--unsafe-no-fsync=false",
             url=self.source_url)
 
+    def kill_source(self) -> None:
+        # A single etcd before 3.5.5 acknowledges a write before its WAL has it. A linearizable read waits for the WAL.
+        read(self.source, *self.login)
+        self.etcd.kill()
+
     def start_copy(self, *flags: str) -> None:
         self.member, _ = self.start_etcd(
             PROGRAMS / "keelson", f"--backup-target={self.target_url}", "--backup-upload-interval=200ms", *flags, url=self.copy_url)
@@ -158,7 +163,7 @@ class Faults(EtcdCase):
         self.control("snapshot", "save", self.folder / "old.db")
         self.start_copy()
         self.assert_equal_again()
-        self.etcd.kill()
+        self.kill_source()
         self.start_source()
         self.put("b")
         self.assert_equal_again()
@@ -167,7 +172,7 @@ class Faults(EtcdCase):
         # The source first overtakes the mirror's position with another history, and then stays behind it.
         for names, reason in (("cde", "the copy differs"), ("", "has gone back")):
             self.mirror.child.send_signal(signal.SIGSTOP)
-            self.etcd.kill()
+            self.kill_source()
             shutil.rmtree(self.folder / "source")
             must_run(PEERS / "bin/etcdutl", "snapshot", "restore", self.folder / "old.db", "--data-dir", self.folder / "source")
             self.start_source()
@@ -260,7 +265,7 @@ class Copy(EtcdCase):
         self.refused("must be a Keelson member", KEELSONCTL, self.source, "mirror", url)
 
     def test_source_that_was_never_reached(self) -> None:
-        self.etcd.kill()
+        self.kill_source()
         self.start_copy()
         until(lambda: self.listing()["ranges"], "the first backup", interval=0.4)
         empty = stamp(time.time())
