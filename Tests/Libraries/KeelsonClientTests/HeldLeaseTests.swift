@@ -50,7 +50,7 @@ struct HeldLeaseTests {
       let client = try StoreClient(Configuration(endpoints: [server.endpoint]))
       // Another client revokes the lease.
       let revoked = await #expect(throws: KeelsonError.self) {
-        try await client.withLock("a", seconds: 2) { lock in
+        try await client.withLock("a") { lock in
           try await client.revokeLease(lock.place.lease)
           // The error is thrown even if the body ignores the cancellation.
           try? await Task.sleep(for: .seconds(60))

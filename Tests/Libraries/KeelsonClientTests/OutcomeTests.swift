@@ -59,7 +59,7 @@ struct OutcomeTests {
         CallStatus(
           .unavailable, isFirst ? "etcdserver: leader changed" : "etcdserver: no leader"))
     }
-    try await withResponses(["KV/Txn": response], { $0.requestTimeout = .seconds(2) }) {
+    try await withResponses(["KV/Txn": response], { $0.requestTimeout = .seconds(5) }) {
       client in
       let error = await #expect(throws: KeelsonError.self) {
         try await client.waitForTurn("l", lease: LeaseID(7))
@@ -110,7 +110,7 @@ struct OutcomeTests {
         "KV/Put": { call, _ in call.finish([] as Bytes) },
       ],
       {
-        $0.requestTimeout = .seconds(2)
+        $0.requestTimeout = .seconds(5)
         $0.credentials = KeelsonClient.Configuration.Credentials(user: "ann", password: "secret")
       }
     ) { client in

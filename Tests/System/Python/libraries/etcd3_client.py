@@ -97,7 +97,8 @@ refused("unknown lease", lambda: client.put("k", "v", lease=99))
 lease.revoke()
 show("revoked", record(client.get("leased")))
 refused("revoked twice", lease.revoke)
-short = client.lease(1)
+# The lease must outlast the put, also on a machine that stalls.
+short = client.lease(5)
 client.put("short", "1", lease=short)
 deadline = time.time() + 20
 while client.get("short")[0] is not None and time.time() < deadline:

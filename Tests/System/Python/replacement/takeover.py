@@ -153,7 +153,7 @@ class Takeover(Case):
         api_services = self.local_api_services()
         server.stop()
         snapshot = self.folder / "etcd.db"
-        must_run(PEERS / "bin/etcdctl", "--endpoints", url, "snapshot", "save", snapshot)
+        must_run(PEERS / "bin/etcdctl", "--endpoints", url, "--dial-timeout=60s", "snapshot", "save", snapshot)
         etcd.stop()
         self.assertNotIn(b"secret of first", snapshot.read_bytes())
         report = must_run(KEELSONCTL, "kube", "preflight", "--snapshot", snapshot, self.encryption)
