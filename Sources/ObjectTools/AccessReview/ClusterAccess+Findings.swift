@@ -24,11 +24,6 @@ extension ClusterAccess {
     findings.open =
       escalations.sorted { $0.subject < $1.subject } + grants.compactMap(publicGrant) + wildcards
       + danglingBindings(grants, inventory)
-    if grants.isEmpty, !isIncomplete {
-      findings.notes.append(
-        "RBAC was not checked, because there are no bindings under \(ByteString(decoding: root)); "
-          + "if the objects have another prefix, give --etcd-prefix")
-    }
     if etcd?.isEnabled == false {
       findings.notes.append(
         "the etcd API has no authentication: every client that it accepts can become cluster-admin")

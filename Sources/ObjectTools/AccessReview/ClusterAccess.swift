@@ -77,8 +77,10 @@ package struct ClusterAccess {
     return merged.with("rules", .array((rules + added).map(\.value)))
   }
 
-  /// Whether roles or bindings could not be read.
-  package var isIncomplete: Bool { RBACIndex.types.contains(where: unreadTypes.contains) }
+  /// Whether roles or bindings could not be read. Every cluster has some roles.
+  package var isIncomplete: Bool {
+    roles.isEmpty || RBACIndex.types.contains(where: unreadTypes.contains)
+  }
 
   var roleNames: [RoleName] {
     roles.keys.sorted { ($0.namespace, $0.name) < ($1.namespace, $1.name) }

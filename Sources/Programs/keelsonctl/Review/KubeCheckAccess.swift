@@ -120,7 +120,8 @@ struct KubeCheckAccess: AsyncParsableCommand {
       parts.append((cluster.name, try await findings(in: [index])))
     }
 
-    var unseen = unseen(in: repository)
+    let replaced = clusters.flatMap { replacedDefinitions(in: $0, of: repository) }
+    var unseen = unseen(in: repository) + replaced
     var sawAllTogether = clusters.count == 1
     for group in repository.combinations(of: clusters) {
       let name: ByteString = "\(clusters[group[0]].name) with other manifests of no cluster"
@@ -140,10 +141,12 @@ struct KubeCheckAccess: AsyncParsableCommand {
         "paths between separate clusters or overlays; if they are one cluster, pipe the output "
           + "of validate --render into check-access -f -")
     }
-    return Findings(merging: parts, unseen: unseen, rewording: repository.revealed)
+    var merged = Findings(merging: parts, unseen: unseen, rewording: repository.revealed)
+    if !replaced.isEmpty { merged.isIncomplete = true }
+    return merged
   }
 
-  /// Describes the roles and bindings that a cluster's manifests define in different ways.
+  /// Describes the roles, bindings and Pod Security levels on which a cluster's manifests disagree.
   private func replacedDefinitions(in cluster: ClusterManifests, of repository: Repository)
     -> [ByteString]
   {
@@ -151,9 +154,13 @@ struct KubeCheckAccess: AsyncParsableCommand {
     _ = repository.forEachObject(in: cluster) { object, _, _ in
       let isRBAC = object.string("apiVersion").hasPrefix("rbac.authorization.k8s.io/")
       var name = object.string("metadata", "name")
+      let kind = object.string("kind")
+      let level = object[path: "metadata", "labels", "pod-security.kubernetes.io/enforce"]
+      if kind == "Namespace", let level {
+        definitions["\(kind) \(name)", default: []].insert(level)
+      }
       guard isRBAC, !name.isEmpty else { return }
 
-      let kind = object.string("kind")
       if kind.hasPrefix("Role") {
         let written = object.string("metadata", "namespace")
         name = "\(written.isEmpty ? ByteString(namespace ?? "default") : written)/\(name)"
@@ -163,7 +170,8 @@ struct KubeCheckAccess: AsyncParsableCommand {
       definitions["\(kind) \(name)", default: []].insert(object.with("metadata", labels))
     }
     return definitions.filter { $0.value.count > 1 }.keys.sorted().map {
-      "all but the last of the different manifests for \(repository.revealed($0))"
+      "all but the last of the different manifests for \(repository.revealed($0)); "
+        + "if they are for different clusters, check each cluster on its own"
     }
   }
 
@@ -178,7 +186,6 @@ struct KubeCheckAccess: AsyncParsableCommand {
 
     var unseen: [ByteString] = omissions.map { "\($0.cause.title): \($0.subject)" }
     unseen += repository.unread.map { "\($0.file): \($0.message)" }
-    unseen += repository.clusters.flatMap { replacedDefinitions(in: $0, of: repository) }
     let variables = repository.unknownVariables.sorted().joined(separator: ", ")
     if !variables.isEmpty { unseen.append("the values of \(variables): give --var NAME=VALUE") }
     return unseen

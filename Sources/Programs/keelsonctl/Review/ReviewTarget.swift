@@ -38,6 +38,11 @@ struct ReviewTarget {
       throw Denied(
         description: TerminalText.printable("no bindings can be read: \(access.unseen.last ?? "")"))
     }
+    if access.isIncomplete, access.unreadTypes.isEmpty {
+      access.unseen.append(
+        "roles: there are none under \(ByteString(decoding: source.traits.root)); "
+          + "if the objects have another prefix, give --etcd-prefix")
+    }
     do { if withEtcd { access.etcd = try await source.etcdAccess() } } catch {
       access.unseen.append("etcd's users and roles: \(Failure(error).message)")
     }

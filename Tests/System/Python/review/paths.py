@@ -8,6 +8,7 @@ from objects import ENFORCE, pod_spec, token_secret, workload
 from support import GROUP, Cluster, binding, core, manifest, rbac, rule
 
 STRONG = manifest("ClusterRoleBinding", binding("strong", "cluster-admin", "sa/default/s"))
+UNCONFINED = manifest("Namespace", {"metadata": {"name": "default", "labels": {ENFORCE: "privileged"}}})
 
 
 def confined(namespace="default"):
@@ -84,7 +85,10 @@ class Paths(Case):
         bindings = [first, manifest("RoleBinding", binding("ann", "view", "bob"))]
         self.assertNotIn("default/ann", str(cluster.report("check-access", "-f", cluster.write(role, first, first))["unseen"]))
         self.assert_ann_escalates(role, *(each | {"metadata": {"generateName": "g-"}} for each in bindings))
-        self.assertIn("RoleBinding default/ann", str(cluster.report("check-access", "-f", cluster.write(role, *bindings))["unseen"]))
+        for title, objects in {"RoleBinding default/ann": [role, *bindings], "Namespace default": [UNCONFINED, confined()]}.items():
+            result = cluster.attempt("kube", "check-access", "-f", cluster.write(*objects))
+            self.assertEqual((result.returncode, result.stdout), (2, ""))
+            self.assertIn(title, result.stderr)
 
     def test_manifests_add_to_default_roles(self):
         self.cluster = Cluster(self)
@@ -102,9 +106,11 @@ class Paths(Case):
         )
 
     def test_a_wrong_prefix(self):
-        result = Cluster(self).attempt("kube", "check-access", "--etcd-prefix=/other")
-        self.assertEqual(result.returncode, 0, result.stderr)
-        self.assertIn("give --etcd-prefix", result.stderr)
+        cluster = Cluster(self)
+        result = cluster.attempt("kube", "check-access", "--etcd-prefix=/other", "-o", "sarif")
+        self.assertEqual(result.returncode, 2, result.stderr)
+        self.assertIn("give --etcd-prefix", result.stdout)
+        self.assertTrue(cluster.report("who-can", "get", "secrets", "--etcd-prefix=/other")["incomplete"])
 
     def test_chains_that_combine_rights(self):
         cluster = self.start_cluster("limited")
