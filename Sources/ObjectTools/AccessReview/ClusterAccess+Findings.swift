@@ -62,8 +62,9 @@ extension ClusterAccess {
 
   private var wildcards: [Finding] {
     roleNames.flatMap { id -> [Finding] in
-      // An aggregated role only repeats the rules of others.
-      guard let role = roles[id], role["aggregationRule"] == nil else { return [] }
+      guard let role = roles[id] else { return [] }
+      // An inherited rule is reported for the role that it comes from.
+      let inherited = inheritedRules(of: id)
       let title = id.namespace.isEmpty ? id.title : "Role \(id.namespace)/\(id.name)"
       var defaults = Self.defaults.rules(ofRole: id.name, in: id.namespace) ?? []
       if id.name.hasPrefix("keelson:backup-") {
@@ -72,7 +73,7 @@ extension ClusterAccess {
       }
       return PolicyRule.all(of: role).filter {
         [$0.verbs, $0.apiGroups, $0.resources, $0.nonResourceURLs].joined().contains("*")
-          && !Self.isDefault($0, in: defaults)
+          && !inherited.contains($0) && !Self.isDefault($0, in: defaults)
       }.map { Finding(check: .wildcard, subject: title, message: "allows \($0.summary)") }
     }
   }

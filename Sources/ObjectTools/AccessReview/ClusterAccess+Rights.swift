@@ -55,6 +55,7 @@ extension ClusterAccess {
     var (before, after, unseen) = (self, self, unseen)
     for change in changes { after.set(Bytes(change.string("key").utf8), change["object"]) }
     before.aggregate()
+    after.dropRules(inheritedIn: before)
     after.aggregate()
     let old = Dictionary(grouping: before.index.allGrants, by: \.subject)
     let new = Dictionary(grouping: after.index.allGrants, by: \.subject)

@@ -2,7 +2,6 @@ package import KeelsonAPIMachinery
 package import KeelsonAccess
 package import KeelsonAuthorization
 internal import KeelsonDocuments
-internal import KeelsonKinds
 package import KeelsonObjectSources
 package import KeelsonPrimitives
 
@@ -121,24 +120,6 @@ package struct ClusterAccess {
         let isNamespaced = $0.string("kind") == ResourceType.roles.kind
         return RoleName(namespace: isNamespaced ? scope : "", name: $0.string("name"))
       }
-    }
-  }
-
-  /// Fills in the aggregated ClusterRoles, which may select each other.
-  mutating func aggregate() {
-    let all = roles.filter(\.key.namespace.isEmpty).sorted { $0.key.name < $1.key.name }
-    for (key, role) in all where role["aggregationRule"] != nil {
-      var (pending, seen, rules) = ([role], Set([key]), [Value]())
-      while let next = pending.popLast() {
-        if next["aggregationRule"] == nil { rules += next.list("rules") }
-        for selector in next.list("aggregationRule", "clusterRoleSelectors") {
-          pending += all.filter {
-            let labels = $0.value[path: "metadata", "labels"]
-            return ObjectRules.selects(selector, labels) && seen.insert($0.key).inserted
-          }.map(\.value)
-        }
-      }
-      set(key.type.key(namespace: nil, name: key.name), role.with("rules", .array(rules)))
     }
   }
 }

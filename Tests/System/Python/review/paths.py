@@ -4,7 +4,7 @@ import json
 import unittest
 
 from harness import Case, named, until
-from objects import ENFORCE, pod_spec, token_secret, workload
+from objects import AGGREGATED, AGGREGATION, ENFORCE, pod_spec, token_secret, workload
 from support import GROUP, Cluster, binding, core, manifest, rbac, rule
 
 STRONG = manifest("ClusterRoleBinding", binding("strong", "cluster-admin", "sa/default/s"))
@@ -104,6 +104,12 @@ class Paths(Case):
             manifest("ClusterRole", named("all", aggregationRule={"clusterRoleSelectors": [selector]})),
             manifest("RoleBinding", binding("ann", "all", "ann")),
         )
+
+    def test_own_rules_of_an_aggregated_role(self):
+        cluster = self.cluster = Cluster(self)
+        role, bound = ann_may("*", "pods", kind="ClusterRole")
+        path = cluster.write(role | {"aggregationRule": AGGREGATION}, bound)
+        self.assertEqual([item["check"] for item in cluster.report("check-access", "-f", path)["items"]], ["escalation", "wildcard"])
 
     def test_a_wrong_prefix(self):
         cluster = Cluster(self)
