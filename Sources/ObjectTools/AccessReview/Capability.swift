@@ -13,6 +13,8 @@ indirect enum Capability: Hashable {
   case member(AccessSubject, of: AccessSubject)
   case etcdUser(AccessName)
   case permission(Permission)
+  /// Has a permission, or gets the same result in another way, such as through a pod.
+  case result(of: Permission)
   /// Has two permissions as one identity, because a single request needs both. It must have the
   /// first one `through` a role, or have both `without` one, if those are given.
   case both(Permission, Permission, through: RoleName? = nil, without: RoleName? = nil)
@@ -62,6 +64,11 @@ struct Permission: Hashable {
       target.name = name
       return verbs.map { Right(verb: $0, target: target) }
     }
+  }
+
+  /// The built-in resource that it is about; nil for subresources too.
+  var type: ResourceType? {
+    target.group.flatMap { ResourceTable.kubernetes.type(group: $0, plural: target.resource) }
   }
 
   func scoped(to namespace: ByteString) -> Permission {
@@ -118,6 +125,7 @@ extension RoleGrant {
 
 extension AccessSubject {
   static let everyone = AccessSubject("system:authenticated", isGroup: true)
+  static let nodes = AccessSubject(UserInfo.nodes, isGroup: true)
   static let administrators = AccessSubject(UserInfo.administrators, isGroup: true)
 
   /// The subject, and the groups that the server adds to it.

@@ -42,7 +42,7 @@ extension ClusterAccess {
       }
     }
     items += try await kubelets(request) + etcdClients(request.verb, given, type)
-    if isIndirect { items += try await indirectHolders(of: wanted, type, kinds, besides: items) }
+    if isIndirect { items += try await indirectHolders(of: wanted, kinds, besides: items) }
 
     if request.isClusterWideRead, type?.isNamespaced == true || request.isForNamespaces {
       let filtered = Set(index.allGrants.filter { Self.optsIn($0, request) }.map(\.subject))
@@ -67,18 +67,14 @@ extension ClusterAccess {
   }
 
   private mutating func indirectHolders(
-    of wanted: Permission, _ type: ResourceType?, _ kinds: ResourceTable, besides direct: [Value]
+    of wanted: Permission, _ kinds: ResourceTable, besides direct: [Value]
   ) async throws -> [Value] {
     let inventory = try await ClusterInventory(source, index.allGrants)
     unseen += inventory.unseen
     let table = StepTable(self, inventory)
     let namespace = wanted.target.namespace
     let scoped = ([namespace] + (namespace.isEmpty ? table.namespaces : [])).map(wanted.scoped)
-    let readsSecrets = type?.isA(.secrets) == true && StepTable.reads.contains(wanted.verbs[0])
-    let goals = scoped.filter { $0.rights[0].isEffective(kinds) }.map {
-      readsSecrets
-        ? Capability.secrets(named: $0.names[0], in: $0.target.namespace) : .permission($0)
-    }
+    let goals = scoped.filter { $0.rights[0].isEffective(kinds) }.map(Capability.result)
 
     let listed = Set(direct.map { [$0.string("kind"), $0.string("name")] })
     var items: [Value] = []

@@ -1,6 +1,5 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
-internal import KeelsonKinds
 internal import KeelsonPrimitives
 
 /// The rows that obtain the identity of another subject, directly or through pods and Secrets.
@@ -26,14 +25,21 @@ extension StepTable {
       add("csr", "requests and approves a certificate for \(target.title)", certificate)
     }
 
-    guard target.isGroup else { return }
-    if target.name == UserInfo.nodes { implied(by: .kubelet) }
-    if target.name.hasPrefix("system:bootstrappers") {
-      scope = "kube-system"
-      let listed = names(of: "secrets").filter { $0.isEmpty || $0.hasPrefix("bootstrap-token-") }
-      let create = may(["create"], .secrets, named: listed)
-      add("secret", "creates a bootstrap token for \(target.title)", create)
+    let isNode = target.isGroup ? target == .nodes : target.name.hasPrefix(UserInfo.nodeUserPrefix)
+    if isNode { implied(by: .kubelet) }
+    if target.name.hasPrefix(target.isGroup ? "system:bootstrappers" : "system:bootstrap:") {
+      obtainBootstrapToken(of: target)
     }
+  }
+
+  /// These tokens come and go as nodes join, so one is assumed to exist.
+  private mutating func obtainBootstrapToken(of target: AccessSubject) {
+    scope = "kube-system"
+    let token = "a bootstrap token for \(target.title)"
+    let listed = names(of: "secrets").filter { $0.isEmpty || $0.hasPrefix("bootstrap-token-") }
+    add("secret", "creates \(token)", may(["create"], .secrets, named: listed))
+    add("secret", "overwrites \(token)", may(Self.changes, .secrets, named: listed))
+    for name in listed { add("secret", "reads \(token)", .secrets(named: name, in: scope)) }
   }
 
   private func accounts(in group: AccessSubject) -> [AccessSubject] {
@@ -85,8 +91,8 @@ extension StepTable {
     let namespace =
       inventory.levels[scope] == nil ? may(["create"], .namespaces, named: [scope]) : nil
     let title = exists ? target.title : "\(target.title), which it creates first"
-    let request = may(["create"], .serviceAccounts, "token", named: [name])
-    add("token", "requests a token for \(title)", request, account, namespace)
+    let request = permission(["create"], .serviceAccounts, "token", named: [name])
+    add("token", "requests a token for \(title)", .permission(request), account, namespace)
     add("pod", "starts a pod with the token of \(title)", .pods(in: scope), account, namespace)
     let (tokens, listed) = (inventory.tokenSecrets[scope] ?? [], names(of: "secrets"))
     // Another account's Secret can be assigned to this one. The first stands for the unlisted ones.
@@ -106,7 +112,7 @@ extension StepTable {
     }
     let pods = (inventory.pods[scope] ?? []).filter { $0.account == name && $0.mountsToken }
     enter(pods, "to read the token of \(title)")
-    if !pods.isEmpty { add("node", "requests a token for \(title) as its kubelet", .kubelet) }
+    if !pods.isEmpty { requestAsKubelet(request, "requests a token for \(title) as its kubelet") }
   }
 
   mutating func obtainCertificate(from signer: ByteString) {
@@ -125,7 +131,7 @@ extension StepTable {
     let requests = ResourceType.certificateSigningRequests
     var users = impersonation(of: AccessSubject(""))
     users.names += names(of: "users").filter { $0.hasPrefix(UserInfo.nodeUserPrefix) }
-    let group = impersonation(of: AccessSubject(UserInfo.nodes, isGroup: true))
+    let group = impersonation(of: .nodes)
     add("impersonate", "impersonates a kubelet", .both(group, users))
     let create = permission(["create"], requests, named: nil)
     add(
@@ -134,122 +140,18 @@ extension StepTable {
     let certificate = Capability.certificates(signer: Self.clientSigner + "-kubelet")
     add("csr", "requests and approves a kubelet's certificate", certificate)
     implied(by: .host)
+    implied(by: .subject(.nodes))
   }
 
-  mutating func escapeToNode() {
-    for namespace in namespaces {
-      scope = namespace
-      let pods = Capability.pods(in: scope)
-      let text = "starts a pod in \(scope) that takes over its node"
-      var ways = [(text: text, need: pods)]
-      for (pod, need) in ephemeralContainerTargets {
-        ways.append(("adds a privileged container to \(pod.title) that takes over its node", need))
-      }
-      let exposed = (inventory.pods[scope] ?? []).filter(\.reachesNode)
-      enter(exposed, "to take over its node")
-      useKeys(of: .pods)
-      if inventory.allowsPrivilegedPods(in: scope) {
-        for way in ways { add("escape", way.text, way.need) }
-        continue
-      }
-      // The subresources of a Namespace can change its labels too.
-      for subresource in ["", "status", "finalize"] {
-        let change = permission(Self.changes, .namespaces, subresource, named: [scope]).scoped(
-          to: scope)
-        for way in ways {
-          add(
-            "escape", "lifts the Pod Security level, and \(way.text)", way.need, .permission(change)
-          )
-        }
-      }
-      // Pod Security does not look at the volume behind a claim, which a controller creates for an
-      // ephemeral volume.
-      let volume = may(["create"], .builtIn("persistentvolumes"), named: nil)
-      add("escape", "\(text) through a volume", pods, volume)
+  /// Adds the rows for a request that the Node authorizer allows.
+  mutating func requestAsKubelet(_ request: Permission, _ text: ByteString) {
+    add("node", text, .kubelet)
+    for mode in hasConstrainedImpersonation ? ["arbitrary-node", "associated-node"] : [] {
+      var identity = permission(["impersonate:\(mode)"], .nodes, named: nil)
+      identity.target.group = "authentication.k8s.io"
+      var action = request
+      action.verbs = request.verbs.map { "impersonate-on:\(mode):\($0)" }
+      add("impersonate", "\(text), which it impersonates", .both(identity, action))
     }
-
-    // The creator of a namespace chooses its Pod Security level.
-    scope = ""
-    let text = "creates a namespace, and starts a pod in it that takes over its node"
-    let free = names(of: "namespaces").filter { inventory.levels[$0] == nil }
-    for type in [.pods] + ClusterInventory.workloads {
-      add("escape", text, mayCreateNew(type), may(["create"], .namespaces, named: free))
-    }
-  }
-
-  mutating func startPods(in namespace: ByteString) {
-    scope = namespace
-    for type in [.pods] + ClusterInventory.workloads {
-      implied(by: mayCreateNew(type))
-      if type.strategy.traits.hasMutableTemplate {
-        implied(by: mayChangeExisting(type))
-        continue
-      }
-      // An object whose pods cannot change can be replaced.
-      let existing = inventory.names(of: type, in: scope)
-      for name in names(of: type.plural, among: existing) where !name.isEmpty {
-        implied(by: may(["create"], type, named: [name]), may(Self.deletions, type, named: [name]))
-      }
-    }
-  }
-
-  /// Returns the pods that some rule names, and the first, which stands for all others. Each comes
-  /// with the permission to use its subresource.
-  private func representatives(
-    of pods: [ClusterInventory.Pod], _ verbs: [ByteString], _ subresource: ByteString
-  ) -> [(pod: ClusterInventory.Pod, need: Capability)] {
-    if pods.isEmpty { return [] }
-    let listed = permission(verbs, .pods, subresource, named: nil).names.dropFirst()
-    let exact = Set(listed)
-    return pods.enumerated().compactMap { index, pod in
-      var names = exact.contains(pod.name) ? [pod.name] : []
-      if let prefix = pod.namePrefix { names = listed.filter { $0.hasPrefix(prefix) } }
-      if index > 0, names.isEmpty { return nil }
-      return (pod, may(verbs, .pods, subresource, named: [""] + names))
-    }
-  }
-
-  /// Any pod will do, because an ephemeral container has its own environment and privileges.
-  private var ephemeralContainerTargets: [(pod: ClusterInventory.Pod, need: Capability)] {
-    representatives(of: inventory.pods[scope] ?? [], Self.changes, "ephemeralcontainers")
-  }
-
-  private mutating func enter(_ targets: [ClusterInventory.Pod], _ purpose: ByteString) {
-    guard let first = targets.first else { return }
-    // A WebSocket starts with GET, which is enough for a kubelet, and for kube-apiserver before 1.35.
-    let connects: [ByteString] = ["create", "get"]
-    for (action, verbs, subresource) in [
-      ("runs a command in", connects, "exec"), ("attaches to", connects, "attach"),
-      ("adds a container to", Self.changes, "ephemeralcontainers"),
-      ("changes the image of", Self.changes, ""),
-    ] {
-      for (pod, need) in representatives(of: targets, verbs, subresource) {
-        add("exec", "\(action) \(pod.title) \(purpose)", need)
-      }
-    }
-    add(
-      "node-proxy", "has a kubelet enter \(first.title) \(purpose)",
-      may(connects, .nodes, "proxy", named: nil))
-  }
-
-  mutating func readSecrets(named name: ByteString, in namespace: ByteString) {
-    scope = namespace
-    let title = Right.Target(namespace: scope, group: "", resource: "secrets", name: name).title
-    implied(by: may(Self.reads, .secrets, named: [name]))
-    useKeys(of: .secrets, named: name, isRead: true)
-    let response = "reads \(title) in the response to a write"
-    add("response", response, may(["patch", "delete"], .secrets, named: [name]))
-    add("response", response, may(["deletecollection"], .secrets))
-    add("pod", "starts a pod that mounts \(title)", .pods(in: scope))
-    let text = "has a validating webhook receive \(title) at the next write"
-    add("admission", text, mayCreateNew(.validatingWebhookConfigurations))
-    add("admission", text, mayChangeExisting(.validatingWebhookConfigurations))
-    let key = ResourceType.secrets.key(namespace: scope, name: name)
-    let pods = (inventory.pods[scope] ?? []).filter { $0.referencedKeys?.contains(key) ?? true }
-    enter(pods, "to read \(title)")
-    for (pod, need) in ephemeralContainerTargets {
-      add("exec", "adds a container to \(pod.title) that has \(title) in its environment", need)
-    }
-    if !pods.isEmpty { add("node", "reads \(title) as a kubelet", .kubelet) }
   }
 }

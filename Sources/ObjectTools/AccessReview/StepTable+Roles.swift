@@ -12,9 +12,10 @@ extension StepTable {
 
   /// The roles that a rule can single out. One without a name stands for a new role.
   private var listedRoles: [RoleName] {
-    let local =
-      scope.isEmpty ? [] : (roleNames[scope] ?? []) + [RoleName(namespace: scope, name: "")]
-    return (names(of: "clusterroles") + ["cluster-admin"]).map { RoleName(name: $0) } + local
+    let wide = (names(of: "clusterroles") + ["cluster-admin"]).map { RoleName(name: $0) }
+    if scope.isEmpty { return wide }
+    let named = names(of: "roles").map { RoleName(namespace: scope, name: $0) }
+    return wide + (roleNames[scope] ?? []) + named.filter { rules(of: $0) == nil }
   }
 
   private var listedOrBoundRoles: [RoleName] {

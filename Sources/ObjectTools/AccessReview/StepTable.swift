@@ -30,7 +30,7 @@ struct StepTable {
   let binderScopes: Set<ByteString>
   /// The grants through whose role an identity might receive a right, by their namespace.
   private(set) var editableGrants: [ByteString: [RoleGrant]] = [:]
-  private var hasConstrainedImpersonation = false
+  private(set) var hasConstrainedImpersonation = false
   private var knownHolders: [Permission: [Evidence]] = [:]
   /// The index of the first right that each ClusterRole allows, which is alike in all namespaces.
   private var knownMatches: [Permission: [ByteString: Int]] = [:]
@@ -67,6 +67,7 @@ struct StepTable {
     case .member(let subject, let group): impersonate(subject, in: group)
     case .etcdUser: break
     case .permission(let permission): hold(permission)
+    case .result(let permission): achieve(permission)
     case .both(let first, let second, let role, let lost):
       hold(first, through: role, and: second, without: lost)
     case .impersonation(let group): impersonate(group)
@@ -128,9 +129,7 @@ struct StepTable {
         .both(impersonation(of: target, mode), action), gives: held.right)
     }
 
-    guard ["create", "update"].contains(permission.verbs[0]),
-      let group = permission.target.group,
-      let type = ResourceTable.kubernetes.type(group: group, plural: permission.target.resource)
+    guard ["create", "update"].contains(permission.verbs[0]), let type = permission.type
     else { return }
     for name in permission.names { useKeys(of: type, named: name) }
   }

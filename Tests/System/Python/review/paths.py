@@ -111,6 +111,34 @@ class Paths(Case):
         path = cluster.write(role | {"aggregationRule": AGGREGATION}, bound)
         self.assertEqual([item["check"] for item in cluster.report("check-access", "-f", path)["items"]], ["escalation", "wildcard"])
 
+    def test_rare_ways_to_an_account(self):
+        self.cluster = Cluster(self)
+        objects = [confined(), STRONG, deployment(pod_spec("s")), manifest("Pod", named("old", spec=pod_spec("default")))]
+        node = rule("impersonate:arbitrary-node", "nodes", "authentication.k8s.io")
+        for user, kind, *rules in [
+            ("evictor", "Role", rule("create patch", "pods pods/eviction", names="old")),
+            ("founder", "Role", rule("create patch escalate bind", "roles", GROUP, "new"), rule("create", "rolebindings", GROUP)),
+            ("proxy", "ClusterRole", node, rule("impersonate-on:arbitrary-node:create", "serviceaccounts/token")),
+            ("harmless", "ClusterRole", node, rule("impersonate-on:arbitrary-node:get", "pods")),
+        ]:
+            objects += [manifest(kind, named(user, rules=rules)), manifest(f"{kind}Binding", binding(user, user, user, kind=kind))]
+        self.assertEqual(list(self.chains("-f", self.cluster.write(*objects))), ["User evictor", "User founder", "User proxy"])
+
+    def test_bootstrap_tokens(self):
+        cluster = self.cluster = Cluster(self)
+        cluster.create(rbac("rolebindings"), binding("joiners", "cluster-admin", "group/system:bootstrappers:workers"))
+        for user, verb, name in [("reader", "list", ""), ("writer", "update", "bootstrap-token-abcdef"), ("harmless", "get", "other")]:
+            cluster.grant(user, rule(verb, "secrets", names=name), namespace="kube-system")
+        self.assertEqual(self.chains(), {"User reader": "secret admin", "User writer": "secret admin"})
+
+    def test_indirect_results_of_workloads(self):
+        cluster = self.cluster = Cluster(self)
+        path = cluster.write(confined(), *ann_may("create", "deployments", "apps"))
+        for request, via in [("create pods", "indirect"), ("get configmaps/settings", "indirect"), ("create services", None)]:
+            self.assertEqual(self.who(*request.split(), "--indirect", "-f", path).get("ann"), via, request)
+        path = cluster.write(STRONG, deployment(pod_spec("s")))
+        self.assertEqual(self.who("create", "services", "--indirect", "-f", path)["system:nodes"], "indirect")
+
     def test_a_wrong_prefix(self):
         cluster = Cluster(self)
         result = cluster.attempt("kube", "check-access", "--etcd-prefix=/other", "-o", "sarif")
