@@ -50,19 +50,21 @@ extension ClusterAccess {
   }
 
   /// Describes who gains and loses which rights, as comment lines for a diff.
-  /// - Parameter changes: those of `ImportEvent.changedAccess`.
+  /// - Parameter changes: those of `ImportEvent.changedAccess` and `changedRelated`.
   package func effects(of changes: [Value]) async throws -> ByteString {
     var (before, after, unseen) = (self, self, unseen)
-    for change in changes { after.set(Bytes(change.string("key").utf8), change["object"]) }
+    let planned = changes.map { (Bytes($0.string("key").utf8), $0["object"]) }
+    for (key, object) in planned { after.set(key, object) }
     before.aggregate()
     after.dropRules(inheritedIn: before)
     after.aggregate()
     let old = Dictionary(grouping: before.index.allGrants, by: \.subject)
     let new = Dictionary(grouping: after.index.allGrants, by: \.subject)
 
-    var inventory = try await ClusterInventory(source, after.index.allGrants)
-    let earlier = StepTable(before, inventory)
-    // An account that the change binds is probably in the same manifests.
+    let grants = after.index.allGrants
+    let earlier = StepTable(before, try await ClusterInventory(source, grants))
+    var inventory = try await ClusterInventory(source, grants, changes: Dictionary(planned) { $1 })
+    // An account that the change binds will probably be created.
     for subject in new.keys where old[subject] == nil { inventory.assume(subject) }
     var lines = Self.newPaths(from: earlier, to: StepTable(after, inventory))
     unseen += inventory.unseen
@@ -88,9 +90,8 @@ extension ClusterAccess {
   private static func newPaths(from before: StepTable, to after: StepTable) -> [ByteString] {
     // Wider targets come first, and a subject's narrower ones are left out.
     let secrets = ([""] + after.namespaces).flatMap { namespace in
-      var table = after
-      table.scope = namespace
-      return table.names(of: "secrets").map {
+      let listed = after.names(of: "secrets", in: namespace)
+      return after.inventory.usedSecrets(in: namespace).union(listed).sorted().map {
         Right.Target(namespace: namespace, group: "", resource: "secrets", name: $0)
       }
     }

@@ -2,6 +2,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
 internal import KeelsonDocuments
 internal import KeelsonKinds
+internal import KeelsonManifests
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 
@@ -20,14 +21,10 @@ struct ClusterInventory {
     var namePrefix: ByteString? = ""
   }
 
-  static let workloads = ResourceTable.kubernetes.types.filter {
+  static let workloads = ImportEvent.relatedTypes.filter {
     $0.strategy.traits.podTemplatePath != nil
   }
   private static let cronJobs = ResourceType.builtIn("cronjobs")
-  private static let types: [ResourceType] = [
-    .secrets, .namespaces, .serviceAccounts, .nodes, .pods, .mutatingWebhookConfigurations,
-    .validatingWebhookConfigurations, .mutatingAdmissionPolicies,
-  ]
 
   private(set) var unseen: [ByteString] = []
   /// The Pod Security level of each namespace, which is empty if it has none.
@@ -42,14 +39,22 @@ struct ClusterInventory {
   private var unread: [ResourceType] = []
 
   /// Reads the objects. What cannot be read is assumed to exist, so that no path is missed.
-  init(_ source: any ObjectSource, _ grants: [RoleGrant]) async throws {
+  /// - Parameter changes: replace the source's objects, by key. Nil stands for a deletion.
+  init(_ source: any ObjectSource, _ grants: [RoleGrant], changes: [Bytes: Value?] = [:])
+    async throws
+  {
     let isOffline = source.traits.isOffline
     // Manifests hold no Nodes, but the cluster that they are for does.
     hasControlPlaneNode = isOffline
     if isOffline { names[.nodes] = ["": [""]] }
-    for type in Self.types + Self.workloads {
+    let planned = changes.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+    for type in ImportEvent.relatedTypes {
       let reason = try await source.readAvailable(type, in: nil) {
-        if let object = $0.value { add(object, type, isOffline: isOffline) }
+        guard !changes.keys.contains($0.key), let object = $0.value else { return }
+        add(object, type, isManifest: isOffline)
+      }
+      for case (let key, let object?) in planned where type.identity(ofKey: key) != nil {
+        add(object, type, isManifest: true)
       }
       guard let reason else { continue }
       if type.isA(.secrets) { unseen.append("secrets: \(reason)") } else { unread.append(type) }
@@ -88,6 +93,12 @@ struct ClusterInventory {
     (names[type]?[type.isNamespaced ? namespace : ""] ?? []) + (unread.contains(type) ? [""] : [])
   }
 
+  /// Returns the names of the Secrets that pods use.
+  func usedSecrets(in namespace: ByteString) -> Set<ByteString> {
+    let keys = (pods[namespace] ?? []).flatMap { $0.referencedKeys ?? [] }
+    return Set(keys.compactMap { ResourceType.secrets.identity(ofKey: $0)?.name })
+  }
+
   /// Whether a subject is no service account, or one that exists. Every namespace gets `default`.
   func has(_ subject: AccessSubject) -> Bool {
     guard let (namespace, name) = subject.account, name != "default" else { return true }
@@ -117,7 +128,7 @@ struct ClusterInventory {
     }
   }
 
-  private mutating func add(_ object: Value, _ type: ResourceType, isOffline: Bool) {
+  private mutating func add(_ object: Value, _ type: ResourceType, isManifest: Bool) {
     let metadata = object["metadata"] ?? .null
     let (namespace, name) = (metadata.string("namespace"), metadata.string("name"))
     switch type {
@@ -132,13 +143,13 @@ struct ClusterInventory {
     default: names[type, default: [:]][namespace, default: []].append(name)
     }
 
-    if isOffline, type.isA(.deployments) {
+    if isManifest, type.isA(.deployments) {
       names[.builtIn("replicasets"), default: [:]][namespace, default: []].append("")
     }
 
     // A CronJob may have no pod between its runs.
     let isScheduled = type.isA(Self.cronJobs) && object[path: "spec", "suspend"] != true
-    let isTemplate = isOffline || isScheduled
+    let isTemplate = isManifest || isScheduled
     guard isTemplate || type.isA(.pods) else { return }
     guard let template = PodTemplates.pod(in: object)?.pod else { return }
     let account = template.string("spec", "serviceAccountName")

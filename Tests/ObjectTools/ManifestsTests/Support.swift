@@ -178,7 +178,7 @@ func importing(
     case .failed(let error): lines.append("\(error)")
     case .warned(let warning), .skipped(let warning): lines.append("Warning: \(warning)")
     case .pruned(let object, _): lines.append("\(object.title) pruned")
-    case .progressed, .changedAccess: break
+    case .progressed, .changedAccess, .changedRelated: break
     }
   }
   return (lines, summary.text)

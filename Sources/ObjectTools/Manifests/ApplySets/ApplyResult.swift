@@ -27,6 +27,8 @@ package struct ApplyResult: Sendable {
   package var warnings: [ManifestError] = []
   /// See `ImportEvent.changedAccess`.
   package var accessChanges: [Value] = []
+  /// See `ImportEvent.changedRelated`.
+  package var relatedChanges: [Value] = []
   package var summary = ImportSummary()
   /// The version of the apply set afterwards.
   package var version: Int64?
@@ -53,6 +55,7 @@ package struct ApplyResult: Sendable {
     errors = response.list("errors").map(ManifestError.init)
     warnings = response.list("warnings").map(ManifestError.init)
     accessChanges = response.list("accessChanges")
+    relatedChanges = response.list("relatedChanges")
     version = response["version"]?.integerValue
     for (name, count) in Self.counts {
       summary[keyPath: count] = Int(response.number("summary", name))
@@ -94,6 +97,7 @@ package struct ApplyResult: Sendable {
       .with("unseenHooks", unseenHooks.isEmpty ? nil : .array(unseenHooks.map(\.value)))
       .with("lacksHooks", lacksHooks ? true : nil)
       .with("accessChanges", accessChanges.isEmpty ? nil : .array(accessChanges))
+      .with("relatedChanges", relatedChanges.isEmpty ? nil : .array(relatedChanges))
   }
 
   package static let success = Value.object([

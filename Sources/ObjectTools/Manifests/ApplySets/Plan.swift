@@ -21,7 +21,10 @@ struct Plan {
   /// The result if nothing is written because of errors.
   var rejected: ApplyResult {
     var rejected = result
-    (rejected.objects, rejected.accessChanges, rejected.version) = ([], [], nil)
+    rejected.objects = []
+    rejected.accessChanges = []
+    rejected.relatedChanges = []
+    rejected.version = nil
     rejected.earlierHooks = []
     rejected.unseenHooks = []
     rejected.lacksHooks = false
@@ -69,6 +72,7 @@ struct Plan {
     case .warned(let warning), .skipped(let warning):
       if result.warnings.count < ApplyLimits.applyMessages { result.warnings.append(warning) }
     case .changedAccess(let change): result.accessChanges.append(change)
+    case .changedRelated(let change): result.relatedChanges.append(change)
     case .progressed: break
     }
   }

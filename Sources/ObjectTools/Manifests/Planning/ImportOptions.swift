@@ -55,6 +55,8 @@ package enum ImportEvent: Sendable {
   case pruned(ObjectReference, difference: ByteString)
   /// In a diff, the `key` of a changed role or binding, and the new `object` unless it is pruned.
   case changedAccess(Value)
+  /// The same for an object of the `relatedTypes`. The data of a Secret is masked.
+  case changedRelated(Value)
   /// An object was left out on purpose.
   case skipped(ManifestError)
   /// An object was not applied, or a file could not be read.
@@ -63,12 +65,22 @@ package enum ImportEvent: Sendable {
   /// The total bytes read over all passes.
   case progressed(bytes: Int)
 
-  /// Returns nil unless the object is a role or a binding.
+  /// The resources that decide what a right leads to.
+  package static let relatedTypes: [ResourceType] =
+    [
+      .secrets, .namespaces, .serviceAccounts, .nodes, .pods, .mutatingWebhookConfigurations,
+      .validatingWebhookConfigurations, .mutatingAdmissionPolicies,
+    ] + ResourceTable.kubernetes.types.filter { $0.strategy.traits.podTemplatePath != nil }
+
+  /// Returns nil unless the object matters for an access review.
   init?(changingAccess reference: ObjectReference, to object: Value?) {
-    guard RBACIndex.follows(reference.type) else { return nil }
+    let isRBAC = RBACIndex.follows(reference.type)
+    guard isRBAC || Self.relatedTypes.contains(where: { reference.type.isA($0) }) else {
+      return nil
+    }
     let key = Value.string(ByteString(decoding: reference.key))
-    self = .changedAccess(
-      Value.object(["key": key]).with("object", object.map(ObjectDifference.content)))
+    let change = Value.object(["key": key]).with("object", object.map(ObjectDifference.shown))
+    self = isRBAC ? .changedAccess(change) : .changedRelated(change)
   }
 }
 

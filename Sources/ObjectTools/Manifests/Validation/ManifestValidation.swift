@@ -173,7 +173,7 @@ package struct ManifestValidation {
       case .failed(let error): findings.errors.append(error)
       case .warned(let warning): findings.warnings.append(warning)
       case .skipped(let notice): findings.skipped.append(notice)
-      case .pruned, .progressed, .changedAccess: break
+      case .pruned, .progressed, .changedAccess, .changedRelated: break
       }
     }
 

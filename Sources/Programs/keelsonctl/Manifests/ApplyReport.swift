@@ -12,6 +12,7 @@ final class ApplyReport {
   private let listsObjects: Bool
   private(set) var hasDifferences = false
   private(set) var accessChanges: [Value] = []
+  private(set) var relatedChanges: [Value] = []
   /// If it is set to an empty list, it collects the objects.
   var applied: [ApplyResult.Object]?
   /// The total bytes to read, if known.
@@ -46,6 +47,7 @@ final class ApplyReport {
     }
     applied? += result.objects
     accessChanges += result.accessChanges
+    relatedChanges += result.relatedChanges
     for warning in result.warnings { take(.warned(warning)) }
     for error in result.errors { take(.failed(error)) }
   }
@@ -59,6 +61,7 @@ final class ApplyReport {
     case .pruned(let object, let difference):
       take(String(object.title), .pruned, difference)
     case .changedAccess(let change): accessChanges.append(change)
+    case .changedRelated(let change): relatedChanges.append(change)
     case .failed(let error):
       objects += 1
       flush()

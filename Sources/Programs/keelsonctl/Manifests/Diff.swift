@@ -47,7 +47,8 @@ struct Diff: AsyncParsableCommand {
     let summary = try await target.apply(files, query, report: report).summary
     if summary.failed > 0 { throw Failure(.error, "\(counted(summary.failed, "object")) failed") }
     if !report.accessChanges.isEmpty {
-      Output.write(try await ClusterAccess(target).effects(of: report.accessChanges))
+      let changes = report.accessChanges + report.relatedChanges
+      Output.write(try await ClusterAccess(target).effects(of: changes))
     }
     if report.hasDifferences { throw CheckFailed() }
   }

@@ -263,6 +263,26 @@ class Paths(Case):
             "# ServiceAccount default/new becomes cluster-admin", "# User ann can become cluster-admin"
         ])  # fmt: skip
 
+    def test_diff_reviews_all_planned_objects(self):
+        cluster = self.start_cluster("ann")
+        cluster.create(core("serviceaccounts"), named("s"))
+        cluster.create(rbac("rolebindings"), STRONG)
+        extra = manifest("ClusterRole", {"metadata": {"name": "extra", "labels": AGGREGATED}, "rules": [rule("get", "nodes")]})
+        cluster.create(rbac("roles"), extra)
+        cluster.create(rbac("roles"), named("sum", aggregationRule=AGGREGATION))
+        cluster.create(rbac("rolebindings"), binding("sum", "sum", "bob"))
+        until(lambda: cluster.get(rbac("roles/sum")).get("rules"), "the aggregated role")
+
+        mounting = deployment(pod_spec("default", volumes=[{"name": "v", "secret": {"secretName": "db"}}]))
+        for line, objects in {
+            'User ann can newly read secrets "db" in default': [mounting, *ann_may("create", "pods/exec")],
+            "User ann can become cluster-admin": [manifest("Secret", token_secret("t", "s")), *ann_may("get", "secrets", "", "t")],
+            "User bob loses get nodes": [extra | {"rules": [rule("get", "pods")]}],
+        }.items():
+            for source in [], [f"--kubeconfig={cluster.kubeconfig}"]:
+                result = cluster.attempt("diff", "--force-conflicts", "-f", cluster.write(*objects), *source)
+                self.assertIn(f"# {line}", result.stdout, result.stderr)
+
     def test_gate(self):
         cluster = self.start_cluster("ann")
         files = cluster.write(
