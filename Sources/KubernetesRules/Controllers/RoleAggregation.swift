@@ -24,7 +24,8 @@ struct RoleAggregation: ObjectController {
   mutating func observe(_ object: ObservedObject, _ queue: inout WorkQueue) {
     let role = object.record.flatMap { StoredValue($0.value).object }
     let former = labels[object.key]
-    labels[object.key] = role?.metadata[\.labels]
+    // `DoesNotExist` and `NotIn` also select roles without labels.
+    labels[object.key] = role.map { $0.metadata[\.labels] ?? .emptyObject }
     if ClusterRole(role ?? .null)[\.aggregationRule] != nil {
       let selectors = ClusterRole(role ?? .null).aggregationRule?.clusterRoleSelectors ?? []
       aggregated[object.key] = selectors.map(\.raw)

@@ -122,4 +122,30 @@ struct DefaultRoleTests {
     try cluster.settle()
     #expect(try !has("view") && !has("edit") && !has("admin"))
   }
+
+  @Test("an aggregated role can select roles without labels")
+  func aggregationWithoutLabels() throws {
+    var cluster = try ControlledCluster()
+    try cluster.create(
+      """
+      apiVersion: \(Self.group)
+      kind: ClusterRole
+      metadata: {name: sum}
+      aggregationRule:
+        clusterRoleSelectors:
+        - matchExpressions: [{key: kubernetes.io/bootstrapping, operator: DoesNotExist}]
+      """)
+    try cluster.settle()
+    try cluster.create(
+      """
+      apiVersion: \(Self.group)
+      kind: ClusterRole
+      metadata: {name: gadgets}
+      rules: [{apiGroups: [shop.example], resources: [gadgets], verbs: [get]}]
+      """)
+    try cluster.settle()
+
+    let rules = PolicyRule.all(of: try Self.role(cluster, "sum"))
+    #expect(rules.contains { $0.resources == ["gadgets"] })
+  }
 }
