@@ -1,6 +1,7 @@
 import Foundation
 import KeelsonHTTPTransport
 import KeelsonMember
+import KeelsonProcessHarness
 import KeelsonTelemetry
 import Testing
 
@@ -208,26 +209,35 @@ struct FlagTests {
   }
 
   @Test(
-    "clients and members share a CA if their bundles have any certificate in common",
-    arguments: [(["AAAA"], true), (["BBBB", "AAAA"], true), (["BBBB", "CCCC"], false)])
-  func sharedCA(clients: [String], isShared: Bool) throws {
+    "clients and members share a CA if their bundles have certificates for the same key",
+    arguments: [(["a"], true), (["b", "a"], true), (["b", "c"], false)])
+  func sharedCA(clients: [String], isShared: Bool) async throws {
     let folder = NSTemporaryDirectory() + "keelson-bundles-\(UUID().uuidString)"
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    func bundle(_ name: String, _ certificates: [String], start: String = "") throws -> String {
-      let blocks = certificates.map {
-        "-----BEGIN CERTIFICATE-----\n\($0)\n-----END CERTIFICATE-----\n"
+    func openssl(_ arguments: String...) async throws -> String {
+      let result = try await run("/usr/bin/openssl", arguments)
+      try #require(result.code == 0, "\(result.errors)")
+      return result.output
+    }
+    func bundle(_ name: String, _ keys: [String], start: String = "") async throws -> String {
+      var text = start
+      for key in keys {
+        text += try await openssl("req", "-x509", "-subj", "/CN=ca", "-key", "\(folder)/\(key)")
       }
       let path = folder + "/" + name
-      try Data((start + blocks.joined()).utf8).write(to: URL(filePath: path))
+      try Data(text.utf8).write(to: URL(filePath: path))
       return path
     }
+    for key in ["a", "b", "c", "d"] {
+      _ = try await openssl("genpkey", "-algorithm", "ed25519", "-out", "\(folder)/\(key)")
+    }
 
-    let settings = try settings([
+    let settings = try await settings([
       "--listen-client-urls=https://127.0.0.1:1", "--cert-file=c", "--key-file=k",
       "--listen-peer-urls=https://127.0.0.1:2", "--peer-cert-file=c", "--peer-key-file=k",
       "--trusted-ca-file", bundle("clients", clients),
-      "--peer-trusted-ca-file", bundle("members", ["AAAA", "DDDD"], start: "\u{FEFF}"),
+      "--peer-trusted-ca-file", bundle("members", ["a", "d"], start: "\u{FEFF}"),
     ])
     #expect(TLSWarnings.sharesCAWithClients(settings) == isShared)
   }

@@ -46,14 +46,14 @@ enum TLSWarnings {
     }
   }
 
-  /// Whether two files have a certificate in common.
+  /// Whether two files have a CA in common. A renewed certificate can have the same key.
   private static func overlap(_ one: String, _ other: String) -> Bool {
-    one == other || !certificates(in: one).isDisjoint(with: certificates(in: other))
+    one == other || !publicKeys(in: one).isDisjoint(with: publicKeys(in: other))
   }
 
-  private static func certificates(in path: String) -> Set<[UInt8]> {
+  private static func publicKeys(in path: String) -> Set<PublicKey> {
     // TLS also reads a certificate that follows a byte-order mark.
     let text = (Descriptor.contents(of: path) ?? []).filter { $0 < 0x80 }
-    return Set(PEMBlock.all(in: text).map(\.bytes))
+    return Set(PEMBlock.all(in: text).compactMap { CertificateDetails(der: $0.bytes)?.publicKey })
   }
 }
