@@ -62,8 +62,9 @@ extension ClusterAccess {
     let new = Dictionary(grouping: after.index.allGrants, by: \.subject)
 
     let grants = after.index.allGrants
-    let earlier = StepTable(before, try await ClusterInventory(source, grants))
-    var inventory = try await ClusterInventory(source, grants, changes: Dictionary(planned) { $1 })
+    let objects = Dictionary(planned) { $1 }
+    let earlier = StepTable(before, try await ClusterInventory(source, grants, changes: objects))
+    var inventory = try await ClusterInventory(source, grants, changes: objects, areApplied: true)
     // An account that the change binds will probably be created.
     for subject in new.keys where old[subject] == nil { inventory.assume(subject) }
     var lines = Self.newPaths(from: earlier, to: StepTable(after, inventory))

@@ -71,7 +71,8 @@ extension ClusterAccess {
   ) async throws -> [Value] {
     let inventory = try await ClusterInventory(source, index.allGrants)
     unseen += inventory.unseen
-    let table = StepTable(self, inventory)
+    var table = StepTable(self, inventory)
+    table.startsFromKubelets = true
     let namespace = wanted.target.namespace
     let scoped = ([namespace] + (namespace.isEmpty ? table.namespaces : [])).map(wanted.scoped)
     let goals = scoped.filter { $0.rights[0].isEffective(kinds) }.map(Capability.result)

@@ -39,19 +39,24 @@ struct ClusterInventory {
   private var unread: [ResourceType] = []
 
   /// Reads the objects. What cannot be read is assumed to exist, so that no path is missed.
-  /// - Parameter changes: replace the source's objects, by key. Nil stands for a deletion.
-  init(_ source: any ObjectSource, _ grants: [RoleGrant], changes: [Bytes: Value?] = [:])
+  /// - Parameter changes: the planned objects, by key. Nil stands for a deletion. Their workloads
+  ///   count as running, also before the change, so that the two states can be compared.
+  init(
+    _ source: any ObjectSource, _ grants: [RoleGrant], changes: [Bytes: Value?] = [:],
+    areApplied: Bool = false
+  )
     async throws
   {
     let isOffline = source.traits.isOffline
     // Manifests hold no Nodes, but the cluster that they are for does.
     hasControlPlaneNode = isOffline
     if isOffline { names[.nodes] = ["": [""]] }
-    let planned = changes.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+    let planned = areApplied ? changes.sorted { $0.key.lexicographicallyPrecedes($1.key) } : []
     for type in ImportEvent.relatedTypes {
       let reason = try await source.readAvailable(type, in: nil) {
-        guard !changes.keys.contains($0.key), let object = $0.value else { return }
-        add(object, type, isManifest: isOffline)
+        let isChanged = changes.keys.contains($0.key)
+        guard !(isChanged && areApplied), let object = $0.value else { return }
+        add(object, type, isManifest: isOffline || isChanged)
       }
       for case (let key, let object?) in planned where type.identity(ofKey: key) != nil {
         add(object, type, isManifest: true)

@@ -140,7 +140,7 @@ extension StepTable {
     let certificate = Capability.certificates(signer: Self.clientSigner + "-kubelet")
     add("csr", "requests and approves a kubelet's certificate", certificate)
     implied(by: .host)
-    implied(by: .subject(.nodes))
+    if startsFromKubelets { implied(by: .subject(.nodes)) }
   }
 
   /// Adds the rows for a request that the Node authorizer allows.

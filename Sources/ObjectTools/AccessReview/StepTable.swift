@@ -21,6 +21,9 @@ struct StepTable {
   let namespaces: [ByteString]
   /// The namespace that the current rows are about; empty for the cluster.
   var scope = ""
+  /// Whether kubelets have chains of their own. In a check, those would hide the chains that start
+  /// with a grant to their group, because only the shortest one is reported.
+  var startsFromKubelets = false
   /// The names to which rules restrict a resource, by the role's namespace and the resource.
   private var ruleNames: [[ByteString]: Set<ByteString>] = [:]
   private(set) var roleNames: [ByteString: [RoleName]] = [:]

@@ -97,7 +97,7 @@ package struct ApplyResult: Sendable {
       .with("unseenHooks", unseenHooks.isEmpty ? nil : .array(unseenHooks.map(\.value)))
       .with("lacksHooks", lacksHooks ? true : nil)
       .with("accessChanges", accessChanges.isEmpty ? nil : .array(accessChanges))
-      .with("relatedChanges", relatedChanges.isEmpty ? nil : .array(relatedChanges))
+      .with("relatedChanges", accessChanges.isEmpty ? nil : .array(relatedChanges))
   }
 
   package static let success = Value.object([

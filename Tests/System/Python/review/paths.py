@@ -138,6 +138,8 @@ class Paths(Case):
             self.assertEqual(self.who(*request.split(), "--indirect", "-f", path).get("ann"), via, request)
         path = cluster.write(STRONG, deployment(pod_spec("s")))
         self.assertEqual(self.who("create", "services", "--indirect", "-f", path)["system:nodes"], "indirect")
+        grant = manifest("RoleBinding", binding("nodes", "edit", "group/system:nodes"))
+        self.assertIn("Group system:nodes", self.chains("-f", path, "-f", cluster.write(grant)))
 
     def test_a_wrong_prefix(self):
         cluster = Cluster(self)
