@@ -12,9 +12,7 @@ struct ClusterInventory {
   struct Pod {
     var name = ""
     var title = "a pod"
-    var account: ByteString
-    var mountsToken = true
-    var reachesNode = false
+    var privileges: PodPrivileges
     /// The keys of the objects that it uses. Nil if they are unknown, and so may be any.
     var referencedKeys: Set<Bytes>?
     /// How the pod's name starts, if it is not known in full.
@@ -70,7 +68,7 @@ struct ClusterInventory {
 
     if isOffline || unread.contains(.namespaces) { assumeNamespaces(grants) }
     if isOffline || unread.contains(.serviceAccounts) {
-      impliedAccounts = pods.mapValues { Set($0.map(\.account)) }
+      impliedAccounts = pods.mapValues { Set($0.map(\.privileges.account)) }
       for (namespace, secrets) in tokenSecrets {
         impliedAccounts[namespace, default: []].formUnion(secrets.map(\.account))
       }
@@ -80,12 +78,14 @@ struct ClusterInventory {
       guard let (namespace, name) = grant.subject.account else { continue }
       // A kube-controller-manager creates the accounts of the default bindings.
       if isOffline, Evidence(grant: grant).isDefault { assume(grant.subject) }
-      if unread.contains(.pods) { pods[namespace, default: []].append(Pod(account: name)) }
+      if unread.contains(.pods) {
+        pods[namespace, default: []].append(Pod(privileges: PodPrivileges(account: name)))
+      }
     }
 
     for namespace in levels.keys where unread.contains(.pods) {
-      let pod = Pod(account: "default", reachesNode: allowsPrivilegedPods(in: namespace))
-      pods[namespace, default: []].append(pod)
+      let privileges = PodPrivileges(reachesNode: allowsPrivilegedPods(in: namespace))
+      pods[namespace, default: []].append(Pod(privileges: privileges))
     }
   }
 
@@ -157,23 +157,9 @@ struct ClusterInventory {
     let isTemplate = isManifest || isScheduled
     guard isTemplate || type.isA(.pods) else { return }
     guard let template = PodTemplates.pod(in: object)?.pod else { return }
-    let account = template.string("spec", "serviceAccountName")
-    let containers = ["containers", "initContainers", "ephemeralContainers"].flatMap {
-      template.list("spec", $0)
-    }
-    let isPrivileged = containers.contains { $0[path: "securityContext", "privileged"] == true }
-    let seesHost = (containers + [template["spec"] ?? .null]).contains {
-      $0["hostPID"] == true || $0[path: "securityContext", "windowsOptions", "hostProcess"] == true
-    }
-    let volumes = template.list("spec", "volumes")
-    let sources = volumes.flatMap { $0.list("projected", "sources") }
-    // In a template, admission has not yet added the token's volume.
-    let getsToken = isTemplate && template[path: "spec", "automountServiceAccountToken"] != false
     let pod = Pod(
       name: name, title: "\(type.kind) \(namespace)/\(name)",
-      account: account.isEmpty ? "default" : account,
-      mountsToken: getsToken || sources.contains { $0["serviceAccountToken"] != nil },
-      reachesNode: isPrivileged || seesHost || volumes.contains { $0["hostPath"] != nil },
+      privileges: PodPrivileges(of: template, isTemplate: isTemplate),
       referencedKeys: PodReferences.keys(template, in: namespace),
       namePrefix: type.isA(.pods) ? nil : name + "-")
     pods[namespace, default: []].append(pod)

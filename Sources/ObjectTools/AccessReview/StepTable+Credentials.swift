@@ -110,7 +110,9 @@ extension StepTable {
       let text = "\(isTaken ? "replaces" : "creates") and reads \(name) for \(title)"
       add("secret", text, create, deletion, .secrets(named: secret, in: scope), account, namespace)
     }
-    let pods = (inventory.pods[scope] ?? []).filter { $0.account == name && $0.mountsToken }
+    let pods = (inventory.pods[scope] ?? []).filter {
+      $0.privileges.account == name && $0.privileges.mountsToken
+    }
     enter(pods, "to read the token of \(title)")
     if !pods.isEmpty { requestAsKubelet(request, "requests a token for \(title) as its kubelet") }
   }

@@ -14,7 +14,7 @@ extension StepTable {
       for (pod, need) in ephemeralContainerTargets {
         ways.append(("adds a privileged container to \(pod.title) that takes over its node", need))
       }
-      let exposed = (inventory.pods[scope] ?? []).filter(\.reachesNode)
+      let exposed = (inventory.pods[scope] ?? []).filter(\.privileges.reachesNode)
       enter(exposed, "to take over its node")
       useKeys(of: .pods)
       if inventory.allowsPrivilegedPods(in: scope) {

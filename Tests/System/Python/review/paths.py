@@ -61,6 +61,13 @@ class Paths(Case):
             objects.append(manifest("ClusterRoleBinding", binding(user, user, user)))
         self.assertEqual(sorted(self.chains("-f", cluster.write(*objects))), ["User ann", "User bob"])
 
+    def test_a_capability_that_opens_the_node(self):
+        self.cluster = Cluster(self)
+        for capability, subjects in [("SYS_MODULE", ["User ann"]), ("NET_BIND_SERVICE", [])]:
+            spec = pod_spec("default")
+            spec["containers"][0]["securityContext"]["capabilities"] = {"add": [capability]}
+            self.assertEqual(list(self.chains("-f", self.cluster.write(deployment(spec), *ann_may("create", "pods/exec")))), subjects)
+
     def test_manifests_imply_replica_sets(self):
         self.cluster = Cluster(self)
         self.assert_ann_escalates(deployment(pod_spec("default")), *ann_may("patch", "replicasets", "apps"))
