@@ -22,6 +22,9 @@ struct ClusterInventory {
   static let workloads = ImportEvent.relatedTypes.filter {
     $0.strategy.traits.podTemplatePath != nil
   }
+  static let levelLabel = "pod-security.kubernetes.io/enforce"
+  /// The Pod Security levels that allow any pod.
+  static let openLevels = ["", "privileged"]
   private static let cronJobs = ResourceType.builtIn("cronjobs")
 
   private(set) var unseen: [ByteString] = []
@@ -90,7 +93,7 @@ struct ClusterInventory {
   }
 
   func allowsPrivilegedPods(in namespace: ByteString) -> Bool {
-    ["", "privileged"].contains(levels[namespace] ?? "")
+    Self.openLevels.contains(levels[namespace] ?? "")
   }
 
   /// Returns the names of the existing objects. An empty one stands for those that are unknown.
@@ -137,7 +140,7 @@ struct ClusterInventory {
     let metadata = object["metadata"] ?? .null
     let (namespace, name) = (metadata.string("namespace"), metadata.string("name"))
     switch type {
-    case .namespaces: levels[name] = metadata.string("labels", "pod-security.kubernetes.io/enforce")
+    case .namespaces: levels[name] = metadata.string("labels", Self.levelLabel)
     case .nodes where metadata[path: "labels", "node-role.kubernetes.io/control-plane"] != nil,
       .nodes where metadata[path: "labels", "node-role.kubernetes.io/master"] != nil:
       hasControlPlaneNode = true

@@ -146,30 +146,13 @@ struct KubeCheckAccess: AsyncParsableCommand {
     return merged
   }
 
-  /// Describes the roles, bindings and Pod Security levels on which a cluster's manifests disagree.
+  /// Describes the objects on which a cluster's manifests disagree.
   private func replacedDefinitions(in cluster: ClusterManifests, of repository: Repository)
     -> [ByteString]
   {
-    var definitions: [ByteString: Set<Value>] = [:]
-    _ = repository.forEachObject(in: cluster) { object, _, _ in
-      let isRBAC = object.string("apiVersion").hasPrefix("rbac.authorization.k8s.io/")
-      var name = object.string("metadata", "name")
-      let kind = object.string("kind")
-      let level = object[path: "metadata", "labels", "pod-security.kubernetes.io/enforce"]
-      if kind == "Namespace", let level {
-        definitions["\(kind) \(name)", default: []].insert(level)
-      }
-      guard isRBAC, !name.isEmpty else { return }
-
-      if kind.hasPrefix("Role") {
-        let written = object.string("metadata", "namespace")
-        name = "\(written.isEmpty ? ByteString(namespace ?? "default") : written)/\(name)"
-      }
-      // The labels of a ClusterRole decide which roles aggregate it.
-      let labels = kind == "ClusterRole" ? object[path: "metadata", "labels"] : nil
-      definitions["\(kind) \(name)", default: []].insert(object.with("metadata", labels))
-    }
-    return definitions.filter { $0.value.count > 1 }.keys.sorted().map {
+    var conflicts = ManifestConflicts(namespace: ByteString(namespace ?? "default"))
+    _ = repository.forEachObject(in: cluster) { object, _, _ in conflicts.add(object) }
+    return conflicts.titles.map {
       "all but the last of the different manifests for \(repository.revealed($0)); "
         + "if they are for different clusters, check each cluster on its own"
     }

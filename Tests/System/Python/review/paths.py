@@ -8,7 +8,6 @@ from objects import AGGREGATED, AGGREGATION, ENFORCE, pod_spec, token_secret, wo
 from support import GROUP, Cluster, binding, core, manifest, rbac, rule
 
 STRONG = manifest("ClusterRoleBinding", binding("strong", "cluster-admin", "sa/default/s"))
-UNCONFINED = manifest("Namespace", {"metadata": {"name": "default", "labels": {ENFORCE: "privileged"}}})
 
 
 def confined(namespace="default"):
@@ -90,9 +89,15 @@ class Paths(Case):
         cluster = self.cluster = Cluster(self)
         role, first = ann_may("create", "pods")
         bindings = [first, manifest("RoleBinding", binding("ann", "view", "bob"))]
-        self.assertNotIn("default/ann", str(cluster.report("check-access", "-f", cluster.write(role, first, first))["unseen"]))
+        alike = [first, first | {"subjects": [first["subjects"][0] | {"apiGroup": GROUP}]}]
+        alike += [deployment(pod_spec("s", image)) for image in ["old", "new"]]
+        self.assertNotIn("incomplete", cluster.report("check-access", "-f", cluster.write(role, *alike)))
         self.assert_ann_escalates(role, *(each | {"metadata": {"generateName": "g-"}} for each in bindings))
-        for title, objects in {"RoleBinding default/ann": [role, *bindings], "Namespace default": [UNCONFINED, confined()]}.items():
+        for title, objects in {
+            "RoleBinding default/ann": [role, *bindings],
+            "Namespace default": [manifest("Namespace", named("default")), confined()],
+            "Deployment default/web": [deployment(pod_spec("s")), deployment(pod_spec("default"))],
+        }.items():
             result = cluster.attempt("kube", "check-access", "-f", cluster.write(*objects))
             self.assertEqual((result.returncode, result.stdout), (2, ""))
             self.assertIn(title, result.stderr)

@@ -1,0 +1,72 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonAuthorization
+package import KeelsonDocuments
+internal import KeelsonKinds
+package import KeelsonPrimitives
+
+/// Finds the objects whose manifests disagree about access. A review sees only the last of them.
+package struct ManifestConflicts {
+  /// The part of a manifest that a review depends on.
+  private enum Meaning: Hashable {
+    case role(Set<PolicyRule>, aggregation: Value?, selectedBy: [Value])
+    case binding(role: [ByteString], subjects: Set<[ByteString]>)
+    case namespace(isRestricted: Bool)
+    case workload(PodPrivileges)
+  }
+
+  private static let types = RBACIndex.types + [.namespaces, .pods] + ClusterInventory.workloads
+
+  private let namespace: ByteString
+  private var manifests: [ByteString: (type: ResourceType, objects: [Value])] = [:]
+  private var selectors = BootstrapPolicy.items.flatMap { Self.selectors(of: $0.object) }
+
+  /// - Parameter namespace: that of the manifests which name none.
+  package init(namespace: ByteString) { self.namespace = namespace }
+
+  package mutating func add(_ object: Value) {
+    let type = Self.types.first {
+      $0.kind == object.string("kind") && $0.apiVersion("v1") == object.string("apiVersion")
+    }
+    var name = object.string("metadata", "name")
+    guard let type, !name.isEmpty else { return }
+
+    let written = object.string("metadata", "namespace")
+    if type.isNamespaced { name = "\(written.isEmpty ? namespace : written)/\(name)" }
+    manifests["\(type.kind) \(name)", default: (type, [])].objects.append(object)
+    selectors += Self.selectors(of: object)
+  }
+
+  /// The kinds and names of the objects.
+  package var titles: [ByteString] {
+    manifests.filter { _, entry in
+      entry.objects.count > 1 && Set(entry.objects.map { meaning(of: $0, entry.type) }).count > 1
+    }.keys.sorted()
+  }
+
+  private static func selectors(of role: Value) -> [Value] {
+    role.list("aggregationRule", "clusterRoleSelectors")
+  }
+
+  private func meaning(of object: Value, _ type: ResourceType) -> Meaning {
+    let labels = object[path: "metadata", "labels"]
+    switch type {
+    case .roles, .clusterRoles:
+      return .role(
+        Set(PolicyRule.all(of: object)), aggregation: object["aggregationRule"],
+        selectedBy: selectors.filter { !type.isNamespaced && ObjectRules.selects($0, labels) })
+    case .roleBindings, .clusterRoleBindings:
+      let subjects = object.list("subjects").map(Self.identity)
+      return .binding(role: Self.identity(of: object["roleRef"] ?? .null), subjects: Set(subjects))
+    case .namespaces:
+      let level = labels?.string(ClusterInventory.levelLabel) ?? ""
+      return .namespace(isRestricted: !ClusterInventory.openLevels.contains(level))
+    default:
+      return .workload(
+        PodPrivileges(of: PodTemplates.pod(in: object)?.pod ?? .null, isTemplate: true))
+    }
+  }
+
+  private static func identity(of reference: Value) -> [ByteString] {
+    ["kind", "namespace", "name"].map { reference.string($0) }
+  }
+}
