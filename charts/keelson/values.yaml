@@ -48,7 +48,7 @@ clusterDomain: cluster.local
 listenAddress: 0.0.0.0
 
 config:
-  # Maximum size of all keys and values, with old versions unless compaction is adaptive. 0: 2 GiB.
+  # Quota for all keys and values, with old versions unless compaction is adaptive. 0: 2 GiB.
   quotaBackendBytes: 2147483648
   # periodic, revision or adaptive.
   autoCompactionMode: periodic

@@ -116,8 +116,8 @@ extension FlagDefinition {
         + " renewed before they expire."),
     works(
       "cipher-suites", .list, "", .security,
-      "Cipher suites for TLS 1.2, by their IANA names, separated by commas. Empty means all"
-        + " secure ones."),
+      "Cipher suites for TLS 1.2, by their IANA names, separated by commas. The default"
+        + " includes those with RSA key exchange, which lack forward secrecy."),
     works("peer-cert-file", .text, "", .security, "Certificate for peer traffic, PEM."),
     works("peer-key-file", .text, "", .security, "Private key for --peer-cert-file, PEM."),
     works(
