@@ -84,7 +84,7 @@ struct ContinuousMirror {
 
   /// Makes the copy equal to the source at some revision: if possible, the one where it has stopped.
   private func synchronize(_ copy: inout MirrorCopy) async throws {
-    guard let reason = try await obstacle(toResuming: copy.state.position) else {
+    guard let reason = try await obstacle(toResuming: copy) else {
       try await copy.write([], reaching: copy.state.position)
       return log("resuming after revision \(copy.state.position) of the source")
     }
@@ -100,12 +100,14 @@ struct ContinuousMirror {
       }
       count += changes.count
     }
+    try await copy.correctLeases()
     try await copy.write([], reaching: pages.revision)
     log("copied revision \(pages.revision) of the source, with \(counted(count, "change"))")
   }
 
-  /// Returns why the source's changes after a revision do not continue the copy, or nil if they do.
-  private func obstacle(toResuming position: Revision) async throws -> String? {
+  /// Returns why the source's later changes do not continue the copy, or nil if they do.
+  private func obstacle(toResuming copy: MirrorCopy) async throws -> String? {
+    let position = copy.state.position
     if position == .zero { return "the copy is not complete" }
     // A restored source can have the same IDs and a higher revision. Only its contents tell.
     var pages = StorePages(source, bytes: Migration.pageBytes, revision: position)
@@ -115,7 +117,7 @@ struct ContinuousMirror {
           return "the copy differs from revision \(position) of the source"
         }
       }
-      return nil
+      return try await copy.hasWrongLease() ? "a lease has another TTL in the source" : nil
     } catch let error as KeelsonError where error.code == .compacted {
       return "the source has compacted revision \(position)"
     } catch let error as KeelsonError where error.code == .futureRevision {

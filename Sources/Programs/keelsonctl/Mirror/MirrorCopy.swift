@@ -1,3 +1,4 @@
+internal import KeelsonStoreMigration
 internal import KeelsonMember
 internal import KeelsonArchive
 internal import KeelsonClient
@@ -26,6 +27,7 @@ struct MirrorCopy {
   private var leases: Set<LeaseID>
   private var uncheckedLeases: [LeaseID] = []
   private var recentGrants = 0
+  private var witnesses = LeaseWitnesses()
 
   init(_ client: StoreClient, of source: StoreClient, named name: String) async throws {
     self.client = client
@@ -125,8 +127,8 @@ struct MirrorCopy {
   /// Makes changes in one revision.
   /// - Parameter position: the source's revision that the copy then equals, or zero.
   mutating func write(_ operations: [Operation], reaching position: Revision) async throws {
-    for case .put(let put) in operations where put.lease != .none && !leases.contains(put.lease) {
-      try await grant(put.lease)
+    for lease in witnesses.note(operations) {
+      try await prepare(lease)
     }
     state.position = position
     state.previous = revision
@@ -156,13 +158,65 @@ struct MirrorCopy {
     return nested(groups)
   }
 
-  private mutating func grant(_ lease: LeaseID) async throws {
+  /// Returns the TTL that a lease should have in the copy, or nil if it has ended in the source.
+  private func wantedSeconds(of lease: LeaseID) async throws -> Int64? {
     let granted = try await source.timeToLive(of: lease, includingKeys: false).grantedSeconds
     let added = MirrorLeases.addedSeconds
-    let seconds = granted > 0 ? min(granted, added) : Self.unknownLeaseSeconds
-    _ = try await client.grantLease(seconds: added + seconds, lease: lease)
+    return granted > 0 ? added + min(granted, added) : nil
+  }
+
+  /// Returns the keys of a lease in the copy, if the source has that ID with another TTL.
+  private func keys(ifOutdated lease: LeaseID) async throws -> [Bytes]? {
+    guard let wanted = try await wantedSeconds(of: lease),
+      try await client.timeToLive(of: lease, includingKeys: false).grantedSeconds != wanted
+    else { return nil }
+    return try await client.timeToLive(of: lease, includingKeys: true).keys
+  }
+
+  /// Grants a lease, or replaces an outdated one without keys. Neither takes a revision.
+  private mutating func prepare(_ lease: LeaseID) async throws {
+    if leases.contains(lease) {
+      // If it has keys, their deletion is still to come, or `correctLeases` is.
+      guard let keys = try await keys(ifOutdated: lease), keys.isEmpty else { return }
+      try await client.revokeLease(lease)
+    }
+    let unknown = MirrorLeases.addedSeconds + Self.unknownLeaseSeconds
+    let seconds = try await wantedSeconds(of: lease) ?? unknown
+    _ = try await client.grantLease(seconds: seconds, lease: lease)
     leases.insert(lease)
     recentGrants += 1
+  }
+
+  /// Returns whether a lease has a wrong TTL that the source's later changes will not correct.
+  func hasWrongLease() async throws -> Bool {
+    for lease in leases {
+      for key in try await keys(ifOutdated: lease) ?? [] {
+        // A revocation after the position would have deleted the key.
+        guard let record = try await source.get(key) else { continue }
+        if record.modRevision <= state.position { return true }
+      }
+    }
+    return false
+  }
+
+  /// Replaces the outdated leases that have keys. Only for a comparison, since it detaches them.
+  mutating func correctLeases() async throws {
+    for lease in leases {
+      guard let keys = try await keys(ifOutdated: lease) else { continue }
+      try await attach(keys, to: .none)
+      try await attach(keys, to: lease)
+    }
+  }
+
+  private mutating func attach(_ keys: [Bytes], to lease: LeaseID) async throws {
+    let puts = keys.map { key in
+      var put = PutRequest(key, [], lease: lease)
+      put.keepsValue = true
+      return Operation.put(put)
+    }
+    for part in puts.split(countMax: 1_000, bytesMax: Migration.transactionBytes) {
+      try await write(part, reaching: .zero)
+    }
   }
 
   /// Looks at the next few leases, and revokes those without keys, since none expires in the copy.

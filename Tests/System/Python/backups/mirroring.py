@@ -202,6 +202,32 @@ class Faults(EtcdCase):
         self.assert_unknown(stalled)
         until(lambda: self.lag() < 5, "the end of the lag")
 
+    def test_lease_granted_again(self) -> None:
+        def grant(ttl: int) -> None:
+            self.assertEqual(request(self.source_url, "POST", "/v3/lease/grant", {"ID": 7, "TTL": ttl}).status, 200)
+            self.control("put", "leased", "x", "--lease=7")
+
+        grant(100)
+        self.await_seen(time.time())
+        for ttl, case in ((200, "lag"), (300, "restart"), (400, "comparison")):
+            with self.subTest(case):
+                if case == "lag":
+                    self.mirror.child.send_signal(signal.SIGSTOP)
+                else:
+                    self.mirror.kill()
+                self.control("lease", "revoke", "7")
+                grant(ttl)
+                if case == "comparison":
+                    self.compact()
+                if case == "lag":
+                    self.mirror.child.send_signal(signal.SIGCONT)
+                else:
+                    self.start_mirror()
+                store = self.exported("--to-time", self.assert_equal_again())[1]
+                if case == "restart":
+                    self.assertNotIn("comparing", self.mirror.log.read_text())
+                self.assertIn(f"TTL({ttl}s)", must_run(KEELSONCTL, store, "lease", "timetolive", "7"))
+
     def test_large_revisions(self) -> None:
         def put_at_once(count: int, size: int) -> None:
             value = base64.b64encode(b"v" * size).decode()
