@@ -99,6 +99,10 @@ package struct AtomicApply {
       }
     }
 
+    if request.isAtomic, planner.summary.failed == 0 {
+      try await planner.checkOwners { plan.add($0) }
+    }
+
     let summary = planner.summary
     // Some prunes precede the input, and must not be all that is written.
     guard planner.hasInput || summary.failed > 0 || summary.skipped > 0 && plan.pruned.isEmpty

@@ -3,6 +3,7 @@ internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
+internal import Synchronization
 
 extension ManifestImport {
   /// Plans the upgrade hooks, once it is known whether the rest of the input changes the set.
@@ -10,6 +11,10 @@ extension ManifestImport {
     guard isUpgrade || hooks.hasChanged else {
       return skipHooks(because: "the input has not changed", report)
     }
+    let others = remainingKeys.subtracting(hooks.postponed.map(\.key))
+    let owners = try await ownerGraph(of: others).ownerKeys
+    objects.linkedOwners.withLock { $0.formUnion(owners) }
+
     for pass in ImportPass.initial {
       var manifests: [Manifest] = []
       for var manifest in hooks.postponed where ImportPass(of: manifest) == pass {

@@ -53,6 +53,12 @@ extension ManifestImport {
     let found = try await pruning(besides: input).find()
     guard found.errors.isEmpty else { return fail(found.errors, report) }
     postponed = found.postponed
+    spared = found.spared
+    // An atomic apply checks all its deletions at the end.
+    if !options.isAllOrNothing, !found.objects.isEmpty {
+      let errors = try await errors(deleting: found.uids, keeping: spared)
+      guard errors.isEmpty else { return fail(errors, report) }
+    }
 
     for warning in found.warnings { report(.warned(warning)) }
     for (object, reason) in found.kept {
@@ -81,6 +87,7 @@ extension ManifestImport {
         throw .rejected(APIError(409, "Conflict", "\(mark) keeps it"))
       }
       _ = try await objects.writer.execute(write, replacing: .found(record))
+      noteDeletion(of: record)
     } catch {
       try fail(parent, "the apply set cannot be deleted", error, report)
     }
@@ -100,6 +107,7 @@ extension ManifestImport {
     do throws(WriteFailure) {
       guard let last = try await objects.prune(object, table, recordCache.policies) else { return }
       summary.add(1, to: .pruned)
+      deleted[object.key] = last.string("metadata", "uid")
       let difference = options.showsDifferences ? ObjectDifference.text(object, last, nil) : ""
       report(.pruned(object, difference: difference))
       if !difference.isEmpty, let event = ImportEvent(changingAccess: object, to: nil) {

@@ -31,11 +31,15 @@ package struct ManifestImport {
   /// The revision of the last write, unless the store is staged.
   package private(set) var revision: Revision?
   /// The members of the apply set that existed before they joined it.
-  private(set) var adopted: Set<Bytes>
+  var adopted: Set<Bytes>
   /// `Membership.restricted` after the import.
-  private(set) var restricted: [Bytes: ByteString]
+  var restricted: [Bytes: ByteString]
   /// The members that have left the input, and stay in the apply set for now.
   var postponed: [ObjectReference] = []
+  /// The keys of objects that a prune has left, and that must keep their owners.
+  var spared: Set<Bytes> = []
+  /// The UIDs of the pruned and the replaced objects, by key.
+  var deleted: [Bytes: ByteString] = [:]
   /// The webhook configurations that drop a webhook. They are applied before all other objects.
   private var withdrawals: [Bytes: Manifest] = [:]
   private var owners = OwnerLinks()
@@ -446,6 +450,7 @@ package struct ManifestImport {
     }
     if let error = objects.restrictionError(for: manifest, result) { return fail([error], report) }
     summary.add(1, to: result.action)
+    if result.action == .replaced { noteDeletion(of: result.former) }
     noteOrigin(of: manifest, result, report)
     noteRestriction(of: manifest, result, report)
     // Leaving it out would drop objects from an export that is applied to another store.
@@ -469,43 +474,6 @@ package struct ManifestImport {
       let event = ImportEvent(changingAccess: manifest.reference, to: result.after)
     {
       report(event)
-    }
-  }
-
-  /// Notes whether the manifest is restricted in the apply set's next version.
-  private mutating func noteRestriction(
-    of manifest: Manifest, _ result: ImportResult, _ report: Report
-  ) {
-    guard let membership = options.membership else { return }
-    let key = manifest.key
-    guard let denial = result.creationDenial else {
-      // A rollback that only carries a manifest along does not vouch for it.
-      let inherited = result.action.isCreation ? nil : membership.restrictedInput[key]
-      restricted[key] = inherited ?? (Membership.namesCreator(at: key) ? membership.author : nil)
-      return
-    }
-
-    restricted[key] = membership.author
-    let text =
-      "another user's rollback will not write this manifest, because you could not both create "
-      + "and patch its object: \(denial.message)"
-    report(.warned(manifest.errorMessage(text)))
-  }
-
-  /// Notes whether the apply set has created an object, or taken it over.
-  private mutating func noteOrigin(of manifest: Manifest, _ result: ImportResult, _ report: Report)
-  {
-    guard let membership = options.membership else { return }
-    let key = manifest.key
-    if result.action == .created { adopted.remove(key) }
-    guard result.action != .created, result.action != .unchanged || membership.previous[key] == nil,
-      let stored = result.former.flatMap({ StoredValue($0.value).object }),
-      membership.adopts(stored, at: key)
-    else { return }
-    adopted.insert(key)
-    if let tool = ApplyRule.otherTool(managing: stored) {
-      let text = "the apply set takes it over from \(tool), which may still change or delete it"
-      report(.warned(manifest.errorMessage(text)))
     }
   }
 }

@@ -10,6 +10,10 @@ struct ObjectPruning {
   struct Findings {
     /// The objects to delete, in order.
     var objects: [ObjectReference] = []
+    /// Their UIDs, by key.
+    var uids: [Bytes: ByteString] = [:]
+    /// The keys of the objects that are not pruned. Those without owners may be missing.
+    var spared: Set<Bytes> = []
     /// The objects that stay in their apply set for now.
     var postponed: [ObjectReference] = []
     /// The objects that stay, and leave their apply set.
@@ -78,6 +82,12 @@ struct ObjectPruning {
         found.warnings.append(ManifestError(object, "not pruned, because \(reason)"))
       }
     }
+
+    let pruned = Set(found.objects.map(\.key))
+    found.spared.subtract(pruned)
+    for candidate in candidates where pruned.contains(candidate.object.key) {
+      found.uids[candidate.object.key] = candidate.uid
+    }
     return found
   }
 
@@ -107,7 +117,9 @@ struct ObjectPruning {
           return found.errors.append(failure)
         }
         try await store.forEach(below: type.prefix(namespace: collection.namespace)) { record in
-          if !applied.contains(record.key) { add(record, to: &found) }
+          guard applied.contains(record.key) else { return add(record, to: &found) }
+          let owners = StoredValue(record.value).object?[path: "metadata", "ownerReferences"]
+          if owners != nil { found.spared.insert(record.key) }
         }
       }
     }
@@ -127,6 +139,7 @@ struct ObjectPruning {
         ManifestError(reference, "nothing is pruned, because it cannot be read: \(stored.problem)"))
     }
     guard Self.isPrunable(object, at: record.key, options) else { return }
+    found.spared.insert(record.key)
     if options.membership?.postpones(record.key) == true {
       return found.postponed.append(reference)
     }

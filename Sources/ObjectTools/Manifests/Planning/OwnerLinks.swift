@@ -34,7 +34,7 @@ struct OwnerLinks {
 
   /// Returns whether a dependent is written in this round.
   mutating func start(_ manifest: Manifest, _ table: ResourceTable) -> Bool {
-    let owners = manifest.owners.compactMap { Self.owner($0, of: manifest, table) }
+    let owners = manifest.owners.compactMap { Self.owner($0, in: manifest.namespace, table) }
     guard waiting.contains(manifest.key),
       isLastRound || !owners.contains(where: { waiting.contains($0.key) })
     else { return false }
@@ -42,12 +42,13 @@ struct OwnerLinks {
     return true
   }
 
-  private static func owner(
-    _ reference: Value, of manifest: Manifest, _ table: ResourceTable
+  /// - Parameter namespace: that of the dependent.
+  static func owner(
+    _ reference: Value, in namespace: ByteString?, _ table: ResourceTable
   ) -> ObjectReference? {
     let group = ResourceTable.groupAndVersion(reference.string("apiVersion")).group
     return table.types(inGroup: group).first { $0.kind == reference.string("kind") }.map {
-      ObjectReference($0, namespace: manifest.namespace, name: reference.string("name"))
+      ObjectReference($0, namespace: namespace, name: reference.string("name"))
     }
   }
 
@@ -60,7 +61,8 @@ struct OwnerLinks {
     var warnings: [ManifestError] = []
     for (index, reference) in manifest.owners.enumerated() {
       // Validation reports a reference without a UID.
-      guard let owner = owner(reference, of: manifest, table), !reference.string("uid").isEmpty
+      guard let owner = owner(reference, in: manifest.namespace, table),
+        !reference.string("uid").isEmpty
       else { continue }
       if input.contains(owner.key) {
         guard let uid = try await objects.uid(of: owner) else {

@@ -64,6 +64,53 @@ class Releases(Case):
     def outcomes(self):
         return [version["outcome"] for version in self.member.get(f"{APPLY}?applySet=shop")["versions"]]
 
+    def own(self, path, *owner_paths):
+        owners = [owner | owner["metadata"] for owner in map(self.member.get, owner_paths)]
+        references = [{key: owner[key] for key in ["apiVersion", "kind", "name", "uid"]} for owner in owners]
+        self.member.must("PATCH", path, {"metadata": {"ownerReferences": references}})
+
+    def test_owners_of_what_stays(self):
+        def owner(value):
+            return annotated(config_map("owner", k=value), {"keelson.dev/replace": "true"}) | {"immutable": True}
+
+        def assert_refused(query, *objects):
+            response = apply(self.member, objects, query)[1]
+            assert "would then delete configmap/data" in messages(response), response
+            assert self.member.get(f"{MAPS}/owner")["data"] == {"k": "1"}
+
+        base = config_map("base")
+        data = annotated(config_map("data"), {"keelson.dev/keep": "true"})
+        self.apply(base)
+        self.apply(base, owner("1"), data)
+        self.member.create(MAPS, config_map("between"))
+        self.own(f"{MAPS}/between", f"{MAPS}/owner")
+        self.own(f"{MAPS}/data", f"{MAPS}/between")
+        assert_refused(SET, base, data)
+        assert_refused(SET, base, owner("2"), data)
+        assert_refused(SET, base, owner("2"))
+        assert_refused(f"{SET}&rollbackTo=1&skip=configmap/data")
+
+        self.own(f"{MAPS}/data", "/api/v1/namespaces/default/secrets/shop")
+        assert_refused(f"{SET}&delete=true")
+        self.own(f"{MAPS}/data", f"{MAPS}/owner", f"{MAPS}/base")
+        assert actions(self.apply(base, data))["owner"] == "pruned"
+
+    def test_a_hook_that_an_operator_made_an_owner(self):
+        owner = hook(config_map("owner"), "pre-install,pre-upgrade")
+        self.apply(config_map("data", k="1"), owner)
+        self.own(f"{MAPS}/data", f"{MAPS}/owner")
+        assert actions(self.apply(config_map("data", k="2"), owner)) == {"data": "configured", "owner": "unchanged"}
+
+    def test_owners_in_a_prune_without_a_set(self):
+        data, owner = (config_map(name) for name in ["data", "owner"])
+        for each in data, owner:
+            each["metadata"]["labels"] = {"app": "shop"}
+        self.apply(data, owner, query="")
+        self.own(f"{MAPS}/data", f"{MAPS}/owner")
+        response = apply(self.member, [data], "atomic=false&prune=true&labelSelector=app%3Dshop")[1]
+        assert "would then delete configmap/data" in messages(response), response
+        assert self.member.status(f"{MAPS}/owner") == 200
+
     def test_hooks(self):
         def release(value, image):
             return [config_map("settings", k=value), hook(job("migrate", "first"), "post-install"),
