@@ -110,6 +110,13 @@ package final class StagedStore: WritableObjectStore {
     state.withLock { $0.entries[key]?.record }
   }
 
+  /// Reads records without making the commit depend on them.
+  package func peek(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord] {
+    let unread = state.withLock { state in keys.filter { state.entries[$0] == nil } }
+    let stored = unread.isEmpty ? [] : try await base?.records(at: unread) ?? []
+    return keys.compactMap(knownRecord) + stored
+  }
+
   package func record(_ key: Bytes, revision: Revision) async throws(StoreFailure) -> StoredRecord?
   {
     try await load([key])

@@ -93,6 +93,7 @@ package struct AtomicApply {
           plan.add($0)
         }
       }
+      for warning in membership.formerHookWarnings { plan.add(.warned(warning)) }
       if history.hasParent, history.versions.isEmpty {
         let text = "its versions are missing, so objects that were applied earlier are not pruned"
         plan.add(.warned(ManifestError(membership.parent, text)))
@@ -191,6 +192,10 @@ package struct AtomicApply {
         try await planner.apply(manifests, report: { plan.replace($0) }) == 0,
         planner.summary.skipped == skipped
       else { return nil }
+      guard request.isAtomic else { continue }
+      // One of them may have got an owner. The new plan then reports it.
+      try await planner.checkOwners { _ in }
+      if planner.summary.failed > 0 { return nil }
     }
     return nil
   }

@@ -11,8 +11,7 @@ extension ManifestImport {
     guard isUpgrade || hooks.hasChanged else {
       return skipHooks(because: "the input has not changed", report)
     }
-    let others = remainingKeys.subtracting(hooks.postponed.map(\.key))
-    let owners = try await ownerGraph(of: others).ownerKeys
+    let owners = try await ownerGraph(of: remainingKeys).ownerKeys
     objects.linkedOwners.withLock { $0.formUnion(owners) }
 
     for pass in ImportPass.initial {

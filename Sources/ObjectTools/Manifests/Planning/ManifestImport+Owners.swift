@@ -40,8 +40,7 @@ extension ManifestImport {
   {
     let orphans = try await ownerGraph(of: keys).orphans { owner, uid in
       if deleted[owner.key] == uid { return owner }
-      let name = owner.type.qualifiedName
-      let crd = ObjectReference(.customResourceDefinitions, namespace: nil, name: name)
+      let crd = Self.crd(of: owner.type)
       return deleted[crd.key] == nil ? nil : crd
     }
     return orphans.map { orphan, cause in
@@ -54,6 +53,19 @@ extension ManifestImport {
 
   mutating func ownerGraph(of keys: Set<Bytes>) async throws(StoreFailure) -> OwnerGraph {
     try await loadCRDs()
-    return try await OwnerGraph(of: keys, in: store, table)
+    // An object also goes with its Namespace, and with its CRD.
+    var roots = keys
+    var namespaces = applied.namespaces
+    for key in keys {
+      guard let type = table.type(ofKey: key) else { continue }
+      if type.isCustom { roots.insert(Self.crd(of: type).key) }
+      if let namespace = type.identity(ofKey: key)?.namespace { namespaces.insert(namespace) }
+    }
+    roots.formUnion(namespaces.map { ResourceType.namespaces.key(namespace: nil, name: $0) })
+    return try await OwnerGraph(of: roots, in: store, table)
+  }
+
+  private static func crd(of type: ResourceType) -> ObjectReference {
+    ObjectReference(.customResourceDefinitions, namespace: nil, name: type.qualifiedName)
   }
 }

@@ -48,6 +48,17 @@ struct Membership: Sendable {
     return isRollback || hook.outlivesInput
   }
 
+  /// Names the ordinary members that a rollback leaves, because its version has them as hooks.
+  var formerHookWarnings: [ManifestError] {
+    restoredManifests.sorted { isOrdered($0.key, before: $1.key) }.compactMap { key, manifest in
+      guard ReleaseHook(manifest) != nil, let last = previous[key], ReleaseHook(last) == nil
+      else { return nil }
+      return ManifestError(
+        ObjectReference(member: last, at: key),
+        "not rolled back, because it was a hook in that version")
+    }
+  }
+
   /// Returns the hooks of a rollback's version, which has these members.
   /// - Parameter wasReady: the outcome of the version that the rollback replaces, if it has one.
   func hooksAfterRollback(to members: [Bytes: Value], wasReady: Bool?) -> HookRecord {

@@ -12,7 +12,7 @@ struct ObjectPruning {
     var objects: [ObjectReference] = []
     /// Their UIDs, by key.
     var uids: [Bytes: ByteString] = [:]
-    /// The keys of the objects that are not pruned. Those without owners may be missing.
+    /// The keys of the objects that are not pruned. The input's may be missing.
     var spared: Set<Bytes> = []
     /// The objects that stay in their apply set for now.
     var postponed: [ObjectReference] = []
@@ -71,8 +71,10 @@ struct ObjectPruning {
     found.objects = all.filter { !holdsObjects($0) }
     let containers = all.filter(holdsObjects)
     let unserved = containers.isEmpty ? [] : try await unservedCRDs()
+    let spared = found.spared.subtracting(all.map(\.key))
     for object in containers {
-      guard let reason = try await reasonToKeep(object, pruning: uids, unserved) else {
+      guard let reason = try await reasonToKeep(object, pruning: uids, sparing: spared, unserved)
+      else {
         found.objects.append(object)
         continue
       }
@@ -119,7 +121,7 @@ struct ObjectPruning {
         try await store.forEach(below: type.prefix(namespace: collection.namespace)) { record in
           guard applied.contains(record.key) else { return add(record, to: &found) }
           let owners = StoredValue(record.value).object?[path: "metadata", "ownerReferences"]
-          if owners != nil { found.spared.insert(record.key) }
+          if owners != nil || type.isCustom { found.spared.insert(record.key) }
         }
       }
     }
@@ -138,15 +140,19 @@ struct ObjectPruning {
       return found.errors.append(
         ManifestError(reference, "nothing is pruned, because it cannot be read: \(stored.problem)"))
     }
-    guard Self.isPrunable(object, at: record.key, options) else { return }
-    found.spared.insert(record.key)
-    if options.membership?.postpones(record.key) == true {
-      return found.postponed.append(reference)
-    }
-    let uid = object.string("metadata", "uid")
+    let isPostponed = options.membership?.postpones(record.key) == true
     let reason =
       ApplyRule.keep.mark(on: object).map { "\($0) keeps it" }
       ?? options.membership?.reasonToKeep(object, at: record.key)
+    guard Self.isPrunable(object, at: record.key, options) else {
+      // A member that a controller has adopted must not go with that controller either.
+      if options.membership != nil, isPostponed || reason != nil { found.spared.insert(record.key) }
+      return
+    }
+
+    found.spared.insert(record.key)
+    if isPostponed { return found.postponed.append(reference) }
+    let uid = object.string("metadata", "uid")
     if reason == nil, applied.owners.contains(uid) {
       return found.warnings.append(
         ManifestError(reference, "not pruned, because it owns objects of the input"))
@@ -198,7 +204,8 @@ struct ObjectPruning {
 
   /// Returns why deleting a Namespace or a CRD would delete more than was asked for, if it would.
   private func reasonToKeep(
-    _ container: ObjectReference, pruning pruned: Set<ByteString>, _ unserved: [UnservedCRD]
+    _ container: ObjectReference, pruning pruned: Set<ByteString>, sparing spared: Set<Bytes>,
+    _ unserved: [UnservedCRD]
   ) async throws(StoreFailure) -> ByteString? {
     let namespace = container.type.isA(.namespaces) ? container.name : nil
     if namespace != nil, namespace == options.membership?.parent.namespace {
@@ -217,6 +224,7 @@ struct ObjectPruning {
 
     var holdsInput = false
     var keptType: ResourceType?
+    var sparedType: ResourceType?
     var contents = pruned
     var others: [(type: ResourceType, owners: [ByteString])] = []
     for type in types
@@ -231,6 +239,8 @@ struct ObjectPruning {
         let uid = object.string("metadata", "uid")
         contents.insert(uid)
         if !object.isTerminating, ApplyRule.keep.mark(on: object) != nil { keptType = type }
+        let isRetained = options.membership?.retainsHook(at: record.key) == true
+        if !object.isTerminating, isRetained || spared.contains(record.key) { sparedType = type }
         let isAutomatic =
           RuntimeState.reason(object, type) != nil
           || type.isA(.serviceAccounts) && object.string("metadata", "name") == "default"
@@ -244,6 +254,7 @@ struct ObjectPruning {
 
     if holdsInput { return "it holds objects of the input" }
     if let keptType { return "it holds \(keptType.qualifiedName) that are marked to be kept" }
+    if let sparedType { return "it holds \(sparedType.qualifiedName) that are not pruned" }
     // A dependent goes with its owner, which is either pruned or found here too.
     guard !options.prunesContents,
       let other = others.first(where: { $0.owners.isEmpty || !contents.isSuperset(of: $0.owners) })

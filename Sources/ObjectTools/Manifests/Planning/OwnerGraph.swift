@@ -9,7 +9,7 @@ struct OwnerGraph {
   private struct Node {
     var object: ObjectReference
     var uid: ByteString
-    var exists = true
+    var exists = false
     var ownerCount = 0
     var dependents: [Int] = []
   }
@@ -18,6 +18,9 @@ struct OwnerGraph {
     var key: Bytes
     var uid: ByteString
   }
+
+  /// The number of objects that are in memory together.
+  private static let readsMax = 32
 
   private var nodes: [Node] = []
   private var indices: [Identity: Int] = [:]
@@ -28,11 +31,11 @@ struct OwnerGraph {
     async throws(StoreFailure)
   {
     var references: [[Value]] = []
-    for record in try await store.records(at: keys.sorted { isOrdered($0, before: $1) }) {
-      guard let object = StoredValue(record.value).object, !object.isTerminating,
-        let owners = object[path: "metadata", "ownerReferences"]?.elements,
-        let type = table.type(ofKey: record.key), let place = type.identity(ofKey: record.key)
-      else { continue }
+    try await Self.read(keys, in: store) { key, object in
+      guard let owners = object[path: "metadata", "ownerReferences"]?.elements,
+        !object.isTerminating,
+        let type = table.type(ofKey: key), let place = type.identity(ofKey: key)
+      else { return }
       let root = ObjectReference(type, namespace: place.namespace, name: place.name)
       _ = index(of: root, uid: object.string("metadata", "uid"))
       references.append(owners)
@@ -40,17 +43,35 @@ struct OwnerGraph {
     rootCount = nodes.count
     for (root, owners) in references.enumerated() { link(root, to: owners, table) }
 
-    var next = rootCount
-    while next < nodes.count {
-      let record = try await store.record(nodes[next].object.key)
-      if let stored = record.flatMap({ StoredValue($0.value).object }),
-        stored.string("metadata", "uid") == nodes[next].uid
-      {
-        link(next, to: stored.list("metadata", "ownerReferences"), table)
-      } else {
-        nodes[next].exists = false
+    var start = rootCount
+    while start < nodes.count, !isFull {
+      let level = start..<nodes.count
+      start = nodes.count
+      try await Self.read(Set(nodes[level].map(\.object.key)), in: store) { key, object in
+        let identity = Identity(key: key, uid: object.string("metadata", "uid"))
+        guard let index = indices[identity], level.contains(index) else { return }
+        link(index, to: object.list("metadata", "ownerReferences"), table)
       }
-      next += 1
+    }
+    if isFull {
+      throw StoreFailure(
+        "nothing is deleted, because the objects have too many owners to check", isFinal: true)
+    }
+  }
+
+  /// Real objects have a few direct and indirect owners at most.
+  private var isFull: Bool { nodes.count > 4 * rootCount + ApplyLimits.appliedObjects }
+
+  private static func read(
+    _ keys: Set<Bytes>, in store: any WritableObjectStore, _ body: (Bytes, Value) -> Void
+  ) async throws(StoreFailure) {
+    // Operators update their objects all the time, so the commit must not depend on them.
+    let view = store as? StagedStore ?? StagedStore(over: store)
+    let sorted = keys.sorted { isOrdered($0, before: $1) }
+    for start in stride(from: 0, to: sorted.count, by: readsMax) {
+      for record in try await view.peek(at: Array(sorted[start...].prefix(readsMax))) {
+        if let object = StoredValue(record.value).object { body(record.key, object) }
+      }
     }
   }
 
@@ -80,9 +101,10 @@ struct OwnerGraph {
   }
 
   private mutating func link(_ dependent: Int, to references: [Value], _ table: ResourceTable) {
+    nodes[dependent].exists = true
     // An owner that cannot be looked up counts as existing, as for the garbage collector.
     nodes[dependent].ownerCount = references.count
-    for reference in references {
+    for reference in references where !isFull {
       guard let owner = OwnerLinks.owner(reference, in: nodes[dependent].object.namespace, table),
         owner.type.identity(ofKey: owner.key) != nil
       else { continue }

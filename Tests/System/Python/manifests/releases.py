@@ -67,6 +67,7 @@ class Releases(Case):
     def own(self, path, *owner_paths):
         owners = [owner | owner["metadata"] for owner in map(self.member.get, owner_paths)]
         references = [{key: owner[key] for key in ["apiVersion", "kind", "name", "uid"]} for owner in owners]
+        references[0]["controller"] = True
         self.member.must("PATCH", path, {"metadata": {"ownerReferences": references}})
 
     def test_owners_of_what_stays(self):
@@ -94,6 +95,17 @@ class Releases(Case):
         assert_refused(f"{SET}&delete=true")
         self.own(f"{MAPS}/data", f"{MAPS}/owner", f"{MAPS}/base")
         assert actions(self.apply(base, data))["owner"] == "pruned"
+
+    def test_the_namespace_of_what_stays(self):
+        inner = manifest("ConfigMap", "inner", "team")
+        self.apply(hook(config_map("base", k="1"), "pre-install"), manifest("ClusterRole", "tenant"))
+        self.apply(config_map("base", k="2"), manifest("ClusterRole", "tenant"), manifest("Namespace", "team"), inner)
+        warnings = messages(self.apply(query=f"{SET}&rollbackTo=1&skip=configmap/inner&pruneContents=true"))
+        assert "it holds configmaps that are not pruned" in warnings
+        assert "not rolled back, because it was a hook" in warnings
+
+        self.own("/api/v1/namespaces/team", collection("ClusterRole") + "/tenant")
+        assert "would then delete namespace/team" in messages(apply(self.member, [inner], SET)[1])
 
     def test_a_hook_that_an_operator_made_an_owner(self):
         owner = hook(config_map("owner"), "pre-install,pre-upgrade")
