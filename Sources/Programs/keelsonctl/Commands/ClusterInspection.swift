@@ -201,6 +201,7 @@ struct ClusterInspection {
     let reached = leader?.metrics["archive_restorable_revision"] ?? 0
     let wanted = revision?.rawValue ?? 1
     guard reached >= wanted else { return (.failed, "revision \(wanted) is not backed up yet") }
-    return (.ok, "revision \(reached) can be restored")
+    let age = leader?.metrics["archive_check_age_seconds"].map { "\($0) s ago" } ?? "by the leader"
+    return (.ok, "revision \(reached) is backed up; the target was checked for losses \(age)")
   }
 }
