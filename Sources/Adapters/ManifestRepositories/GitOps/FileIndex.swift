@@ -149,7 +149,7 @@ final class FileIndex {
     var pending = [""]
     while let prefix = pending.popLast() {
       let names = Directory.names(in: "\(folder)/\(prefix)") ?? []
-      for entry in names.sorted().filter({ !$0.hasPrefix(".") }).map({ prefix + $0 }) {
+      for entry in names.sorted().filter({ !sync.ignores($0) }).map({ prefix + $0 }) {
         let path = "\(folder)/\(entry)"
         let isFolder = Paths.isFolder(path)
         guard sync.takes(entry, isFolder: isFolder) else { continue }

@@ -113,6 +113,11 @@ class Repository(Case):
 
 
 class Reading(Repository):
+    def test_hidden_files_that_flux_applies(self):
+        invalid = [config_map("NOT_A_NAME")]
+        self.write({"cluster/app.yaml": [flux("app", "./app")], "app/.extra/map.yaml": invalid, "app/.github/map.yaml": invalid})
+        self.assert_errors(["-R", "."], {"app/.extra/map.yaml": "NOT_A_NAME"})
+
     def test_flux_edits_the_kustomization(self):
         patch = {"target": {"kind": "Pod"}, "patch": json.dumps([{"op": "add", "path": "/spec/hostname", "value": "patched"}])}
         self.write({
