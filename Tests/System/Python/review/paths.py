@@ -294,7 +294,7 @@ class Paths(Case):
             "User bob loses get nodes": [extra | {"rules": [rule("get", "pods")]}],
         }.items():
             for source in [], [f"--kubeconfig={cluster.kubeconfig}"]:
-                result = cluster.attempt("diff", "--force-conflicts", "-f", cluster.write(*objects), *source)
+                result = cluster.attempt("diff", "-f", cluster.write(*objects), *source)
                 self.assertIn(f"# {line}", result.stdout, result.stderr)
 
     def test_gate(self):
