@@ -26,6 +26,7 @@ extension ManifestImport {
     let read = (store as? StagedStore)?.versions(below: []).map(\.key) ?? []
     var keys = spared.union(read.filter(applied.contains))
     guard let membership = options.membership else { return keys }
+    if !membership.isRemoval { keys.insert(membership.parent.key) }
     for (key, manifest) in membership.previous {
       if ReleaseHook(manifest)?.isTask == true { continue }
       let isPruned = options.prune != nil && !applied.contains(key)
@@ -62,7 +63,21 @@ extension ManifestImport {
       if let namespace = type.identity(ofKey: key)?.namespace { namespaces.insert(namespace) }
     }
     roots.formUnion(namespaces.map { ResourceType.namespaces.key(namespace: nil, name: $0) })
-    return try await OwnerGraph(of: roots, in: store, table)
+
+    let graph = try await OwnerGraph(of: roots, in: store, table)
+    let ownerTypes = graph.ownerKeys.compactMap { table.type(ofKey: $0) }.filter(\.isCustom)
+    let all = roots.union(ownerTypes.map { Self.crd(of: $0).key })
+    return all == roots ? graph : try await OwnerGraph(of: all, in: store, table)
+  }
+
+  /// Whether an object has a direct or indirect owner that stays in the apply set.
+  func isOwnedByMember(_ object: ObjectReference, besides leaving: Set<Bytes>)
+    async throws(StoreFailure) -> Bool
+  {
+    guard let membership = options.membership, !membership.isRemoval else { return false }
+    return try await OwnerGraph(of: [object.key], in: store, table).ownerKeys.contains { key in
+      applied.contains(key) || membership.previous[key] != nil && !leaving.contains(key)
+    }
   }
 
   private static func crd(of type: ResourceType) -> ObjectReference {

@@ -61,9 +61,13 @@ extension ManifestImport {
     }
 
     for warning in found.warnings { report(.warned(warning)) }
+    let leaving = Set(found.kept.map(\.object.key)).union(found.uids.keys)
     for (object, reason) in found.kept {
       var message = "not pruned, because \(reason)"
-      if options.membership != nil {
+      if try await isOwnedByMember(object, besides: leaving) {
+        // Otherwise a later prune of that owner would not know of it.
+        message += "; it stays in the apply set as long as its owner does"
+      } else if options.membership != nil {
         do throws(WriteFailure) {
           try await objects.release(object, table, recordCache.policies)
         } catch {

@@ -252,6 +252,8 @@ package struct ManifestImport {
         queue.add(
           warnings: try await OwnerLinks.link(&manifest, to: applied, checker.table, objects))
       } catch { return queue.add(.done(manifest, .failure(error))) }
+      // Its owners are now known by their stored UIDs.
+      applied.insert(manifest)
       await start(manifest, &group, report)
 
     case .manifest(var manifest, let warnings):

@@ -52,7 +52,7 @@ struct OwnerLinks {
     }
   }
 
-  /// Gives the references to owners in the input their stored UIDs.
+  /// Gives the references to owners in the input, or in its apply set, their stored UIDs.
   /// - Returns: warnings about other owners that do not exist.
   static func link(
     _ manifest: inout Manifest, to input: AppliedSet, _ table: ResourceTable,
@@ -72,12 +72,26 @@ struct OwnerLinks {
         if objects.options.membership != nil {
           objects.linkedOwners.withLock { _ = $0.insert(owner.key) }
         }
+      } else if objects.options.membership?.previous[owner.key] != nil,
+        let uid = try? await objects.uid(of: owner)
+      {
+        manifest.owners[index] = reference.with("uid", uid)
       } else if !objects.options.isOffline, await objects.lacks(owner, uid: reference["uid"]) {
         warnings.append(
           manifest.warning(
             "metadata.ownerReferences[\(index)]: the owner \(owner.title) does not exist with this "
               + "UID, so the garbage collector may delete \(manifest.title)"))
       }
+    }
+
+    // A user can correct a file, but not a version.
+    if objects.options.membership?.isRollback == true, warnings.count == manifest.owners.count,
+      try await objects.uid(of: manifest.reference) != nil
+    {
+      throw .rejected(
+        .badRequest(
+          "its owners in that version no longer exist, so the garbage collector would delete "
+            + "it; --skip \(manifest.title) leaves it as it is"))
     }
     return warnings
   }

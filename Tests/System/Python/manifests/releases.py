@@ -107,6 +107,26 @@ class Releases(Case):
         self.own("/api/v1/namespaces/team", collection("ClusterRole") + "/tenant")
         assert "would then delete namespace/team" in messages(apply(self.member, [inner], SET)[1])
 
+    def test_owners_across_versions(self):
+        base, owner = config_map("base"), config_map("owner")
+        free = annotated(config_map("data"), {"keelson.dev/keep": "true"})
+        reference = {"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": "any"}
+        owned = free | {"metadata": free["metadata"] | {"ownerReferences": [reference]}}
+        self.apply(base, owner, owned)
+        assert "it owns objects of the input" in messages(self.apply(base, owned))
+
+        self.apply(base, free)
+        assert "--skip configmap/data" in messages(apply(self.member, [], f"{SET}&rollbackTo=1&skip=configmap/owner")[1])
+        self.apply(base, owner, free)
+        self.apply(query=f"{SET}&rollbackTo=1&skip=configmap/owner")
+        [linked] = self.member.get(f"{MAPS}/data")["metadata"]["ownerReferences"]
+        assert linked["uid"] == self.member.get(f"{MAPS}/owner")["metadata"]["uid"]
+
+        assert "as long as its owner does" in messages(self.apply(base, owner))
+        assert "it owns configmap/data, which is kept" in messages(self.apply(base))
+        self.own("/api/v1/namespaces/default/secrets/shop", f"{MAPS}/base")
+        assert "would then delete secret/shop" in messages(apply(self.member, [config_map("other")], SET)[1])
+
     def test_a_hook_that_an_operator_made_an_owner(self):
         owner = hook(config_map("owner"), "pre-install,pre-upgrade")
         self.apply(config_map("data", k="1"), owner)
