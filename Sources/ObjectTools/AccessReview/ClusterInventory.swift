@@ -40,7 +40,7 @@ struct ClusterInventory {
   private var unread: [ResourceType] = []
 
   /// Reads the objects. What cannot be read is assumed to exist, so that no path is missed.
-  /// - Parameter changes: the planned objects, by key. Nil stands for a deletion. Their workloads
+  /// - Parameter changes: the planned objects, by key. Nil stands for a deletion. Their active workloads
   ///   count as running, also before the change, so that the two states can be compared.
   init(
     _ source: any ObjectSource, _ grants: [RoleGrant], changes: [Bytes: Value?] = [:],
@@ -57,10 +57,10 @@ struct ClusterInventory {
       let reason = try await source.readAvailable(type, in: nil) {
         let isChanged = changes.keys.contains($0.key)
         guard !(isChanged && areApplied), let object = $0.value else { return }
-        add(object, type, isManifest: isOffline || isChanged)
+        add(object, type, isManifest: isOffline || isChanged && !Self.isIdle(object))
       }
       for case (let key, let object?) in planned where type.identity(ofKey: key) != nil {
-        add(object, type, isManifest: true)
+        add(object, type, isManifest: !Self.isIdle(object))
       }
       guard let reason else { continue }
       if type.isA(.secrets) { unseen.append("secrets: \(reason)") } else { unread.append(type) }
@@ -90,6 +90,10 @@ struct ClusterInventory {
       let privileges = PodPrivileges(reachesNode: allowsPrivilegedPods(in: namespace))
       pods[namespace, default: []].append(Pod(privileges: privileges))
     }
+  }
+
+  private static func isIdle(_ workload: Value) -> Bool {
+    workload[path: "spec", "suspend"] == true || workload[path: "spec", "replicas"] == 0
   }
 
   func allowsPrivilegedPods(in namespace: ByteString) -> Bool {
@@ -156,7 +160,7 @@ struct ClusterInventory {
     }
 
     // A CronJob may have no pod between its runs.
-    let isScheduled = type.isA(Self.cronJobs) && object[path: "spec", "suspend"] != true
+    let isScheduled = type.isA(Self.cronJobs) && !Self.isIdle(object)
     let isTemplate = isManifest || isScheduled
     guard isTemplate || type.isA(.pods) else { return }
     guard let template = PodTemplates.pod(in: object)?.pod else { return }

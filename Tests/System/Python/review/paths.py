@@ -4,7 +4,7 @@ import json
 import unittest
 
 from harness import Case, named, until
-from objects import AGGREGATED, AGGREGATION, ENFORCE, pod_spec, token_secret, workload
+from objects import AGGREGATED, AGGREGATION, ENFORCE, apps, pod_spec, token_secret, workload
 from support import GROUP, Cluster, binding, core, manifest, rbac, rule
 
 STRONG = manifest("ClusterRoleBinding", binding("strong", "cluster-admin", "sa/default/s"))
@@ -296,6 +296,18 @@ class Paths(Case):
             for source in [], [f"--kubeconfig={cluster.kubeconfig}"]:
                 result = cluster.attempt("diff", "-f", cluster.write(*objects), *source)
                 self.assertIn(f"# {line}", result.stdout, result.stderr)
+
+    def test_diff_of_an_idle_workload(self):
+        cluster = self.start_cluster("ann")
+        cluster.create(rbac("rolebindings"), STRONG)
+        cluster.grant("ann", rule("create", "pods/exec"), namespace="default")
+        web = deployment(pod_spec("s"))
+        web["spec"]["replicas"] = 0
+        cluster.create(apps("deployments", "default"), web)
+        for replicas in 0, 1:
+            web["spec"] |= {"replicas": replicas, "minReadySeconds": 1}
+            summary = cluster.attempt("diff", "-f", cluster.write(web, *ann_may("get", "services"))).stdout
+            self.assertEqual("# User ann can become cluster-admin" in summary, replicas > 0, summary)
 
     def test_gate(self):
         cluster = self.start_cluster("ann")
