@@ -78,7 +78,8 @@ package struct ClusterAccess {
 
   /// Whether roles or bindings could not be read. Every cluster has some roles.
   package var isIncomplete: Bool {
-    roles.isEmpty || RBACIndex.types.contains(where: unreadTypes.contains)
+    roles.isEmpty || !source.traits.conflicts.isEmpty
+      || RBACIndex.types.contains(where: unreadTypes.contains)
   }
 
   var roleNames: [RoleName] {

@@ -60,7 +60,7 @@ package struct Finding {
 package struct Findings {
   var unseen: [ByteString]
   /// Whether roles or bindings could not be read, so that a lack of findings means nothing.
-  package var isIncomplete: Bool
+  package let isIncomplete: Bool
   var notes: [ByteString] = []
   var open: [Finding] = []
   var accepted: [Finding] = []

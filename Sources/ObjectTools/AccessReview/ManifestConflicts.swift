@@ -1,7 +1,8 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAuthorization
-package import KeelsonDocuments
+internal import KeelsonDocuments
 internal import KeelsonKinds
+package import KeelsonManifests
 package import KeelsonPrimitives
 
 /// Finds the objects whose manifests disagree about access. A review sees only the last of them.
@@ -21,9 +22,22 @@ package struct ManifestConflicts {
   private var selectors = BootstrapPolicy.items.flatMap { Self.selectors(of: $0.object) }
 
   /// - Parameter namespace: that of the manifests which name none.
-  package init(namespace: ByteString) { self.namespace = namespace }
+  package init(in files: [any ManifestFile], namespace: String?) {
+    self.namespace = namespace.map(ByteString.init) ?? "default"
+    for file in files { file.forEachObject { add($0.value) } }
+  }
 
-  package mutating func add(_ object: Value) {
+  /// Returns values that are equal where two parts agree, by the titles of the objects.
+  package static func definitions(in parts: [Self]) -> [[ByteString: AnyHashable]] {
+    let selectors = Array(Set(parts.flatMap(\.selectors)))
+    return parts.map { part in
+      var part = part
+      part.selectors = selectors
+      return part.manifests.mapValues { AnyHashable(part.meanings(of: $0.objects, $0.type)) }
+    }
+  }
+
+  private mutating func add(_ object: Value) {
     let type = Self.types.first {
       $0.kind == object.string("kind") && $0.apiVersion("v1") == object.string("apiVersion")
     }
@@ -39,12 +53,16 @@ package struct ManifestConflicts {
   /// The kinds and names of the objects.
   package var titles: [ByteString] {
     manifests.filter { _, entry in
-      entry.objects.count > 1 && Set(entry.objects.map { meaning(of: $0, entry.type) }).count > 1
+      entry.objects.count > 1 && meanings(of: entry.objects, entry.type).count > 1
     }.keys.sorted()
   }
 
   private static func selectors(of role: Value) -> [Value] {
     role.list("aggregationRule", "clusterRoleSelectors")
+  }
+
+  private func meanings(of objects: [Value], _ type: ResourceType) -> Set<Meaning> {
+    Set(objects.map { meaning(of: $0, type) })
   }
 
   private func meaning(of object: Value, _ type: ResourceType) -> Meaning {

@@ -69,6 +69,8 @@ package struct SourceTraits: Sendable {
   package var root = Bytes(ResourceType.root.utf8)
   /// Whether the objects come from manifests, and so lack what a server would add.
   package var isOffline = false
+  /// The titles of the objects whose manifests disagree about access. The source has the last one.
+  package var conflicts: [ByteString] = []
   /// Whether the values of Secrets are masked, as in the history of the Kubernetes API.
   package var masksSecrets = false
   /// The moment that is shown, if it is not the newest.

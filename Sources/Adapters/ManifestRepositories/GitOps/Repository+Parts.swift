@@ -1,6 +1,6 @@
 internal import KeelsonDocuments
 package import KeelsonManifests
-internal import KeelsonPrimitives
+package import KeelsonPrimitives
 
 /// A repository does not always tell which of its parts go to the same cluster.
 extension Repository {
@@ -10,10 +10,12 @@ extension Repository {
 
   /// Returns groups of parts that may share a cluster, as indexes. A group has at most one declared
   /// cluster, which comes first. Parts that define one right in different ways are alternatives.
-  package func combinations(of parts: [ClusterManifests]) -> [[Int]] {
+  /// - Parameter definitions: for each part, what its objects mean for access, by their titles.
+  package func combinations(
+    of parts: [ClusterManifests], defining definitions: [[ByteString: some Equatable]]
+  ) -> [[Int]] {
     let undeclared = parts.indices.filter { !parts[$0].isDeclared }
     guard parts.count > 1, !undeclared.isEmpty else { return [] }
-    let definitions = parts.map(accessDefinitions)
     var groups: [[Int]] = []
     var covered: Set<Int> = []
 
@@ -33,23 +35,6 @@ extension Repository {
       if group.count > 1 { groups.append(group) }
     }
     return groups
-  }
-
-  /// Returns the roles, bindings and Pod Security levels, by `KIND/NAMESPACE/NAME`.
-  private func accessDefinitions(in part: ClusterManifests) -> [ByteString: Value] {
-    var definitions: [ByteString: Value] = [:]
-    _ = forEachObject(in: part) { object, _, _ in
-      let kind = object.string("kind")
-      let name = object.string("metadata", "name")
-      let namespace = kind.hasPrefix("Role") ? object.string("metadata", "namespace") : ""
-      let key: ByteString = "\(kind)/\(namespace)/\(name)"
-      if kind == "Namespace" {
-        definitions[key] = object.value(at: Self.levelPath) ?? .string("privileged")
-      } else if object.string("apiVersion").hasPrefix("rbac.authorization.k8s.io/") {
-        definitions[key] = object.with("metadata", nil)
-      }
-    }
-    return definitions
   }
 
   /// Returns a warning for each namespace that a part uses, and that only another part restricts.

@@ -120,10 +120,11 @@ struct KubeCheckAccess: AsyncParsableCommand {
       parts.append((cluster.name, try await findings(in: [index])))
     }
 
-    let replaced = clusters.flatMap { replacedDefinitions(in: $0, of: repository) }
-    var unseen = unseen(in: repository) + replaced
+    var unseen = unseen(in: repository)
     var sawAllTogether = clusters.count == 1
-    for group in repository.combinations(of: clusters) {
+    let definitions = ManifestConflicts.definitions(
+      in: clusters.map { ManifestConflicts(in: repository.input(of: $0), namespace: namespace) })
+    for group in repository.combinations(of: clusters, defining: definitions) {
       let name: ByteString = "\(clusters[group[0]].name) with other manifests of no cluster"
       do {
         parts.append((name, try await findings(in: group)))
@@ -141,21 +142,7 @@ struct KubeCheckAccess: AsyncParsableCommand {
         "paths between separate clusters or overlays; if they are one cluster, pipe the output "
           + "of validate --render into check-access -f -")
     }
-    var merged = Findings(merging: parts, unseen: unseen, rewording: repository.revealed)
-    if !replaced.isEmpty { merged.isIncomplete = true }
-    return merged
-  }
-
-  /// Describes the objects on which a cluster's manifests disagree.
-  private func replacedDefinitions(in cluster: ClusterManifests, of repository: Repository)
-    -> [ByteString]
-  {
-    var conflicts = ManifestConflicts(namespace: ByteString(namespace ?? "default"))
-    _ = repository.forEachObject(in: cluster) { object, _, _ in conflicts.add(object) }
-    return conflicts.titles.map {
-      "all but the last of the different manifests for \(repository.revealed($0)); "
-        + "if they are for different clusters, check each cluster on its own"
-    }
+    return Findings(merging: parts, unseen: unseen, rewording: repository.revealed)
   }
 
   private func unseen(in repository: Repository) -> [ByteString] {

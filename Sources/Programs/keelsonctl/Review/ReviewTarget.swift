@@ -38,7 +38,11 @@ struct ReviewTarget {
       throw Denied(
         description: TerminalText.printable("no bindings can be read: \(access.unseen.last ?? "")"))
     }
-    if access.isIncomplete, access.unreadTypes.isEmpty {
+    access.unseen += source.traits.conflicts.map {
+      "all but the last of the different manifests for \($0); "
+        + "if they are for different clusters, check each cluster on its own"
+    }
+    if access.isIncomplete, access.unseen.isEmpty {
       access.unseen.append(
         "roles: there are none under \(ByteString(decoding: source.traits.root)); "
           + "if the objects have another prefix, give --etcd-prefix")

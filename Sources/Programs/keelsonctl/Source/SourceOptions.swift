@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import KeelsonAccessReview
 internal import KeelsonArchive
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
@@ -131,6 +132,8 @@ struct ManifestOptions: ParsableArguments {
     guard errors.isEmpty else { throw Failure(errors) }
     let source = StoreSource(validation.context)
     source.traits.isOffline = true
+    let conflicts = ManifestConflicts(in: files, namespace: namespace).titles
+    source.traits.conflicts = conflicts.map { repository?.revealed($0) ?? $0 }
     return source
   }
 

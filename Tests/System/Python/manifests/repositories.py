@@ -372,6 +372,13 @@ class Reading(Repository):
         self.write({"cluster/all.yaml": [flux("roles", "risky")]})
         self.assertEqual([item["check"] for item in self.access(1)["items"]], ["escalation"])
 
+    def test_access_is_reviewed_for_each_form_of_a_workload(self):
+        role = manifest("Role", "debugger", "shop", rules=[{"apiGroups": [""], "resources": ["pods/exec"], "verbs": ["create"]}])
+        self.write({f"{name}/kustomization.yaml": {"resources": ["all.yaml"]} for name in ("risky", "safe")})
+        self.write({"risky/all.yaml": [pod("a", "shop", hostPID=True)], "safe/all.yaml": [pod("a", "shop")],
+                    "users.yaml": [role, binding("ann", "shop", "debugger", "ann")]})
+        self.assertEqual([item["check"] for item in self.access(1)["items"]], ["escalation"])
+
     def test_access_names_what_it_has_not_seen(self):
         secret = binding("ann", "shop", "view", "ENC[AES256_GCM,data:YQ==,type:str]", "ClusterRole") | {"sops": {"mac": "ENC[a]"}}
         self.write({"one/app.yaml": [application("a", "a")], "two/app.yaml": [application("a", "b")],

@@ -101,6 +101,7 @@ class Paths(Case):
             result = cluster.attempt("kube", "check-access", "-f", cluster.write(*objects))
             self.assertEqual((result.returncode, result.stdout), (2, ""))
             self.assertIn(title, result.stderr)
+        self.assertTrue(cluster.report("who-can", "create", "pods", "-f", cluster.write(role, *bindings))["incomplete"])
 
     def test_manifests_add_to_default_roles(self):
         self.cluster = Cluster(self)
