@@ -149,14 +149,17 @@ final class FileIndex {
     var pending = [""]
     while let prefix = pending.popLast() {
       let names = Directory.names(in: "\(folder)/\(prefix)") ?? []
-      for entry in names.sorted().filter({ !sync.ignores($0) }).map({ prefix + $0 }) {
+      let ignored =
+        sync.isFlux ? SourceIgnore(in: String("\(folder)/\(prefix)".dropLast()), checkout) : nil
+      for entry in names.sorted().filter({ $0 != ".git" }).map({ prefix + $0 }) {
         let path = "\(folder)/\(entry)"
         let isFolder = Paths.isFolder(path)
         guard sync.takes(entry, isFolder: isFolder) else { continue }
         if isFolder, !sync.isFlux || kustomization(in: path) == nil {
           if Paths.canonical(path) == path { pending.append(entry + "/") }
         } else if isFolder || entry.hasSuffix(".jsonnet") || omission(of: path) == nil {
-          resources.append(.string(ByteString(entry)))
+          let file = isFolder ? kustomization(in: path)?.path ?? path : path
+          if ignored?.contains(file) != true { resources.append(.string(ByteString(entry))) }
         }
       }
     }

@@ -74,11 +74,6 @@ struct Sync {
   /// The namespace that Argo CD gives to objects that name none.
   var defaultNamespace: Value? { object.value[path: "spec", "destination", "namespace"] }
 
-  /// Both tools apply hidden files too, but Flux leaves the folders of CI systems out of a source.
-  func ignores(_ name: String) -> Bool {
-    name == ".git" || isFlux && [".github", ".circleci"].contains(name)
-  }
-
   /// Whether a file or a subfolder counts, if the folder has no kustomization.
   /// - Parameter path: relative to that folder.
   func takes(_ path: String, isFolder: Bool) -> Bool {
