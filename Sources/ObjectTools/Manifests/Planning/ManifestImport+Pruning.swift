@@ -64,10 +64,7 @@ extension ManifestImport {
     let leaving = Set(found.kept.map(\.object.key)).union(found.uids.keys)
     for (object, reason) in found.kept {
       var message = "not pruned, because \(reason)"
-      if try await isOwnedByMember(object, besides: leaving) {
-        // Otherwise a later prune of that owner would not know of it.
-        message += "; it stays in the apply set as long as its owner does"
-      } else if options.membership != nil {
+      if options.membership != nil {
         do throws(WriteFailure) {
           try await objects.release(object, table, recordCache.policies)
         } catch {
@@ -75,6 +72,10 @@ extension ManifestImport {
           continue
         }
         message += "; it leaves the apply set"
+      }
+      if try await isOwnedByMember(object, besides: leaving) {
+        message +=
+          ", but will be deleted when its owner is pruned, unless you remove that reference"
       }
       report(.warned(ManifestError(object, message)))
     }

@@ -122,8 +122,7 @@ class Releases(Case):
         [linked] = self.member.get(f"{MAPS}/data")["metadata"]["ownerReferences"]
         assert linked["uid"] == self.member.get(f"{MAPS}/owner")["metadata"]["uid"]
 
-        assert "as long as its owner does" in messages(self.apply(base, owner))
-        assert "it owns configmap/data, which is kept" in messages(self.apply(base))
+        assert "will be deleted when its owner is pruned" in messages(self.apply(base, owner))
         self.own("/api/v1/namespaces/default/secrets/shop", f"{MAPS}/base")
         assert "would then delete secret/shop" in messages(apply(self.member, [config_map("other")], SET)[1])
 
