@@ -145,8 +145,10 @@ struct ObjectPruning {
       ApplyRule.keep.mark(on: object).map { "\($0) keeps it" }
       ?? options.membership?.reasonToKeep(object, at: record.key)
     guard Self.isPrunable(object, at: record.key, options) else {
-      // A member that a controller has adopted must not go with that controller either.
-      if options.membership != nil, isPostponed || reason != nil { found.spared.insert(record.key) }
+      // An object that a controller has adopted must not go with that controller either.
+      let isOurs =
+        options.membership != nil || Self.manifest(of: object, at: record.key, options) != nil
+      if isOurs, isPostponed || reason != nil { found.spared.insert(record.key) }
       return
     }
 
@@ -164,21 +166,31 @@ struct ObjectPruning {
         reasonToKeep: reason))
   }
 
-  /// Whether an apply wrote an object, and it still has the labels that the import prunes by.
+  /// Whether an apply wrote an object, and no controller has taken it over.
   static func isPrunable(_ object: Value, at key: Bytes, _ options: ImportOptions) -> Bool {
-    guard options.prune?.matches(object) == true, !object.isTerminating,
-      options.membership != nil || !ApplySetLabel.isOn(object),
-      let manifest = options.membership?.previous[key] ?? LastApplied.configuration(of: object)
-    else { return false }
+    guard !object.isTerminating, let manifest = manifest(of: object, at: key, options) else {
+      return false
+    }
     func hasController(_ value: Value) -> Bool {
       value.list("metadata", "ownerReferences").contains { $0["controller"] == true }
     }
+    return !hasController(object) || hasController(manifest)
+  }
+
+  /// Returns nil unless an apply wrote an object, and it still has the labels that the import prunes by.
+  private static func manifest(of object: Value, at key: Bytes, _ options: ImportOptions) -> Value?
+  {
+    guard options.prune?.matches(object) == true,
+      options.membership != nil || !ApplySetLabel.isOn(object),
+      let manifest = options.membership?.previous[key] ?? LastApplied.configuration(of: object)
+    else { return nil }
     // Controllers copy labels and annotations to what they create, also into other namespaces.
     let namespaces = [manifest, object].map { $0.string("metadata", "namespace") }
-    return manifest["kind"] == object["kind"]
+    let isOwn =
+      manifest["kind"] == object["kind"]
       && manifest[path: "metadata", "name"] == object[path: "metadata", "name"]
       && (namespaces.contains("") || namespaces[0] == namespaces[1])
-      && (!hasController(object) || hasController(manifest))
+    return isOwn ? manifest : nil
   }
 
   /// A CRD that `table` lacks, as when it serves no version. Its objects are still stored.

@@ -52,7 +52,7 @@ struct OwnerLinks {
     }
   }
 
-  /// Gives the references to owners in the input, or in its apply set, their stored UIDs.
+  /// Gives the references to owners in this or an earlier input their stored UIDs.
   /// - Returns: warnings about other owners that do not exist.
   static func link(
     _ manifest: inout Manifest, to input: AppliedSet, _ table: ResourceTable,
@@ -72,9 +72,7 @@ struct OwnerLinks {
         if objects.options.membership != nil {
           objects.linkedOwners.withLock { _ = $0.insert(owner.key) }
         }
-      } else if objects.options.membership?.previous[owner.key] != nil,
-        let uid = try? await objects.uid(of: owner)
-      {
+      } else if let uid = try? await linkedUID(of: owner, for: manifest, objects) {
         manifest.owners[index] = reference.with("uid", uid)
       } else if !objects.options.isOffline, await objects.lacks(owner, uid: reference["uid"]) {
         warnings.append(
@@ -94,6 +92,24 @@ struct OwnerLinks {
             + "it; --skip \(manifest.title) leaves it as it is"))
     }
     return warnings
+  }
+
+  /// Returns the UID of an owner that is in the apply set, or that the stored dependent refers to.
+  private static func linkedUID(
+    of owner: ObjectReference, for manifest: Manifest, _ objects: ObjectImport
+  ) async throws(WriteFailure) -> Value? {
+    guard !objects.options.isOffline, let uid = try await objects.uid(of: owner) else { return nil }
+    let isCurrent = manifest.owners.contains { $0["uid"] == uid }
+    if isCurrent || objects.options.membership?.previous[owner.key] != nil { return uid }
+
+    do throws(APIError) { try objects.admission.authorize("get", manifest.reference) } catch {
+      throw .rejected(error)
+    }
+    let stored = try await objects.writer.record(manifest.key).flatMap {
+      StoredValue($0.value).object
+    }
+    let references = stored?.list("metadata", "ownerReferences") ?? []
+    return references.contains { $0["uid"] == uid } ? uid : nil
   }
 }
 

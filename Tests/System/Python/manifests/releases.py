@@ -94,7 +94,9 @@ class Releases(Case):
         self.own(f"{MAPS}/data", "/api/v1/namespaces/default/secrets/shop")
         assert_refused(f"{SET}&delete=true")
         self.own(f"{MAPS}/data", f"{MAPS}/owner", f"{MAPS}/base")
+        self.member.must("PATCH", f"{MAPS}/owner", {"metadata": {"finalizers": ["example.test/slow"]}})
         assert actions(self.apply(base, data))["owner"] == "pruned"
+        assert_refused(SET, data)
 
     def test_the_namespace_of_what_stays(self):
         inner = manifest("ConfigMap", "inner", "team")
@@ -133,13 +135,19 @@ class Releases(Case):
         assert actions(self.apply(config_map("data", k="2"), owner)) == {"data": "configured", "owner": "unchanged"}
 
     def test_owners_in_a_prune_without_a_set(self):
-        data, owner = (config_map(name) for name in ["data", "owner"])
-        for each in data, owner:
+        base, data, owner = (config_map(name) for name in ["base", "data", "owner"])
+        for each in base, data, owner:
             each["metadata"]["labels"] = {"app": "shop"}
+        prune = "atomic=false&prune=true&labelSelector=app%3Dshop"
+        data = annotated(data, {"keelson.dev/keep": "true"})
         self.apply(data, owner, query="")
         self.own(f"{MAPS}/data", f"{MAPS}/owner")
-        response = apply(self.member, [data], "atomic=false&prune=true&labelSelector=app%3Dshop")[1]
-        assert "would then delete configmap/data" in messages(response), response
+        for remaining in data, base:
+            assert "would then delete configmap/data" in messages(apply(self.member, [remaining], prune)[1])
+
+        base["metadata"]["ownerReferences"] = [{"apiVersion": "v1", "kind": "ConfigMap", "name": "owner", "uid": "exported"}]
+        self.apply(base, owner, query="")
+        assert "it owns objects of the input" in messages(self.apply(base, query=prune))
         assert self.member.status(f"{MAPS}/owner") == 200
 
     def test_hooks(self):
