@@ -53,18 +53,27 @@ struct ClusterInventory {
     hasControlPlaneNode = isOffline
     if isOffline { names[.nodes] = ["": [""]] }
     let planned = areApplied ? changes.sorted { $0.key.lexicographicallyPrecedes($1.key) } : []
+    var wasIdle: [Bytes: PodPrivileges] = [:]
     for type in ImportEvent.relatedTypes {
       let reason = try await source.readAvailable(type, in: nil) {
         let isChanged = changes.keys.contains($0.key)
-        guard !(isChanged && areApplied), let object = $0.value else { return }
+        guard let object = $0.value else { return }
+        if isChanged, areApplied {
+          wasIdle[$0.key] = Self.privileges(ifIdle: object)
+          return
+        }
         add(object, type, isManifest: isOffline || isChanged && !Self.isIdle(object))
       }
       for case (let key, let object?) in planned where type.identity(ofKey: key) != nil {
-        add(object, type, isManifest: !Self.isIdle(object))
+        // An autoscaler or a queue may start a new workload that is idle at first.
+        let staysIdle = wasIdle[key] != nil && wasIdle[key] == Self.privileges(ifIdle: object)
+        add(object, type, isManifest: !staysIdle)
       }
       guard let reason else { continue }
       if type.isA(.secrets) { unseen.append("secrets: \(reason)") } else { unread.append(type) }
     }
+    for (type, object) in source.traits.replacedWorkloads { add(object, type, isManifest: true) }
+
     let plurals = unread.map(\.plural).joined(separator: ", ")
     if !unread.isEmpty { unseen.append("some \(plurals); they are assumed to exist") }
     if unread.contains(.nodes) { hasControlPlaneNode = true }
@@ -94,6 +103,11 @@ struct ClusterInventory {
 
   private static func isIdle(_ workload: Value) -> Bool {
     workload[path: "spec", "suspend"] == true || workload[path: "spec", "replicas"] == 0
+  }
+
+  private static func privileges(ifIdle workload: Value) -> PodPrivileges? {
+    guard isIdle(workload), let pod = PodTemplates.pod(in: workload)?.pod else { return nil }
+    return PodPrivileges(of: pod, isTemplate: true)
   }
 
   func allowsPrivilegedPods(in namespace: ByteString) -> Bool {

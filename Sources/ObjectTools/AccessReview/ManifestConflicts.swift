@@ -1,22 +1,25 @@
-internal import KeelsonAPIMachinery
+package import KeelsonAPIMachinery
 internal import KeelsonAuthorization
-internal import KeelsonDocuments
+package import KeelsonDocuments
 internal import KeelsonKinds
 package import KeelsonManifests
 package import KeelsonPrimitives
 
-/// Finds the objects whose manifests disagree about access. A review sees only the last of them.
+/// Finds the objects whose manifests disagree about access. A store keeps only the last of them.
 package struct ManifestConflicts {
   /// The part of a manifest that a review depends on.
   private enum Meaning: Hashable {
     case role(Set<PolicyRule>, aggregation: Value?, selectedBy: [Value])
     case binding(role: [ByteString], subjects: Set<[ByteString]>)
     case namespace(isRestricted: Bool)
-    case workload(PodPrivileges)
   }
 
-  private static let types = RBACIndex.types + [.namespaces, .pods] + ClusterInventory.workloads
+  private static let comparedTypes = RBACIndex.types + [.namespaces]
+  private static let types = comparedTypes + [.pods] + ClusterInventory.workloads
 
+  /// The pods and workloads that a later manifest replaces. A review can count them all.
+  package private(set) var replacedWorkloads: [(type: ResourceType, object: Value)] = []
+  private var workloads: [ByteString: Value] = [:]
   private let namespace: ByteString
   private var manifests: [ByteString: (type: ResourceType, objects: [Value])] = [:]
   private var selectors = BootstrapPolicy.items.flatMap { Self.selectors(of: $0.object) }
@@ -41,16 +44,22 @@ package struct ManifestConflicts {
     let type = Self.types.first {
       $0.kind == object.string("kind") && $0.apiVersion("v1") == object.string("apiVersion")
     }
-    var name = object.string("metadata", "name")
+    let name = object.string("metadata", "name")
     guard let type, !name.isEmpty else { return }
-
     let written = object.string("metadata", "namespace")
-    if type.isNamespaced { name = "\(written.isEmpty ? namespace : written)/\(name)" }
-    manifests["\(type.kind) \(name)", default: (type, [])].objects.append(object)
-    selectors += Self.selectors(of: object)
+    let place = written.isEmpty ? namespace : written
+    let title = type.isNamespaced ? "\(type.kind) \(place)/\(name)" : "\(type.kind) \(name)"
+
+    if Self.comparedTypes.contains(type) {
+      manifests[title, default: (type, [])].objects.append(object)
+      selectors += Self.selectors(of: object)
+    } else if let earlier = workloads.updateValue(object, forKey: title) {
+      replacedWorkloads.append(
+        (type, earlier.with(path: ["metadata", "namespace"], .string(place))))
+    }
   }
 
-  /// The kinds and names of the objects.
+  /// The kinds and names of the roles, bindings and namespaces that are ambiguous.
   package var titles: [ByteString] {
     manifests.filter { _, entry in
       entry.objects.count > 1 && meanings(of: entry.objects, entry.type).count > 1
@@ -75,12 +84,9 @@ package struct ManifestConflicts {
     case .roleBindings, .clusterRoleBindings:
       let subjects = object.list("subjects").map(Self.identity)
       return .binding(role: Self.identity(of: object["roleRef"] ?? .null), subjects: Set(subjects))
-    case .namespaces:
+    default:
       let level = labels?.string(ClusterInventory.levelLabel) ?? ""
       return .namespace(isRestricted: !ClusterInventory.openLevels.contains(level))
-    default:
-      return .workload(
-        PodPrivileges(of: PodTemplates.pod(in: object)?.pod ?? .null, isTemplate: true))
     }
   }
 

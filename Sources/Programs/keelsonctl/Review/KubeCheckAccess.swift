@@ -84,7 +84,7 @@ struct KubeCheckAccess: AsyncParsableCommand {
     if let threshold, findings.reach(threshold) { throw CheckFailed() }
     if findings.isIncomplete {
       throw Failure(
-        .badConnection, "the check is incomplete: not all roles and bindings can be read")
+        .badConnection, "the check is incomplete: some of its input is unreadable or ambiguous")
     }
   }
 

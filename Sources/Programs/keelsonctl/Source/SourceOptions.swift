@@ -132,8 +132,9 @@ struct ManifestOptions: ParsableArguments {
     guard errors.isEmpty else { throw Failure(errors) }
     let source = StoreSource(validation.context)
     source.traits.isOffline = true
-    let conflicts = ManifestConflicts(in: files, namespace: namespace).titles
-    source.traits.conflicts = conflicts.map { repository?.revealed($0) ?? $0 }
+    let conflicts = ManifestConflicts(in: files, namespace: namespace)
+    source.traits.replacedWorkloads = conflicts.replacedWorkloads
+    source.traits.conflicts = conflicts.titles.map { repository?.revealed($0) ?? $0 }
     return source
   }
 

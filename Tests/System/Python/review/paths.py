@@ -93,10 +93,10 @@ class Paths(Case):
         alike += [deployment(pod_spec("s", image)) for image in ["old", "new"]]
         self.assertNotIn("incomplete", cluster.report("check-access", "-f", cluster.write(role, *alike)))
         self.assert_ann_escalates(role, *(each | {"metadata": {"generateName": "g-"}} for each in bindings))
+        self.assert_ann_escalates(STRONG, deployment(pod_spec("s")), deployment(pod_spec("default")), *ann_may("create", "pods/exec"))
         for title, objects in {
             "RoleBinding default/ann": [role, *bindings],
             "Namespace default": [manifest("Namespace", named("default")), confined()],
-            "Deployment default/web": [deployment(pod_spec("s")), deployment(pod_spec("default"))],
         }.items():
             result = cluster.attempt("kube", "check-access", "-f", cluster.write(*objects))
             self.assertEqual((result.returncode, result.stdout), (2, ""))
@@ -304,6 +304,7 @@ class Paths(Case):
         cluster.grant("ann", rule("create", "pods/exec"), namespace="default")
         web = deployment(pod_spec("s"))
         web["spec"]["replicas"] = 0
+        self.assertIn("# User ann can become", cluster.attempt("diff", "-f", cluster.write(web, *ann_may("get", "services"))).stdout)
         cluster.create(apps("deployments", "default"), web)
         for replicas in 0, 1:
             web["spec"] |= {"replicas": replicas, "minReadySeconds": 1}
