@@ -20,6 +20,8 @@ struct SourceIgnore {
       isForFolders = text.hasSuffix("/")
       components = text.split(separator: "/").map(String.init)
       if components.isEmpty || line.hasPrefix("#") { return nil }
+      // At the end, it stands for the contents of a folder.
+      if components.last == "**" { components.append("*") }
       if !text.dropLast().contains("/") { components.insert("**", at: 0) }
     }
 

@@ -117,7 +117,7 @@ class Reading(Repository):
         invalid = [config_map("NOT_A_NAME")]
         self.write({"cluster/app.yaml": [flux("app", "./app")], "app/.extra/map.yaml": invalid, "app/.github/map.yaml": invalid})
         self.assert_errors(["-R", "."], {"app/.extra/map.yaml": "NOT_A_NAME"})
-        self.write({".sourceignore": "# Only the app.\r\n/*\r\n!/app/\r\n", "app/.sourceignore": ".ext*/**/*.yaml\nmap.yaml/\n"})
+        self.write({".sourceignore": "# Only the app.\r\n/*\r\n!/app/\r\n", "app/.sourceignore": ".ext*/**/*.yaml\nmap.yaml/\n*/*/**\n"})
         self.assert_errors(["-R", "."], {"app/.github/map.yaml": "NOT_A_NAME"})
 
     def test_flux_edits_the_kustomization(self):
