@@ -64,7 +64,8 @@ struct ObjectPruning {
     Self.keepOwners(among: &candidates)
     candidates.removeAll { !isWanted($0.object.key) }
     found.postponed.removeAll { !isWanted($0.key) }
-    found.kept = candidates.compactMap { kept in kept.reasonToKeep.map { (kept.object, $0) } }
+    found.kept.sort { isOrdered($0.object.key, before: $1.object.key) }
+    found.kept += candidates.compactMap { kept in kept.reasonToKeep.map { (kept.object, $0) } }
     candidates.removeAll { $0.reasonToKeep != nil }
 
     let (all, uids) = (candidates.map(\.object), Set(candidates.map(\.uid)))
@@ -145,10 +146,17 @@ struct ObjectPruning {
       ApplyRule.keep.mark(on: object).map { "\($0) keeps it" }
       ?? options.membership?.reasonToKeep(object, at: record.key)
     guard Self.isPrunable(object, at: record.key, options) else {
-      // An object that a controller has adopted must not go with that controller either.
-      let isOurs =
-        options.membership != nil || Self.manifest(of: object, at: record.key, options) != nil
-      if isOurs, isPostponed || reason != nil { found.spared.insert(record.key) }
+      let isApplied = Self.manifest(of: object, at: record.key, options) != nil
+      // A kept object must not go with the controller that has taken it over.
+      if isApplied || options.membership != nil, isPostponed || reason != nil {
+        found.spared.insert(record.key)
+      }
+      // If it stayed a member, a rollback would write its old manifest over the controller's data.
+      if isApplied, !isPostponed, !object.isTerminating, options.membership?.isRemoval == false {
+        found.kept.append(
+          (reference, "a controller has taken it over, and it goes with that owner"))
+      }
+      if isApplied, isPostponed, !object.isTerminating { found.postponed.append(reference) }
       return
     }
 

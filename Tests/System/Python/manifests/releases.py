@@ -128,6 +128,14 @@ class Releases(Case):
         self.own("/api/v1/namespaces/default/secrets/shop", f"{MAPS}/base")
         assert "would then delete secret/shop" in messages(apply(self.member, [config_map("other")], SET)[1])
 
+    def test_a_member_that_a_controller_takes_over(self):
+        self.apply(config_map("base"), config_map("data", k="old"))
+        self.own(f"{MAPS}/data", f"{MAPS}/base")
+        assert "a controller has taken it over" in messages(self.apply(config_map("base")))
+        self.member.must("PATCH", f"{MAPS}/data", {"data": {"k": "rotated"}})
+        self.apply(config_map("base", k="3"))
+        assert actions(self.roll_back(2)) == {"base": "configured"}
+
     def test_a_hook_that_an_operator_made_an_owner(self):
         owner = hook(config_map("owner"), "pre-install,pre-upgrade")
         self.apply(config_map("data", k="1"), owner)
