@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 /// The objects in the input of an import, as 16-byte digests of their keys.
 struct AppliedSet: Sendable {
@@ -30,6 +31,8 @@ struct AppliedSet: Sendable {
     for owner in manifest.owners { owners.insert(owner.string("uid")) }
     if let namespace = manifest.namespace { namespaces.insert(namespace) }
   }
+
+  mutating func insert(_ object: ObjectReference) { digests.insert(Self.digest(object.key)) }
 
   func contains(_ key: Bytes) -> Bool { digests.contains(Self.digest(key)) }
 }

@@ -240,6 +240,12 @@ package struct ManifestImport {
     switch outcome {
     case .manifest(let manifest, _) where pass == .survey:
       applied.insert(manifest)
+      // Owners wait for the last prune, which knows their stored UIDs.
+      for reference in manifest.owners {
+        if let owner = OwnerLinks.owner(reference, in: manifest.namespace, table) {
+          applied.insert(owner)
+        }
+      }
       if manifest.owners.isEmpty, options.membership == nil || ReleaseHook(manifest.object) == nil,
         recordCache.policies?.hasWebhooks(at: manifest.key, missingFrom: manifest.object) == true
       {

@@ -268,16 +268,18 @@ final class ObjectImport: Sendable {
   // MARK: Reading
 
   /// Returns the UID of a stored object; nil if there is none.
-  func uid(of object: ObjectReference) async throws(WriteFailure) -> Value? {
+  /// - Parameter asOwner: whether one that is about to take its dependents along counts as missing.
+  func uid(of object: ObjectReference, asOwner: Bool = false) async throws(WriteFailure) -> Value? {
     do throws(APIError) { try admission.authorize("get", object) } catch { throw .rejected(error) }
     guard let record = try await writer.record(object.key) else { return nil }
     guard let stored = cache.object(of: record) else { throw .unreadable(record) }
+    if asOwner, stored.isDeletingDependents { return nil }
     return stored[path: "metadata", "uid"]
   }
 
   /// Whether the store is known not to hold an object with this UID.
-  func lacks(_ object: ObjectReference, uid: Value?) async -> Bool {
-    do { return try await self.uid(of: object) != uid } catch { return false }
+  func lacks(_ object: ObjectReference, uid: Value?, asOwner: Bool = false) async -> Bool {
+    do { return try await self.uid(of: object, asOwner: asOwner) != uid } catch { return false }
   }
 
   /// Returns why a manifest is left out, if it is the runtime state in another cluster's dump.

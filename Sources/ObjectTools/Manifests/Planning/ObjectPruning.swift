@@ -287,6 +287,9 @@ struct ObjectPruning {
 
 extension Value {
   var isTerminating: Bool { self[path: "metadata", "deletionTimestamp"] != nil }
+  var isDeletingDependents: Bool {
+    isTerminating && !list("metadata", "finalizers").contains("orphan")
+  }
 }
 
 extension ManifestError {

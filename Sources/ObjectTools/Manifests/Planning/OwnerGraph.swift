@@ -50,9 +50,7 @@ struct OwnerGraph {
       try await Self.read(Set(nodes[level].map(\.object.key)), in: store) { key, object in
         let identity = Identity(key: key, uid: object.string("metadata", "uid"))
         guard let index = indices[identity], level.contains(index) else { return }
-        // An owner that is being deleted will take its dependents along.
-        let orphansDependents = object.list("metadata", "finalizers").contains("orphan")
-        if object.isTerminating, !orphansDependents { return }
+        if object.isDeletingDependents { return }
         link(index, to: object.list("metadata", "ownerReferences"), table)
       }
     }

@@ -74,7 +74,9 @@ struct OwnerLinks {
         }
       } else if let uid = try? await linkedUID(of: owner, for: manifest, objects) {
         manifest.owners[index] = reference.with("uid", uid)
-      } else if !objects.options.isOffline, await objects.lacks(owner, uid: reference["uid"]) {
+      } else if !objects.options.isOffline,
+        await objects.lacks(owner, uid: reference["uid"], asOwner: true)
+      {
         warnings.append(
           manifest.warning(
             "metadata.ownerReferences[\(index)]: the owner \(owner.title) does not exist with this "
@@ -98,7 +100,8 @@ struct OwnerLinks {
   private static func linkedUID(
     of owner: ObjectReference, for manifest: Manifest, _ objects: ObjectImport
   ) async throws(WriteFailure) -> Value? {
-    guard !objects.options.isOffline, let uid = try await objects.uid(of: owner) else { return nil }
+    guard !objects.options.isOffline, let uid = try await objects.uid(of: owner, asOwner: true)
+    else { return nil }
     let isCurrent = manifest.owners.contains { $0["uid"] == uid }
     if isCurrent || objects.options.membership?.previous[owner.key] != nil { return uid }
 

@@ -136,6 +136,16 @@ class Releases(Case):
         self.apply(config_map("base", k="3"))
         assert actions(self.roll_back(2)) == {"base": "configured"}
 
+    def test_a_service_as_owner(self):
+        owner = manifest("Service", "owner", spec={"ports": [{"port": 80}]})
+        owner["metadata"]["finalizers"] = ["example.test/slow"]
+        data = config_map("data")
+        data["metadata"]["ownerReferences"] = [{"apiVersion": "v1", "kind": "Service", "name": "owner", "uid": "exported"}]
+        self.apply(owner, data)
+        assert "it owns objects of the input" in messages(self.apply(data))
+        assert actions(self.apply(config_map("data")))["owner"] == "pruned"
+        assert "--skip configmap/data" in messages(apply(self.member, [], f"{SET}&rollbackTo=1&skip=service/owner")[1])
+
     def test_a_hook_that_an_operator_made_an_owner(self):
         owner = hook(config_map("owner"), "pre-install,pre-upgrade")
         self.apply(config_map("data", k="1"), owner)
