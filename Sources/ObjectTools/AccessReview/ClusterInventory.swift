@@ -72,7 +72,7 @@ struct ClusterInventory {
       guard let reason else { continue }
       if type.isA(.secrets) { unseen.append("secrets: \(reason)") } else { unread.append(type) }
     }
-    for (type, object) in source.traits.replacedWorkloads { add(object, type, isManifest: true) }
+    for (type, object) in source.traits.replacedObjects { add(object, type, isManifest: true) }
 
     let plurals = unread.map(\.plural).joined(separator: ", ")
     if !unread.isEmpty { unseen.append("some \(plurals); they are assumed to exist") }

@@ -15,11 +15,11 @@ package struct ManifestConflicts {
   }
 
   private static let comparedTypes = RBACIndex.types + [.namespaces]
-  private static let types = comparedTypes + [.pods] + ClusterInventory.workloads
+  private static let types = comparedTypes + [.pods, .secrets] + ClusterInventory.workloads
 
-  /// The pods and workloads that a later manifest replaces. A review can count them all.
-  package private(set) var replacedWorkloads: [(type: ResourceType, object: Value)] = []
-  private var workloads: [ByteString: Value] = [:]
+  /// The pods, workloads and Secrets that a later manifest replaces. A review can count them all.
+  package private(set) var replacedObjects: [(type: ResourceType, object: Value)] = []
+  private var latest: [ByteString: Value] = [:]
   private let namespace: ByteString
   private var manifests: [ByteString: (type: ResourceType, objects: [Value])] = [:]
   private var selectors = BootstrapPolicy.items.flatMap { Self.selectors(of: $0.object) }
@@ -53,8 +53,8 @@ package struct ManifestConflicts {
     if Self.comparedTypes.contains(type) {
       manifests[title, default: (type, [])].objects.append(object)
       selectors += Self.selectors(of: object)
-    } else if let earlier = workloads.updateValue(object, forKey: title) {
-      replacedWorkloads.append(
+    } else if let earlier = latest.updateValue(object, forKey: title) {
+      replacedObjects.append(
         (type, earlier.with(path: ["metadata", "namespace"], .string(place))))
     }
   }

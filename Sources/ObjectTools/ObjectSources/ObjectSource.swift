@@ -71,8 +71,8 @@ package struct SourceTraits: Sendable {
   package var isOffline = false
   /// The titles of the objects whose manifests disagree about access. The source has the last one.
   package var conflicts: [ByteString] = []
-  /// The manifests of pods and workloads that later ones have replaced.
-  package var replacedWorkloads: [(type: ResourceType, object: Value)] = []
+  /// The manifests of pods, workloads and Secrets that later ones have replaced.
+  package var replacedObjects: [(type: ResourceType, object: Value)] = []
   /// Whether the values of Secrets are masked, as in the history of the Kubernetes API.
   package var masksSecrets = false
   /// The moment that is shown, if it is not the newest.

@@ -133,7 +133,7 @@ struct ManifestOptions: ParsableArguments {
     let source = StoreSource(validation.context)
     source.traits.isOffline = true
     let conflicts = ManifestConflicts(in: files, namespace: namespace)
-    source.traits.replacedWorkloads = conflicts.replacedWorkloads
+    source.traits.replacedObjects = conflicts.replacedObjects
     source.traits.conflicts = conflicts.titles.map { repository?.revealed($0) ?? $0 }
     return source
   }

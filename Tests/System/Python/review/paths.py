@@ -94,6 +94,8 @@ class Paths(Case):
         self.assertNotIn("incomplete", cluster.report("check-access", "-f", cluster.write(role, *alike)))
         self.assert_ann_escalates(role, *(each | {"metadata": {"generateName": "g-"}} for each in bindings))
         self.assert_ann_escalates(STRONG, deployment(pod_spec("s")), deployment(pod_spec("default")), *ann_may("create", "pods/exec"))
+        tokens = [manifest("Secret", token_secret("t", account)) for account in ["s", "default"]]
+        self.assert_ann_escalates(STRONG, *tokens, *ann_may("get", "secrets"))
         for title, objects in {
             "RoleBinding default/ann": [role, *bindings],
             "Namespace default": [manifest("Namespace", named("default")), confined()],
