@@ -60,6 +60,7 @@ extension AtomicApply {
       if matches.isEmpty { throw .badRequest("skip: neither version has the object \(title)") }
       skipped.formUnion(matches.keys)
     }
+    membership.skipped = skipped
     // A rollback runs no hook.
     skipped.formUnion(manifests.filter { ReleaseHook($0.value) != nil }.keys)
     membership.restoredManifests = contents.manifests

@@ -26,6 +26,7 @@ extension ManifestImport {
     let read = (store as? StagedStore)?.versions(below: []).map(\.key) ?? []
     var keys = spared.union(read.filter(applied.contains))
     guard let membership = options.membership else { return keys }
+    keys.formUnion(membership.skipped)
     if !membership.isRemoval { keys.insert(membership.parent.key) }
     for (key, manifest) in membership.previous {
       if ReleaseHook(manifest)?.isTask == true { continue }

@@ -26,6 +26,8 @@ struct Membership: Sendable {
   var isRollback = false
   /// The members whose fields a rollback sets to those of an earlier manifest.
   var restored: Set<Bytes> = []
+  /// The objects that `--skip` names. Some may have left the set since that version.
+  var skipped: Set<Bytes> = []
   /// Whether the set does not exist yet.
   var isInstallation = false
   /// Whether the set is being deleted.

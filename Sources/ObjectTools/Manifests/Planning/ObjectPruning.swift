@@ -49,6 +49,7 @@ struct ObjectPruning {
   {
     var found = Findings()
     if let membership = options.membership {
+      found.spared = membership.skipped
       let keys = membership.previous.keys.filter {
         !applied.contains($0) && !membership.retainsHook(at: $0)
       }

@@ -136,6 +136,10 @@ class Releases(Case):
         self.apply(config_map("base", k="3"))
         assert actions(self.roll_back(2)) == {"base": "configured"}
 
+        self.apply(config_map("base"), config_map("operator"))
+        self.own(f"{MAPS}/data", f"{MAPS}/operator")
+        assert "would then delete configmap/data" in messages(apply(self.member, [], f"{SET}&rollbackTo=1&skip=configmap/data")[1])
+
     def test_a_service_as_owner(self):
         owner = manifest("Service", "owner", spec={"ports": [{"port": 80}]})
         owner["metadata"]["finalizers"] = ["example.test/slow"]
