@@ -29,6 +29,8 @@ package struct ApplyResult: Sendable {
   package var accessChanges: [Value] = []
   /// See `ImportEvent.changedRelated`.
   package var relatedChanges: [Value] = []
+  /// The keys of the applied objects. A response does not have them.
+  package var appliedKeys: [Bytes] = []
   package var summary = ImportSummary()
   /// The version of the apply set afterwards.
   package var version: Int64?

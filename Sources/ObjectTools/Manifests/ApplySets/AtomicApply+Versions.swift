@@ -61,6 +61,9 @@ extension AtomicApply {
       skipped.formUnion(matches.keys)
     }
     membership.skipped = skipped
+    if let restorable = request.restorable {
+      skipped.formUnion(Set(manifests.keys).subtracting(restorable))
+    }
     // A rollback runs no hook.
     skipped.formUnion(manifests.filter { ReleaseHook($0.value) != nil }.keys)
     membership.restoredManifests = contents.manifests

@@ -24,6 +24,8 @@ package struct AtomicRequest: Sendable {
   package var rollbackTo: Int64?
   /// The objects that a rollback leaves as they are, as `KIND/NAME`.
   private(set) var skipped: [ByteString] = []
+  /// If set, a rollback writes only the members with these keys.
+  package var restorable: Set<Bytes>?
   /// The version that the set must have.
   package var expectedVersion: Int64?
   /// Whether all members are pruned, and the set is deleted.

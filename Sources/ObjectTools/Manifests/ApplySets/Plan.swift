@@ -63,6 +63,7 @@ struct Plan {
       manifest.root = nil
       let key = manifest.key
       applied[key] = (manifest, result.objects.count, applied[key] != nil)
+      result.appliedKeys.append(key)
       add(manifest.reference, action, difference)
     case .pruned(let object, let difference):
       pruned.insert(object.key)

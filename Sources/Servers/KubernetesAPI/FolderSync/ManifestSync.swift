@@ -30,6 +30,10 @@ package struct ManifestSync: Sendable {
   private var nextApply = ContinuousClock.now
   /// When the last version is applied again, if the folder is broken then.
   private var nextRepair = ContinuousClock.now
+  /// The objects of the last folder that was applied. The set also has some that had left it.
+  private var appliedKeys: Set<Bytes>?
+  /// The digest of the last folder that could be read.
+  private var digest: ByteString?
   private var pending: PendingPrunes
   private var nextEvent = ContinuousClock.now
   private var pollsWithoutAgreement = 0
@@ -109,7 +113,9 @@ package struct ManifestSync: Sendable {
     case .success(let new):
       // What a broken folder lacked may have been in the part that could not be read.
       if status.error != nil { pending.retain([]) }
-      (contents, nextApply) = (new, .now)
+      contents = new
+      digest = new.digest
+      nextApply = .now
     case .failure(let error):
       contents = nil
       fail(error.message, publicly: error.message)
@@ -180,6 +186,7 @@ package struct ManifestSync: Sendable {
       log(MemberNotice(.warning, "a manifest has a warning", [.init("warning", "\(warning)")]))
     }
     pending.retain(result.postponed)
+    appliedKeys = Set(result.appliedKeys)
     (status.error, warnings, nextRepair) = (nil, result.warnings, .now + folder.interval)
     nextApply = min(nextRepair, pending.nextDeadline ?? nextRepair)
 
@@ -192,7 +199,7 @@ package struct ManifestSync: Sendable {
     emit("Normal", "ManifestsApplied", "Applied \(text).")
   }
 
-  /// Applies the set's last version again, if it has one, and prunes nothing.
+  /// Applies the last good folder's objects again, from the set's last version, and prunes nothing.
   private func repairDrift() async throws {
     var request = try Self.request()
     let store = MemberObjectStore(context, author: Self.author)
@@ -200,6 +207,13 @@ package struct ManifestSync: Sendable {
     guard let last = report.list("versions").last.map(ApplySetHistory.Version.init) else { return }
     // That version would bring back what was pruned.
     if last.isPruned { throw APIError.unavailable("the last prune had no space for its version") }
+    guard let appliedKeys, let digest else {
+      throw APIError.unavailable("this member has not applied the folder since its start")
+    }
+    // The other members may have a newer folder, which lacks some of these objects.
+    guard try FolderVotes(in: store).hasMajority(digest) else { return }
+
+    request.restorable = appliedKeys
     (request.rollbackTo, request.expectedVersion) = (last.number, last.number)
     let result = try await run(request, [], named: "version \(last.number)", in: store) {}
     if let failure = result.failure { throw failure }

@@ -49,6 +49,15 @@ class Folder(Case):
         publish(folder, a=[config_map("a", k="2")])
         wait(lambda: value(member, "a") == "2", "the second version")
         assert value(member, "b") == "1"
+
+        member.must("PATCH", f"{MAPS}/b", {"data": {"k": "by hand"}})
+        publish(folder, typo=[config_map("INVALID")])
+        wait(lambda: problems(member), "the error to be reported")
+        member.must("DELETE", f"{MAPS}/a")
+        wait(lambda: value(member, "a"), "drift to be undone")
+        assert value(member, "b") == "by hand"
+
+        publish(folder, a=[config_map("a", k="2")])
         member.restart("--manifests-prune", "--manifests-prune-grace-period=1s")
         wait(lambda: not value(member, "b"), "pruning")
         wait(lambda: re.search(r"pruned an object.*configmap/b in default", member.process.log.read_text()), "the name in the log")
