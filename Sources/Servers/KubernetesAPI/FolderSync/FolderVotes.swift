@@ -37,6 +37,8 @@ struct FolderVotes {
 
   var areUnanimous: Bool { Set(digests.values).count <= 1 }
 
+  var majority: ByteString? { digests.values.first(where: hasMajority) }
+
   func hasMajority(_ digest: ByteString) -> Bool {
     2 * digests.values.count { $0 == digest } > digests.count
   }

@@ -30,10 +30,7 @@ package struct ManifestSync: Sendable {
   private var nextApply = ContinuousClock.now
   /// When the last version is applied again, if the folder is broken then.
   private var nextRepair = ContinuousClock.now
-  /// The objects of the last folder that was applied. The set also has some that had left it.
-  private var appliedKeys: Set<Bytes>?
-  /// The digest of the last folder that could be read.
-  private var digest: ByteString?
+  private var lastGood = LastGoodFolder()
   private var pending: PendingPrunes
   private var nextEvent = ContinuousClock.now
   private var pollsWithoutAgreement = 0
@@ -114,7 +111,6 @@ package struct ManifestSync: Sendable {
       // What a broken folder lacked may have been in the part that could not be read.
       if status.error != nil { pending.retain([]) }
       contents = new
-      digest = new.digest
       nextApply = .now
     case .failure(let error):
       contents = nil
@@ -123,11 +119,16 @@ package struct ManifestSync: Sendable {
     }
     guard let folder, context.member.hasLeader, !isPaused else { return }
 
+    let votes = try? FolderVotes(in: MemberObjectStore(context, author: Self.author))
+    lastGood.observe(majority: votes?.majority)
+    defer { lastGood.noteContact() }
+
     if let contents { await follow(contents, of: folder) }
-    if status.error != nil, .now >= nextRepair {
+    if status.error != nil, lastGood.hasTriedMajority || lastGood.keys == nil, .now >= nextRepair {
       nextRepair = .now + folder.interval
       do { try await repairDrift() } catch {
-        log(MemberNotice(.warning, "cannot undo drift", [.init("error", "\(error)")]))
+        let message = (error as? APIError)?.message ?? "\(error)"
+        log(MemberNotice(.warning, "cannot undo drift", [.init("error", message)]))
       }
     }
   }
@@ -162,6 +163,7 @@ package struct ManifestSync: Sendable {
   private mutating func apply(
     _ contents: ManifestFolder.Contents, of folder: ManifestFolder, to store: MemberObjectStore
   ) async throws {
+    lastGood.noteAttempt(toApply: contents.digest)
     var request = try Self.request()
     (request.prunesSet, request.prunable) = (folder.prunes, pending.due)
     // With the digest in the key, a corrected folder is applied without a restart.
@@ -186,7 +188,7 @@ package struct ManifestSync: Sendable {
       log(MemberNotice(.warning, "a manifest has a warning", [.init("warning", "\(warning)")]))
     }
     pending.retain(result.postponed)
-    appliedKeys = Set(result.appliedKeys)
+    lastGood.keys = Set(result.appliedKeys)
     (status.error, warnings, nextRepair) = (nil, result.warnings, .now + folder.interval)
     nextApply = min(nextRepair, pending.nextDeadline ?? nextRepair)
 
@@ -207,13 +209,11 @@ package struct ManifestSync: Sendable {
     guard let last = report.list("versions").last.map(ApplySetHistory.Version.init) else { return }
     // That version would bring back what was pruned.
     if last.isPruned { throw APIError.unavailable("the last prune had no space for its version") }
-    guard let appliedKeys, let digest else {
-      throw APIError.unavailable("this member has not applied the folder since its start")
+    guard let keys = lastGood.keys else {
+      throw APIError.unavailable("this member does not know what the last good folder held")
     }
-    // The other members may have a newer folder, which lacks some of these objects.
-    guard try FolderVotes(in: store).hasMajority(digest) else { return }
 
-    request.restorable = appliedKeys
+    request.restorable = keys
     (request.rollbackTo, request.expectedVersion) = (last.number, last.number)
     let result = try await run(request, [], named: "version \(last.number)", in: store) {}
     if let failure = result.failure { throw failure }

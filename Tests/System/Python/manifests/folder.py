@@ -111,6 +111,10 @@ class Folder(Case):
         assert wait(lambda: value(stale, "a"), "drift to be undone") == "new"
         assert len(stale.get(f"{APPLY}?applySet=configmap/keelson-manifests&namespace=kube-system")["versions"]) == 2
 
+        for folder in folders:
+            publish(folder, a=[config_map("INVALID")])
+        wait(lambda: "what the last good folder held" in stale.process.log.read_text(), "the stale member to leave drift alone")
+
 
 if __name__ == "__main__":
     unittest.main()
