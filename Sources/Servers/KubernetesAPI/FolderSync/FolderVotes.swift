@@ -17,6 +17,8 @@ struct FolderVotes {
 
   private let store: MemberObjectStore
   private var digests: [Bytes: ByteString] = [:]
+  /// How often each member has voted.
+  private(set) var counts: [Bytes: Int64] = [:]
   /// The keys of members that have left the cluster.
   private var obsolete: [Bytes] = []
 
@@ -29,6 +31,8 @@ struct FolderVotes {
     for record in try store.context.store.readRecords(at: [Self.prefix]) {
       if members.contains(record.key) {
         digests[record.key] = (try? Value(json: record.value))?.string("digest")
+        let stored = store.context.member.store.get(record.key, in: record.key.indices).record
+        counts[record.key] = stored?.version
       } else {
         obsolete.append(record.key)
       }
@@ -41,6 +45,11 @@ struct FolderVotes {
 
   func hasMajority(_ digest: ByteString) -> Bool {
     2 * digests.values.count { $0 == digest } > digests.count
+  }
+
+  /// Whether a vote has come and gone since some earlier `counts`, as during a partition.
+  func haveSkipped(since earlier: [Bytes: Int64]) -> Bool {
+    counts.contains { $0.value > earlier[$0.key, default: 0] + 1 }
   }
 
   /// Stores this member's digest, unless it is stored already. Nil removes it.

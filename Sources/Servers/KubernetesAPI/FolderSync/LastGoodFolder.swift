@@ -8,24 +8,26 @@ struct LastGoodFolder {
   var keys: Set<Bytes>?
   /// The digest that a majority last had, and whether this member has tried to apply that folder.
   private var majority: (digest: ByteString, wasTried: Bool)?
-  private var lastContact = ContinuousClock.now
-
-  /// An election is shorter. In a longer partition, a folder can come and go.
-  private static let silenceMax = Duration.seconds(5)
+  private var voteCounts: [Bytes: Int64] = [:]
 
   var hasTriedMajority: Bool { majority?.wasTried == true }
 
-  mutating func observe(majority digest: ByteString?) {
-    if .now > lastContact + Self.silenceMax { keys = nil }
-    guard let digest, digest != majority?.digest else { return }
-    if !hasTriedMajority { keys = nil }
-    majority = (digest, wasTried: false)
+  /// Returns whether this member may have missed a folder since the last call.
+  mutating func observe(_ votes: FolderVotes) -> Bool {
+    var hasMissed = votes.haveSkipped(since: voteCounts)
+    voteCounts = votes.counts
+    if let digest = votes.majority, digest != majority?.digest {
+      hasMissed = hasMissed || !hasTriedMajority
+      majority = (digest, wasTried: false)
+    }
+    if hasMissed { keys = nil }
+    return hasMissed
   }
 
-  mutating func noteAttempt(toApply digest: ByteString) {
-    observe(majority: digest)
-    majority?.wasTried = true
+  /// Whether the observed majority still stands, and has done so all along.
+  func isCurrent(_ votes: FolderVotes) -> Bool {
+    votes.majority == majority?.digest && !votes.haveSkipped(since: voteCounts)
   }
 
-  mutating func noteContact() { lastContact = .now }
+  mutating func noteAttempt() { majority?.wasTried = true }
 }

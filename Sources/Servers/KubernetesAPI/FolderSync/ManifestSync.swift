@@ -119,10 +119,9 @@ package struct ManifestSync: Sendable {
     }
     guard let folder, context.member.hasLeader, !isPaused else { return }
 
-    let votes = try? FolderVotes(in: MemberObjectStore(context, author: Self.author))
-    lastGood.observe(majority: votes?.majority)
-    defer { lastGood.noteContact() }
-
+    if let votes = try? FolderVotes(in: MemberObjectStore(context, author: Self.author)) {
+      observe(votes)
+    }
     if let contents { await follow(contents, of: folder) }
     if status.error != nil, lastGood.hasTriedMajority || lastGood.keys == nil, .now >= nextRepair {
       nextRepair = .now + folder.interval
@@ -139,6 +138,7 @@ package struct ManifestSync: Sendable {
     do {
       var votes = try FolderVotes(in: store)
       try await votes.publish(contents.digest)
+      observe(votes)
       noteAgreement(votes.areUnanimous)
       guard votes.hasMajority(contents.digest) else {
         (status.error, nextApply) = (nil, .now)
@@ -152,6 +152,11 @@ package struct ManifestSync: Sendable {
     }
   }
 
+  private mutating func observe(_ votes: FolderVotes) {
+    // A folder that this member has missed may have had the objects that are about to be pruned.
+    if lastGood.observe(votes) { pending.retain([]) }
+  }
+
   private mutating func noteAgreement(_ isUnanimous: Bool) {
     pollsWithoutAgreement = isUnanimous ? 0 : pollsWithoutAgreement + 1
     status.differs = pollsWithoutAgreement >= Self.pollsToAgree
@@ -163,15 +168,11 @@ package struct ManifestSync: Sendable {
   private mutating func apply(
     _ contents: ManifestFolder.Contents, of folder: ManifestFolder, to store: MemberObjectStore
   ) async throws {
-    lastGood.noteAttempt(toApply: contents.digest)
+    lastGood.noteAttempt()
     var request = try Self.request()
     (request.prunesSet, request.prunable) = (folder.prunes, pending.due)
     // With the digest in the key, a corrected folder is applied without a restart.
-    let result = try await run(request, contents.files, named: contents.digest, in: store) {
-      () throws(APIError) in
-      if try FolderVotes(in: store).hasMajority(contents.digest) { return }
-      throw APIError(409, "Conflict", "the folders of the other members have changed")
-    }
+    let result = try await run(request, contents.files, named: contents.digest, in: store)
     // The input may fail only until a Service or a webhook has been pruned.
     for object in pending.add(result.postponed) {
       note(
@@ -215,7 +216,7 @@ package struct ManifestSync: Sendable {
 
     request.restorable = keys
     (request.rollbackTo, request.expectedVersion) = (last.number, last.number)
-    let result = try await run(request, [], named: "version \(last.number)", in: store) {}
+    let result = try await run(request, [], named: "version \(last.number)", in: store)
     if let failure = result.failure { throw failure }
     guard result.objects.contains(where: { $0.action != .unchanged }) else { return }
     let text = "version \(last.number): \(result.summary.text)"
@@ -232,8 +233,12 @@ package struct ManifestSync: Sendable {
   /// - Parameter name: identifies the input for the crash guard.
   private func run(
     _ request: AtomicRequest, _ files: [LoadedFile], named name: ByteString,
-    in store: MemberObjectStore, beforePlan: @escaping @Sendable () throws(APIError) -> Void
+    in store: MemberObjectStore
   ) async throws -> ApplyResult {
+    let beforePlan: @Sendable () throws(APIError) -> Void = { [lastGood] () throws(APIError) in
+      if lastGood.isCurrent(try FolderVotes(in: store)) { return }
+      throw APIError(409, "Conflict", "the folders of the other members have changed")
+    }
     let origin = AuditOrigin(id: RequestIdentifier.make(), sender: Self.user)
     let audit = ObjectAudit(origin, isDryRun: false, logsReads: false, in: context)
     let result = try await ApplyExecutor.run(guarding: Bytes("--manifests-dir \(name)".utf8)) {
