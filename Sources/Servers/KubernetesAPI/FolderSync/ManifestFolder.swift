@@ -22,6 +22,8 @@ package struct ManifestFolder: Sendable {
   /// What the last poll found, and what was last returned: a fingerprint, or the hash of an error.
   private var seen: Int?
   private var settled: Int?
+  /// How many polls have found another state than the one before.
+  private(set) var changeCount = 0
 
   package init(
     path: ByteString, excluding patterns: [ByteString], prunes: Bool, gracePeriod: Duration,
@@ -45,6 +47,7 @@ package struct ManifestFolder: Sendable {
   /// Returns the folder's new state, once it has stayed the same since the last poll.
   mutating func poll() -> Result<Contents, SourceError>? {
     let current = fingerprint
+    if current != seen { changeCount += 1 }
     defer { seen = current }
     guard current == seen, current != settled else { return nil }
     let contents = Result { () throws(SourceError) in try read() }

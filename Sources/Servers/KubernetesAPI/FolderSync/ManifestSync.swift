@@ -169,6 +169,7 @@ package struct ManifestSync: Sendable {
     _ contents: ManifestFolder.Contents, of folder: ManifestFolder, to store: MemberObjectStore
   ) async throws {
     lastGood.noteAttempt()
+    pending.advance(to: folder)
     var request = try Self.request()
     (request.prunesSet, request.prunable) = (folder.prunes, pending.due)
     // With the digest in the key, a corrected folder is applied without a restart.

@@ -5,6 +5,7 @@ internal import KeelsonStoredObjects
 struct PendingPrunes {
   let gracePeriod: Duration
   private var deadlines: [Bytes: ContinuousClock.Instant] = [:]
+  private var changeCount = 0
 
   init(gracePeriod: Duration) { self.gracePeriod = gracePeriod }
 
@@ -20,6 +21,12 @@ struct PendingPrunes {
     let new = absent.filter { deadlines[$0.key] == nil }
     for object in new { deadlines[object.key] = .now + gracePeriod }
     return new
+  }
+
+  /// Restarts all grace periods if the folder has had a state in between, which may have held anything.
+  mutating func advance(to folder: ManifestFolder) {
+    if folder.changeCount > changeCount + 1 { deadlines = [:] }
+    changeCount = folder.changeCount
   }
 
   /// Forgets all but these objects.

@@ -2,6 +2,7 @@
 
 import re
 import tempfile
+import time
 import unittest
 from pathlib import Path
 
@@ -83,6 +84,13 @@ class Folder(Case):
 
         publish(folder, a=both[:1])
         wait(lambda: re.search(r"will be pruned.*configmap/b in default", member.process.log.read_text()), "the announcement")
+        # The object is back for a while, but the folder never rests.
+        for _ in range(40):
+            publish(folder, a=both)
+            time.sleep(0.2)
+        publish(folder, a=both[:1])
+        wait(lambda: member.process.log.read_text().count("will be pruned") == 2, "a new grace period")
+
         publish(folder, a=[both[0], config_map("b", k="2")])
         wait(lambda: value(member, "b") == "2", "the whole file")
         assert member.get(f"{MAPS}/b")["metadata"]["uid"] == uid
