@@ -30,7 +30,11 @@ public struct AdmissionAttributes: Sendable {
   var namespace: ByteString { isNamespace ? target.name : target.namespace ?? "" }
 
   /// Returns the object that a namespace selector tests, given the request's stored Namespace.
-  func selectedNamespace(_ stored: Value?) -> Value? { isNamespace ? object ?? old : stored }
+  func selectedNamespace(_ stored: Value?) -> Value? {
+    guard isNamespace else { return stored }
+    // A subresource can change labels too, which must not free it from the rules that they select.
+    return subresource.isEmpty ? object ?? old : old
+  }
 
   /// Returns the `AdmissionRequest` without its objects, for the resource and version that a rule matched.
   func request(as matched: MatchedResource) -> Value {
