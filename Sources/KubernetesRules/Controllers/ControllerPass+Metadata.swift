@@ -17,11 +17,12 @@ extension ControllerPass {
 
   /// Replaces a list in an object's metadata if the record is unchanged. The rest stays as it is stored.
   mutating func set(
-    _ field: ObjectMeta.Field, to list: [Value], of record: StoredRecord, _ type: ResourceType
+    _ field: ObjectMeta.Field, to list: [Value], of record: StoredRecord, _ type: ResourceType,
+    needsSpace: Bool = false
   ) {
     let change = Value.emptyObject.changingMetadata {
       $0[field] = list.isEmpty ? .null : .array(list)
     }
-    patch(record, type, change, isMetadataOnly: true)
+    patch(record, type, change, isMetadataOnly: true, needsSpace: needsSpace)
   }
 }

@@ -74,7 +74,7 @@ struct ControllerPass: ReadBudget {
 
   /// Applies a JSON merge patch if the record is unchanged.
   /// - Parameter needsSpace: whether budgets apply. They must if a user can replace what the patch
-  ///   adds by other data, and have it added again.
+  ///   adds by other data, and have it added again, or can cause the patch many times.
   mutating func patch(
     _ record: StoredRecord, _ type: ResourceType, _ change: Value, isMetadataOnly: Bool = false,
     needsSpace: Bool = false

@@ -155,6 +155,10 @@ struct GarbageCollector: ObjectController {
 
   // MARK: Dependents
 
+  /// The number of an object's last owners whose removal passes every limit. Each removal adds the
+  /// whole object to the history, so hundreds of owners would be a way around throttling.
+  private static let exemptOwnersMax = 4
+
   private struct Dependent {
     var record: StoredRecord
     var metadata: ObjectMetadata
@@ -228,6 +232,9 @@ struct GarbageCollector: ObjectController {
   ) {
     guard let value = StoredValue(object.record.value).object else { return }
     let owners = body(value.metadata.ownerReferences.values)
-    pass.set(\.ownerReferences, to: owners, of: object.record, object.type)
+    let isRepeatable =
+      owners.count < object.metadata.owners.count && owners.count >= Self.exemptOwnersMax
+    pass.set(
+      \.ownerReferences, to: owners, of: object.record, object.type, needsSpace: isRepeatable)
   }
 }

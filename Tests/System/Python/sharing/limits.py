@@ -326,6 +326,28 @@ class History(Limits):
         self.assertEqual(cluster.status(MAPS, "POST", config_map("state", 100_000)), 429)
         return cluster
 
+    def test_the_collector_is_throttled_for_many_owners(self) -> None:
+        cluster = Teams(self, ["shop", "bank"], "--quota-backend-bytes=3000000", "--auto-compaction-retention=12h")
+        set_budget(cluster, "300Ki")
+        owners = [cluster.create(MAPS, config_map(f"owner-{number}"))["metadata"] for number in range(30)]
+        references = [{"apiVersion": "v1", "kind": "ConfigMap", "name": owner["name"], "uid": owner["uid"]} for owner in owners]
+        cluster.create(MAPS, config_map("shared", 100_000, ownerReferences=references))
+        for reference in references:
+            cluster.create(MAPS, config_map(f"of-{reference['name']}", ownerReferences=[reference]))
+        self.assertLess(accepted(lambda number: cluster.status(f"{MAPS}/shared", "PATCH", annotation(number))), 100)
+
+        def owner_count() -> int:
+            return len(cluster.get(f"{MAPS}/shared")["metadata"]["ownerReferences"])
+
+        for name in [owner["name"] for owner in owners[5:]]:
+            cluster.must("DELETE", f"{MAPS}/{name}")
+            until(lambda name=name: cluster.status(f"{MAPS}/of-{name}") == 404, "the collector")
+        self.assertGreater(owner_count(), 5)
+        entry = cluster.create(core("configmaps", "bank"), config_map("entry", 100_000))
+
+        cluster.ctl("compaction", entry["metadata"]["resourceVersion"])
+        until(lambda: owner_count() == 5, "the removal of the owners")
+
     def test_retention(self) -> None:
         self.check("--quota-backend-bytes=10000000", "--auto-compaction-mode=adaptive", "--auto-compaction-retention=12h")
 
