@@ -25,6 +25,8 @@ package struct ReadinessWait {
     /// Whether it has gone in a way that may have hidden its success.
     fileprivate var isUndecided = false
     fileprivate var hasStatus = false
+    /// A condition that does not end the wait, because it is older than the spec.
+    fileprivate var earlierFailure: Value?
     /// Whether it is a Job, a Pod or a hook, which may go once it has done its work.
     fileprivate var isTemporary = false
 
@@ -131,9 +133,14 @@ package struct ReadinessWait {
         state[path: "status", "observedGeneration"] != nil
         || state[path: "status", "startTime"] != nil
       // A finished Job may first be seen when its deletion has started.
-      let own = Readiness(
+      var own = Readiness(
         of: state.with(path: ["metadata", "deletionTimestamp"], nil), entry.object.type)
-      if case .failed = own { return own }
+      entry.earlierFailure = Readiness.earlierFailure(of: state) ?? entry.earlierFailure
+      if case .failed(let reason) = own {
+        let conditions = state.list("status", "conditions")
+        guard let earlier = entry.earlierFailure, conditions.contains(earlier) else { return own }
+        own = .inProgress(reason)
+      }
       let isTerminating = state[path: "metadata", "deletionTimestamp"] != nil
       entry.wasReady = own == .ready || isTerminating && entry.wasReady
       readiness = isTerminating && !entry.hasFinished ? .inProgress("being deleted") : own

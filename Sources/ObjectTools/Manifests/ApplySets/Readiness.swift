@@ -70,6 +70,17 @@ package enum Readiness: Hashable, Sendable {
     }
   }
 
+  /// Returns the condition by which the rollout of an earlier spec has failed. The Deployment
+  /// controller keeps it for a moment after it has raised `observedGeneration`.
+  package static func earlierFailure(of object: Value) -> Value? {
+    guard let observed = object[path: "status", "observedGeneration"]?.integerValue,
+      observed < object.number("metadata", "generation")
+    else { return nil }
+    return object.list("status", "conditions").first {
+      $0["type"] == "Progressing" && $0["reason"] == "ProgressDeadlineExceeded"
+    }
+  }
+
   /// Whether a condition describes an earlier spec.
   private static func isStale(_ condition: Value, in object: Value) -> Bool {
     // A CRD stays established through all changes.
@@ -139,7 +150,10 @@ package enum Readiness: Hashable, Sendable {
 
   private static func job(_ object: Value) -> Readiness {
     if let failure = condition("Failed", "True", in: object) { return .failed(failure) }
-    let isDone = ["Complete", "Suspended"].contains { condition($0, "True", in: object) != nil }
+    // A Job has no `observedGeneration`, and stays `Suspended` until its controller resumes it.
+    let isSuspended =
+      object[path: "spec", "suspend"] == true && condition("Suspended", "True", in: object) != nil
+    let isDone = isSuspended || condition("Complete", "True", in: object) != nil
     return isDone ? .ready : .inProgress("not complete")
   }
 

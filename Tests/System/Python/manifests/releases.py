@@ -452,6 +452,39 @@ class Releases(Case):
         output = control(*words, "--timeout=1ms", "--rollback-on-failure", stdin=text([job("never", "i")]), code=1)
         assert "rolled back to version 4" in output
 
+    def test_a_resumed_job_must_run(self):
+        resumed = job("migrate", "i")
+        suspended = resumed | {"spec": resumed["spec"] | {"suspend": True}}
+        self.apply(suspended)
+        self.member.must("PATCH", f"{JOBS}/migrate/status", {"status": {"conditions": [{"type": "Suspended", "status": "True"}]}})
+        words = ["apply", "-f", "-", "--applyset=shop", "--wait", self.api]
+        assert "1 object ready" in control(*words, stdin=text([suspended]))
+        assert "not complete" in control(*words, "--timeout=1ms", stdin=text([resumed]), code=1)
+
+    def test_the_deadline_of_an_earlier_rollout(self):
+        path = "/apis/apps/v1/namespaces/default/deployments/web"
+
+        def deployment(image):
+            template = {"metadata": {"labels": {"app": "web"}}, "spec": {"containers": [{"name": "c", "image": image}]}}
+            return manifest("Deployment", "web", apiVersion="apps/v1", spec={"selector": {"matchLabels": {"app": "web"}}, "template": template})
+
+        def report(*messages):
+            """Plays the controller. Each message is that of an exceeded deadline, and None is a success."""
+            status = dict.fromkeys(["replicas", "updatedReplicas", "readyReplicas", "availableReplicas"], 1)
+            status["observedGeneration"] = self.member.get(path)["metadata"]["generation"]
+            for message in messages:
+                exceeded = {"type": "Progressing", "status": "False", "reason": "ProgressDeadlineExceeded", "message": message}
+                self.member.must("PATCH", f"{path}/status", {"status": status | {"conditions": message and [exceeded]}})
+
+        for target in self.targets:
+            self.apply(deployment("broken"))
+            report("first")
+            code, output = self.wait_while_stopped([deployment("worse")], target, lambda: report("first", "second"))
+            assert code == 1, output
+            assert "ProgressDeadlineExceeded: second" in output
+            code, output = self.wait_while_stopped([deployment("fixed")], target, lambda: report("second", None))
+            assert code == 0, output
+
     def test_an_unseen_ending_causes_no_rollback(self):
         self.grant("ann", "get create patch delete", "configmaps secrets jobs")
         config = self.folder / "kubeconfig"
