@@ -17,7 +17,7 @@ extension ManifestImport {
   /// Checks all deletions of a staged plan.
   mutating func checkOwners(_ report: Report) async throws(StoreFailure) {
     if deleted.isEmpty { return }
-    let errors = try await errors(deleting: deleted, keeping: remainingKeys)
+    let errors = try await errors(deleting: deleted, keeping: remainingKeys, report)
     if !errors.isEmpty { fail(errors, report) }
   }
 
@@ -36,11 +36,22 @@ extension ManifestImport {
     return keys
   }
 
+  /// Objects that go without an owner reference only get a warning, because there is none to remove.
   /// - Parameter deleted: the UIDs of the deleted objects, by key.
-  mutating func errors(deleting deleted: [Bytes: ByteString], keeping keys: Set<Bytes>)
+  mutating func errors(
+    deleting deleted: [Bytes: ByteString], keeping keys: Set<Bytes>, _ report: Report
+  )
     async throws(StoreFailure) -> [ManifestError]
   {
-    let orphans = try await ownerGraph(of: keys).orphans { owner, uid in
+    let graph = try await ownerGraph(of: keys)
+    for (object, owner) in graph.companions
+    where deleted[owner.key] != nil && deleted[object.key] == nil {
+      let message: ByteString =
+        "it may be deleted together with \(owner.title), even if it is kept; apply it again afterwards"
+      report(.warned(ManifestError(object, message)))
+    }
+
+    let orphans = graph.orphans { owner, uid in
       if deleted[owner.key] == uid { return owner }
       let crd = Self.crd(of: owner.type)
       return deleted[crd.key] == nil ? nil : crd

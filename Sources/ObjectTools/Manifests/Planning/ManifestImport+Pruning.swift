@@ -56,7 +56,7 @@ extension ManifestImport {
     spared = found.spared
     // An atomic apply checks all its deletions at the end.
     if !options.isAllOrNothing, !found.objects.isEmpty {
-      let errors = try await errors(deleting: found.uids, keeping: spared)
+      let errors = try await errors(deleting: found.uids, keeping: spared, report)
       guard errors.isEmpty else { return fail(errors, report) }
     }
 

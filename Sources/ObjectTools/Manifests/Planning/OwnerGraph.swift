@@ -26,17 +26,20 @@ struct OwnerGraph {
   private var indices: [Identity: Int] = [:]
   /// The number of the given objects that have owners. They are the first nodes.
   private var rootCount = 0
+  /// The given objects that a controller deletes with another one, without an owner reference.
+  private(set) var companions: [(object: ObjectReference, owner: ObjectReference)] = []
 
   init(of keys: Set<Bytes>, in store: any WritableObjectStore, _ table: ResourceTable)
     async throws(StoreFailure)
   {
     var references: [[Value]] = []
     try await Self.read(keys, in: store) { key, object in
-      guard let owners = object[path: "metadata", "ownerReferences"]?.elements,
-        !object.isTerminating,
-        let type = table.type(ofKey: key), let place = type.identity(ofKey: key)
+      guard !object.isTerminating, let type = table.type(ofKey: key),
+        let place = type.identity(ofKey: key)
       else { return }
       let root = ObjectReference(type, namespace: place.namespace, name: place.name)
+      if let owner = Self.implicitOwner(of: root, object) { companions.append((root, owner)) }
+      guard let owners = object[path: "metadata", "ownerReferences"]?.elements else { return }
       _ = index(of: root, uid: object.string("metadata", "uid"))
       references.append(owners)
     }
@@ -58,6 +61,18 @@ struct OwnerGraph {
       throw StoreFailure(
         "nothing is deleted, because the objects have too many owners to check", isFinal: true)
     }
+  }
+
+  private static func implicitOwner(of object: ObjectReference, _ value: Value) -> ObjectReference?
+  {
+    if object.type.qualifiedName == "endpoints" {
+      return ObjectReference(.services, namespace: object.namespace, name: object.name)
+    }
+    guard object.type.isA(.secrets), value["type"] == "kubernetes.io/service-account-token" else {
+      return nil
+    }
+    let account = value.string("metadata", "annotations", "kubernetes.io/service-account.name")
+    return ObjectReference(.serviceAccounts, namespace: object.namespace, name: account)
   }
 
   /// Real objects have a few direct and indirect owners at most.

@@ -150,6 +150,16 @@ class Releases(Case):
         assert actions(self.apply(config_map("data")))["owner"] == "pruned"
         assert "--skip configmap/data" in messages(apply(self.member, [], f"{SET}&rollbackTo=1&skip=service/owner")[1])
 
+    def test_objects_that_go_without_an_owner_reference(self):
+        token = manifest("Secret", "token", type="kubernetes.io/service-account-token")
+        staying = [manifest("Endpoints", "db"), annotated(token, {"kubernetes.io/service-account.name": "robot"})]
+        owners = [manifest("Service", "db", spec={"ports": [{"port": 80}]}), manifest("ServiceAccount", "robot")]
+        self.apply(*staying, *owners, config_map("other"))
+        assert "together with" not in messages(self.apply(*staying, *owners))
+        warnings = messages(self.apply(*staying))
+        assert "together with service/db" in warnings
+        assert "together with serviceaccount/robot" in warnings
+
     def test_a_hook_that_an_operator_made_an_owner(self):
         owner = hook(config_map("owner"), "pre-install,pre-upgrade")
         self.apply(config_map("data", k="1"), owner)
