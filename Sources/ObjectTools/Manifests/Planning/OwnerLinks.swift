@@ -72,7 +72,7 @@ struct OwnerLinks {
         if objects.options.membership != nil {
           objects.linkedOwners.withLock { _ = $0.insert(owner.key) }
         }
-      } else if let uid = try? await linkedUID(of: owner, for: manifest, objects) {
+      } else if let uid = try await linkedUIDIfReadable(of: owner, for: manifest, objects) {
         manifest.owners[index] = reference.with("uid", uid)
       } else if !objects.options.isOffline,
         await objects.lacks(owner, uid: reference["uid"], asOwner: true)
@@ -94,6 +94,19 @@ struct OwnerLinks {
             + "it; --skip \(manifest.title) leaves it as it is"))
     }
     return warnings
+  }
+
+  /// A user may name an owner without the right to read it. But after a failure of the store, an old
+  /// UID would stay in the manifest, and the garbage collector would delete the object.
+  private static func linkedUIDIfReadable(
+    of owner: ObjectReference, for manifest: Manifest, _ objects: ObjectImport
+  ) async throws(WriteFailure) -> Value? {
+    do throws(WriteFailure) {
+      return try await linkedUID(of: owner, for: manifest, objects)
+    } catch {
+      if case .store(let failure) = error, failure.isFinal { throw error }
+      return nil
+    }
   }
 
   /// Returns the UID of an owner that is in the apply set, or that the stored dependent refers to.
