@@ -34,6 +34,7 @@ package final class Migration {
   /// Checks both stores, and rejects a non-empty destination unless `overwrites` is set.
   package func prepare(overwrites: Bool) async throws {
     let (there, here) = (try await count(source), try await count(destination))
+    if there.header.cluster == here.header.cluster { try await checkStoresDiffer() }
     let held = here.count - (try await count(destination, .prefix(ReservedKeys.prefix)).count)
     guard overwrites || held <= 0 else {
       throw Failure(
@@ -54,6 +55,19 @@ package final class Migration {
       progress.log("not copied: \(skipped) keys of the source under /keelson/, which is reserved")
     }
     if let warning = reserved.warning { progress.log(warning) }
+  }
+
+  /// Throws if both clients reach one store. It can have many addresses, and two stores can have one
+  /// cluster ID, so only a write can tell.
+  private func checkStoresDiffer() async throws {
+    let lease = LeaseID(.random(in: 1 ... .max))
+    _ = try await destination.grantLease(seconds: 60, lease: lease)
+    let isShared = try await source.timeToLive(of: lease).exists
+    try await destination.revokeLease(lease)
+    if isShared {
+      throw Failure.badArguments(
+        "the source is the destination: name the destination with --endpoints")
+    }
   }
 
   private func count(_ store: StoreClient, _ keys: KeySelection = .all) async throws(KeelsonError)

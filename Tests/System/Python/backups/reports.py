@@ -274,6 +274,11 @@ class Reports(Case):
         self.control(*recover, f"--revision={created}")
         self.assertEqual(self.member.status(MAPS + "/prices"), 200)
 
+    def test_migration_into_the_same_store(self) -> None:
+        other_name = self.start_member().endpoint.replace("127.0.0.1", "localhost")
+        output = self.control("migrate-from", "--overwrite", "--cut-over", "--cut-over-timeout=1s", other_name, code=128)
+        self.assertIn("the source is the destination", output)
+
     def test_token_key_files(self) -> None:
         pair = Pair(self.folder / "signer")
         member = self.start_member()
