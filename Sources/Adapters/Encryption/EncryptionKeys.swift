@@ -9,7 +9,7 @@ public final class EncryptionKeys: Sendable {
   public struct Decrypted: Sendable {
     public var value: Bytes
     /// Whether the value was read by the key that writes.
-    var isOfFirstKey = true
+    package var isOfFirstKey = true
     /// Whether writing the value again would encrypt it with another key.
     public var isStale = false
   }

@@ -88,6 +88,7 @@ package struct KeelsonStore: WritableObjectStore {
 
   package func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {
     _ = try await writing.encrypted(value, at: key)
+    try await writing.checkWritingKeyIsInUse(at: key)
   }
 
   /// The most reads per transaction, below the default of `--max-txn-ops`.

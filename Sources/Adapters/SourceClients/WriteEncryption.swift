@@ -21,6 +21,7 @@ package actor WriteEncryption {
   private var cluster: Task<Result<Cluster, StoreFailure>, Never>?
   private var checked: Set<ResourcePattern> = []
   private var samples: [ResourcePattern: Task<StoreFailure?, Never>] = [:]
+  private var keyChecks: [ResourcePattern: StoreFailure?] = [:]
 
   private static let sampledRecords: Int64 = 8
   /// The size of a resource up to which its newest values are sampled too. etcd loads all to sort.
@@ -58,18 +59,46 @@ package actor WriteEncryption {
     }
   }
 
+  /// Throws if nothing shows that a kube-apiserver has the key that writes. A recovery needs old keys,
+  /// so its configuration is often not the API server's, and one unreadable value fails every list.
+  func checkWritingKeyIsInUse(at key: Bytes) async throws(StoreFailure) {
+    guard keys.covers(keys.prefix.stored(key)), let resource = ResourcePattern(key: key) else {
+      return
+    }
+    if !keyChecks.keys.contains(resource) {
+      keyChecks[resource] = .some(try await unusedKey(in: resource, beside: key))
+    }
+    if case let failure?? = keyChecks[resource] { throw failure }
+  }
+
+  private func unusedKey(in resource: ResourcePattern, beside key: Bytes)
+    async throws(StoreFailure) -> StoreFailure?
+  {
+    if keys.prefix.stored(key) == key, try await record() != nil { return nil }
+    let servers = ResourceType.leases.prefix(namespace: "kube-system") + "apiserver-".utf8
+    if try await sampleIfPermitted(of: servers)?.isEmpty == true { return nil }
+
+    var found: [KeyValue] = []
+    for prefix in Self.prefixes(of: resource, beside: key) {
+      found += try await sampleIfPermitted(of: prefix) ?? []
+    }
+    guard let newest = found.max(by: { $0.modRevision < $1.modRevision }),
+      !found.contains(where: { (try? keys.decrypt($0.value, at: $0.key))?.isOfFirstKey == true })
+    else { return nil }
+    return StoreFailure(
+      "kube-apiserver has written \(resource) with \(EncryptionKeys.keyName(of: newest.value)), "
+        + "and may lack the first key of --encryption-provider-config: put its key first",
+      isFinal: false)
+  }
+
   /// Returns an error if a sample of a resource has encrypted values, and `keys` decrypt none.
   private func mismatch(in resource: ResourcePattern, beside key: Bytes) async -> StoreFailure? {
-    let all =
-      ResourceTable.kubernetes.type(ofKey: key)?.prefix()
-      ?? Bytes("\(ResourceType.root)\(resource.group)/\(resource.plural)/".utf8)
-    let namespace = Bytes(key[...(key.lastIndex(of: UInt8(ascii: "/")) ?? 0)])
-    for prefix in [all, namespace] {
-      let found: [KeyValue]
-      do throws(KeelsonError) { found = try await sample(of: keys.prefix.stored(prefix)) } catch {
-        if error.code == .permissionDenied { continue }
-        return StoreFailure(error)
+    for prefix in Self.prefixes(of: resource, beside: key) {
+      let found: [KeyValue]?
+      do throws(StoreFailure) { found = try await sampleIfPermitted(of: prefix) } catch {
+        return error
       }
+      guard let found else { continue }
       let encrypted = found.filter {
         EncryptionKeys.keyName(of: $0.value) != EncryptionKeys.clearText
       }
@@ -81,6 +110,21 @@ package actor WriteEncryption {
           + "pass the API server's --encryption-provider-config", isFinal: false)
     }
     return nil
+  }
+
+  /// Returns the prefix of a whole resource, and that of a key's namespace.
+  private static func prefixes(of resource: ResourcePattern, beside key: Bytes) -> [Bytes] {
+    let all =
+      ResourceTable.kubernetes.type(ofKey: key)?.prefix()
+      ?? Bytes("\(ResourceType.root)\(resource.group)/\(resource.plural)/".utf8)
+    return [all, Bytes(key[...(key.lastIndex(of: UInt8(ascii: "/")) ?? 0)])]
+  }
+
+  private func sampleIfPermitted(of prefix: Bytes) async throws(StoreFailure) -> [KeyValue]? {
+    do throws(KeelsonError) { return try await sample(of: keys.prefix.stored(prefix)) } catch {
+      if error.code == .permissionDenied { return nil }
+      throw StoreFailure(error)
+    }
   }
 
   /// Returns the first values, and the newest, because encryption may have been enabled recently.

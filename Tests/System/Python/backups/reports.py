@@ -234,6 +234,23 @@ class Reports(Case):
         self.assertIn("cannot be decrypted", refusal)
         self.assertEqual(member.get(SECRETS)["items"], [])
 
+    def test_recovery_with_a_retired_key_first(self) -> None:
+        def keys(*letters: str) -> str:
+            return encryption(self.folder / "keys", ["secrets"], *letters)
+
+        def apply(name: str, letter: str) -> None:
+            (self.folder / "secret.json").write_text(json.dumps(named(name, apiVersion="v1", kind="Secret")))
+            must_run(*control, "apply", "-f", self.folder / "secret.json", keys(letter))
+
+        control = [PROGRAMS / "keelsonctl", "--endpoints", self.start_etcd(PROGRAMS / "keelson")[1]]
+        must_run(*control, "put", "/registry/leases/kube-system/apiserver-one", "{}")
+        apply("old", "a")
+        must_run(*control, "del", "/registry/secrets/default/old")
+        apply("new", "b")
+        recover = [*control, "kube", "recover", "secret/old", "--dry-run"]
+        self.assertIn("with aesgcm:v1:b, and may lack the first key", run(*recover, keys("a", "b")).stdout)
+        self.assertIn("1 object would be recovered", must_run(*recover, keys("b", "a")))
+
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
         target = f"--target=file://{self.folder}/target"
