@@ -70,7 +70,7 @@ public struct RecoveryPlan: Sendable {
       Item(past: $0, deletedBy: search.deleters[$0.record.key])
     }
     let required = items.flatMap { item in
-      [Self.namespaceKey(of: item), Self.volumeKey(of: item)]
+      [Self.namespaceKey(of: item), Self.volumeKey(of: item), Self.crdKey(of: item)]
         + (item.past.metadata?.owners ?? []).map {
           Self.key(of: $0, in: item.namespace, search.table)
         }
@@ -86,6 +86,7 @@ public struct RecoveryPlan: Sendable {
     }
     await planVersions(search, in: store, overwrites: overwrites)
     try await checkEncryption(search, in: store, membersDecrypt)
+    checkAPIVersions(live)
     checkContainers(live)
     if items.contains(where: { $0.isWritten && $0.past.type.isA(.services) }),
       var allocator = try await store.allocator()
@@ -189,10 +190,9 @@ public struct RecoveryPlan: Sendable {
   private mutating func checkContainers(_ live: [Bytes: StoredRecord]) {
     let created = Set(items.filter(\.isWritten).map(\.past.record.key))
     for (index, item) in items.enumerated() where item.isWritten {
-      let crd = ResourceType.customResourceDefinitions.key(
-        namespace: nil, name: item.past.type.qualifiedName)
+      let crd = Self.crdKey(of: item).flatMap { live[$0] }
       if item.past.type.isTerminating
-        || live[crd].flatMap({ ObjectMetadata($0.value) })?.isDeleted == true
+        || crd.flatMap({ ObjectMetadata($0.value) })?.isDeleted == true
       {
         items[index].action = .conflict("its CRD is being deleted")
       }

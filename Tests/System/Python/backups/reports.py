@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from bucket import Bucket
-from harness import MAPS, PEERS, PROGRAMS, Case, Member, Pair, Word, encryption, must_run, named, run, until
+from harness import CRDS, MAPS, PEERS, PROGRAMS, Case, Member, Pair, Word, encryption, must_run, named, run, until
 
 SECRETS = "/api/v1/namespaces/default/secrets"
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
@@ -250,6 +250,24 @@ class Reports(Case):
         recover = [*control, "kube", "recover", "secret/old", "--dry-run"]
         self.assertIn("with aesgcm:v1:b, and may lack the first key", run(*recover, keys("a", "b")).stdout)
         self.assertIn("1 object would be recovered", must_run(*recover, keys("b", "a")))
+
+    def test_recovery_after_a_crd_has_dropped_a_version(self) -> None:
+        member = self.start_member()
+        widgets = member.define("widgets", "Widget")
+        created = member.create(widgets, named("old", apiVersion="example.test/v1", kind="Widget"))
+        member.must("DELETE", f"{widgets}/old")
+        crd = f"{CRDS}/widgets.example.test"
+        first = member.get(crd)["spec"]["versions"][0]
+        second = first | {"name": "v2"}
+        member.must("PATCH", crd, {"spec": {"versions": [first | {"storage": False}, second]}})
+        member.must("PATCH", f"{crd}/status", {"status": {"storedVersions": ["v2"]}})
+        self.assertIn("before their CRD drops the version v1", self.control("kube", "recover", "widget/old", "--dry-run"))
+
+        member.must("PATCH", crd, {"spec": {"versions": [second]}})
+        self.assertIn("has dropped the version v1", self.control("kube", "recover", "widget/old", "--yes", code=1))
+        flags = ["--overwrite", "--yes", "--revision", created["metadata"]["resourceVersion"]]
+        self.assertIn("lacks the version v2", self.control("kube", "recover", "crd/widgets.example.test", *flags, code=1))
+        self.assertEqual(member.get("/apis/example.test/v2/widgets")["items"], [])
 
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()

@@ -1,0 +1,58 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+
+extension RecoveryPlan {
+  /// Rejects writes that leave a custom resource in a version which its CRD lacks. kube-apiserver
+  /// could then neither list its kind nor delete it.
+  mutating func checkAPIVersions(_ live: [Bytes: StoredRecord]) {
+    var crds: [Bytes: Value] = [:]
+    for key in Set(items.compactMap(Self.crdKey)) {
+      crds[key] = live[key].flatMap { StoredValue($0.value).object }
+    }
+
+    for (index, item) in items.enumerated()
+    where item.isWritten && item.past.type.isA(.customResourceDefinitions) {
+      guard let past = StoredValue(item.past.record.value).object else { continue }
+      let current = item.live.flatMap { StoredValue($0.value).object } ?? .emptyObject
+      if let version = Self.storedVersions(of: current).first(where: { !Self.has($0, past) }) {
+        items[index].action = .conflict(
+          "it lacks the version \(version), in which objects are stored")
+      } else {
+        crds[item.past.record.key] = past
+      }
+    }
+
+    for (index, item) in items.enumerated() where item.isWritten {
+      guard let key = Self.crdKey(of: item), let crd = crds[key],
+        let object = StoredValue(item.past.record.value).object
+      else { continue }
+      let version = ResourceTable.groupAndVersion(object.string("apiVersion")).version
+      if !Self.has(version, crd) {
+        items[index].action = .conflict(
+          "its CRD has dropped the version \(version); add that version with its conversion first")
+      } else if !Self.storedVersions(of: crd).contains(version) {
+        let note: ByteString =
+          "write the recovered \(item.past.type.qualifiedName) again before their CRD drops the version \(version)"
+        if !notes.contains(note) { notes.append(note) }
+      }
+    }
+  }
+
+  static func crdKey(of item: Item) -> Bytes? {
+    guard item.past.type.isCustom else { return nil }
+    return ResourceType.customResourceDefinitions.key(
+      namespace: nil, name: item.past.type.qualifiedName)
+  }
+
+  private static func has(_ version: ByteString, _ crd: Value) -> Bool {
+    // The API `v1beta1`, in which CRDs are stored, also has a field for a single version.
+    crd.string("spec", "version") == version
+      || crd.list("spec", "versions").contains { $0.string("name") == version }
+  }
+
+  private static func storedVersions(of crd: Value) -> [ByteString] {
+    crd.list("status", "storedVersions").compactMap(\.string)
+  }
+}
