@@ -96,27 +96,50 @@ extension StoreRecovery {
       findings.warnings.append(
         "note: for objects that were deleted before \(newest.time.text), give their names or --at")
     }
+    guard let oldest = catalog.backups.first else { return }
+    func states(_ plan: RestorePlan) -> DecryptedHistory {
+      DecryptedHistory(BackupHistory(plan, in: archive), keys)
+    }
+    func noteMoment(in plan: RestorePlan) throws {
+      if findings.moment != nil { return }
+      let revision = search.revisions.max() ?? plan.end.revision
+      let stop = try archive.moment(of: plan.stopping(at: .revision(revision)))
+      findings.moment = (min(revision, stop.revision), stop.time)
+    }
+    func addUndeletedObjects(of plan: RestorePlan) async throws {
+      let notes = try await search.addUndeletedObjects(in: states(plan))
+      findings.warnings += notes
+      if !notes.isEmpty { try noteMoment(in: plan) }
+    }
+
+    let newest = catalog.interval(from: catalog.backups.count - 1)
     var gap: String?
     for index in catalog.backups.indices.reversed() {
-      let (plan, count) = (catalog.interval(from: index), search.objects.count)
-      gap = gap ?? catalog.gap(after: plan)
-      try await search.addDeletedObjects(
-        in: DecryptedHistory(BackupHistory(plan, in: archive), keys), isBackup: true)
-      if let gap, search.objects.count > count {
-        let revision = search.revisions.min() ?? plan.end.revision
-        throw SourceFailure(
-          Self.possibleLoss(gap, suggesting: revision)
-            + ". Recover several objects one at a time, to get a revision for each")
+      let plan = catalog.interval(from: index)
+      if gap == nil, let found = catalog.gap(after: plan) {
+        // A deletion before a gap may not be the last one, so it is no better than the newest state.
+        try await addUndeletedObjects(of: newest)
+        gap = found
+        if search.missing.isEmpty { break }
       }
-      if findings.moment == nil, search.objects.count > count {
-        let revision = search.revisions.max() ?? plan.end.revision
-        let stop = try archive.moment(of: plan.stopping(at: .revision(revision)))
-        findings.moment = (min(revision, stop.revision), stop.time)
+
+      let count = search.objects.count
+      try await search.addDeletedObjects(inBackup: states(plan), of: history)
+      if let gap {
+        try await addUndeletedObjects(of: plan)
+        if search.objects.count > count {
+          let revision = search.revisions.min() ?? plan.end.revision
+          throw SourceFailure(
+            Self.possibleLoss(gap, suggesting: revision)
+              + ". Recover several objects one at a time, to get a revision for each")
+        }
       }
-      if !search.missing.contains(where: { $0.name != nil }) { break }
+      if search.objects.count > count { try noteMoment(in: plan) }
+      if !search.mayHaveDeletion(since: oldest.time.seconds) { break }
     }
+    try await addUndeletedObjects(of: newest)
     if let gap { findings.warnings.append("warning: \(gap)") }
-    if search.missing.contains(where: { $0.name != nil }), let oldest = catalog.backups.first {
+    if search.missing.contains(where: { $0.name != nil }) {
       findings.warnings.append(
         "note: the search went back to \(oldest.time.text); --at selects any other time")
     }

@@ -33,7 +33,7 @@ package struct StoreRecovery {
   let request: RecoveryRequest
   let keys: EncryptionKeys
   private let store: any WritableObjectStore
-  private let history: DecryptedHistory
+  let history: DecryptedHistory
   /// The flags that select older states than the history has.
   private let olderStates: String
   /// Whether the members are known to have the key of a value that `keys` cannot decrypt.
@@ -117,8 +117,11 @@ package struct StoreRecovery {
         throw moment.tooOld(in: name, hint: isBackup ? "" : "; add \(olderStates)")
       }
       try await search.addObjects(at: revision, in: states)
+    } else if isBackup {
+      try await search.addDeletedObjects(inBackup: states, of: history)
+      return Findings(source: name, warnings: try await search.addUndeletedObjects(in: states))
     } else {
-      try await search.addDeletedObjects(in: states, isBackup: isBackup)
+      try await search.addDeletedObjects(in: states)
     }
     return Findings(source: name)
   }

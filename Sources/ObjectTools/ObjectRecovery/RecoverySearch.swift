@@ -61,6 +61,9 @@ public struct RecoverySearch {
   private(set) var table: ResourceTable
   private let filter: ((Value) -> Bool)?
   private var keys: Set<Bytes> = []
+  /// Named objects in the last state of a backup that the store still has. They are taken only if
+  /// no deletion turns up, because they may be replacements for the deleted objects.
+  private var undeleted: [Bytes: PastObject] = [:]
 
   public init(_ selections: [Selection], in table: ResourceTable, filter: ((Value) -> Bool)?) {
     (missing, self.table, self.filter) = (selections, table, filter)
@@ -76,35 +79,77 @@ public struct RecoverySearch {
     updateMissing()
   }
 
-  /// Adds the missing objects as they were before their last deletion started.
-  /// - Parameter isBackup: whether the source is older than the store, which may lack its last objects.
-  package mutating func addDeletedObjects(in source: some RecordHistory, isBackup: Bool)
-    async throws
-  {
-    var alive: [Bytes: StoredRecord] = [:]
-    var deleted: [Bytes: (record: StoredRecord, lastRevision: Revision)] = [:]
-    var deleters: [Bytes: ChangeAuthor] = [:]
-    try await source.forEachVersion(of: missing.map(\.key)) {
-      let version = $0.record
-      if !version.value.isEmpty, ObjectMetadata(version.value)?.isDeleted != true {
-        alive[version.key] = version
-      } else if let record = alive.removeValue(forKey: version.key) {
-        deleted[version.key] = (record, Revision(version.modRevision.rawValue - 1))
-        deleters[version.key] = $0.author
+  /// Adds the missing objects as they were before their last deletion in the store's history started.
+  package mutating func addDeletedObjects(in history: some RecordHistory) async throws {
+    let versions = try await LastVersions(of: missing.map(\.key), in: history)
+    try await addDeletions(versions, except: [], in: history)
+    updateMissing()
+  }
+
+  /// Does the same for a backup, whose last objects may have been deleted since. Backups must be
+  /// searched from the newest to the oldest, and `addUndeletedObjects` must follow.
+  package mutating func addDeletedObjects(
+    inBackup backup: some RecordHistory, of history: some RecordHistory
+  ) async throws {
+    let past = try await LastVersions(of: missing.map(\.key), in: backup)
+    let survivors = past.alive.values.filter { undeleted[$0.key] == nil }.compactMap {
+      selected($0)
+    }
+    let present = try await LastVersions(
+      of: survivors.filter(\.isNamed).map(\.record.key), in: history)
+
+    var lost: [PastObject] = []
+    for object in survivors {
+      let record = object.record
+      // A repeated command must choose the object that it has already recovered.
+      if let deletion = past.deleted[record.key], present.has(deletion.record) { continue }
+      if present.has(record), !present.hasDeletion(of: record) {
+        undeleted[record.key] = object
+      } else {
+        lost.append(object)
       }
     }
-    // Sources are searched from the newest to the oldest.
-    self.deleters.merge(deleters) { newer, _ in newer }
-    let roots = deleted.values.compactMap { entry in
-      selected(entry.record).map { (object: $0, last: entry.lastRevision) }
-    }
-    .filter { $0.object.isNamed || alive[$0.object.record.key] == nil }.sorted { $0.last < $1.last }
-    let survivors =
-      isBackup
-      ? alive.values.filter { deleted[$0.key] == nil }.compactMap { selected($0) } : []
-    try await add(roots.map { ($0.object, $0.last) }, in: source)
-    try await add(survivors.map { ($0, nil) }, in: source)
+    try await addDeletions(past, except: Set(lost.map(\.record.key)), in: backup)
+    try await add(lost.map { ($0, nil) }, in: backup)
     updateMissing()
+  }
+
+  /// Whether a missing object may have been deleted after a Unix time.
+  package func mayHaveDeletion(since seconds: Int64) -> Bool {
+    missing.contains { selection in
+      guard let object = undeleted[selection.key] else { return selection.name != nil }
+      let created = StoredValue(object.record.value).object?.string("metadata", "creationTimestamp")
+      return created.flatMap { Timestamp($0) }?.seconds ?? .max >= seconds
+    }
+  }
+
+  /// Adds the named objects of which no deletion was found, and returns a note about each.
+  /// - Parameter backup: the newest one.
+  package mutating func addUndeletedObjects(in backup: some RecordHistory) async throws
+    -> [ByteString]
+  {
+    let roots = missing.compactMap { undeleted[$0.key] }
+    try await add(roots.map { ($0, nil) }, in: backup)
+    updateMissing()
+    return roots.map {
+      "note: \($0.type.title(of: $0.name)) exists, and no deletion of it was found, so its last state "
+        + "in the backup is taken; for an earlier object with its name, use --at or an older backup"
+    }
+  }
+
+  private mutating func addDeletions(
+    _ versions: LastVersions, except superseded: Set<Bytes>, in source: some RecordHistory
+  ) async throws {
+    var roots: [(object: PastObject, revision: Revision?)] = []
+    for deletion in versions.deleted.values.sorted(by: { $0.lastRevision < $1.lastRevision }) {
+      let key = deletion.record.key
+      guard !superseded.contains(key), let object = selected(deletion.record),
+        object.isNamed || versions.alive[key] == nil
+      else { continue }
+      roots.append((object, deletion.lastRevision))
+      deleters[key] = deleters[key] ?? deletion.author
+    }
+    try await add(roots, in: source)
   }
 
   private mutating func selected(_ record: StoredRecord) -> PastObject? {
@@ -138,13 +183,9 @@ public struct RecoverySearch {
     }
     var pastTable = table
     if roots.contains(where: { $0.object.type.isA(.namespaces) }) {
-      let (crds, served) = (
-        ResourceType.customResourceDefinitions, Set(table.types.map(\.qualifiedName))
-      )
-      let lost = try await source.records(at: [crds.prefix()], revision: first.revision) {
-        !served.contains(crds.identity(ofKey: $0.key)?.name ?? "")
+      for record in try await goneCRDs(from: first.revision, to: last.revision, in: source) {
+        Self.define(record, in: &pastTable)
       }
-      for record in lost { Self.define(record, in: &pastTable) }
     }
     var state = RelatedObjects(to: roots.map(\.object), in: pastTable)
     for record in try await source.records(
@@ -180,6 +221,26 @@ public struct RecoverySearch {
       versions[set.parent.record.key] = set
     }
     revisions.formUnion(roots.compactMap(\.revision))
+  }
+
+  /// Returns the CRDs that existed at some time between two revisions, and that `table` lacks.
+  private func goneCRDs(from first: Revision?, to last: Revision?, in source: some RecordHistory)
+    async throws -> [StoredRecord]
+  {
+    let crds = ResourceType.customResourceDefinitions
+    let served = Set(table.types.map(\.qualifiedName))
+    func isGone(_ record: StoredRecord) -> Bool {
+      !record.value.isEmpty && !served.contains(crds.identity(ofKey: record.key)?.name ?? "")
+    }
+
+    let initial = try await source.records(at: [crds.prefix()], revision: first, where: isGone)
+    var later: [Bytes: StoredRecord] = [:]
+    if let first, let last, first < last {
+      try await source.forEachChange(below: crds.prefix(), in: first.next...last) {
+        if isGone($0) { later[$0.key] = $0 }
+      }
+    }
+    return initial + later.values
   }
 
   private static func define(_ crd: StoredRecord, in table: inout ResourceTable) {

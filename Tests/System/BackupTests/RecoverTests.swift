@@ -153,13 +153,13 @@ struct RecoverTests {
   func several(fromSnapshot: Bool) async throws {
     let cluster = try ArchivingCluster(kubernetes: true)
     try await cluster.start()
-    #expect(try await helm("install", cluster) == "1\n")
     try await cluster.kubectl("create namespace early")
+    try await cluster.kubectl("delete namespace early")
+    #expect(try await helm("install", cluster) == "1\n")
     for name in ["one", "two"] {
       try await cluster.kubectl("create deployment \(name) -n shop --image=old")
     }
     try await create("ConfigMap", "state", ownedBy: "deployment/two", in: cluster)
-    try await cluster.kubectl("delete namespace early")
     try await cluster.kubectl("delete deployment one -n shop")
     try await cluster.kubectl("label configmap state -n shop age=new")
     try await create("Secret", "later", ownedBy: "configmap/state", in: cluster)

@@ -269,6 +269,36 @@ class Reports(Case):
         self.assertIn("lacks the version v2", self.control("kube", "recover", "crd/widgets.example.test", *flags, code=1))
         self.assertEqual(member.get("/apis/example.test/v2/widgets")["items"], [])
 
+    def test_recovery_of_a_name_that_was_used_again(self) -> None:
+        def replace(value: str) -> None:
+            self.member.must("DELETE", MAPS + "/prices")
+            self.member.create(MAPS, named("prices", data={"tea": value}))
+
+        def preview(*words: Word) -> str:
+            return self.control("kube", "recover", *words, "--overwrite", "--dry-run", "--diff")
+
+        (self.folder / "target").mkdir()
+        target = f"file://{self.folder}/target"
+        snapshot = self.folder / "backup.db"
+        self.start_archiving(target)
+        self.member.create(MAPS, named("prices", data={"tea": "first"}))
+        self.member.create(MAPS, named("lasting"))
+        replace("second")
+        self.control("snapshot", "save", snapshot)
+        self.assertIn("+  tea: first", preview("configmap/prices", "--snapshot", snapshot))
+
+        replace("third")
+        self.assertIn("+  tea: second", preview("configmap/prices", "--snapshot", snapshot))
+        self.assertIn("+  tea: second", preview("configmaps", "--all", "--snapshot", snapshot))
+
+        # The newest full backup has only the replacement.
+        self.control("compaction", str(self.archive()))
+        self.member.create(f"{JOBS}/backups", named("now", apiVersion="keelson.dev/v1", kind="Backup"))
+        until(lambda: self.member.process.log.read_text().count("a full backup is complete") == 2, "the backup")
+        output = preview("configmap/prices", "configmap/lasting", "--target", target)
+        self.assertIn("+  tea: second", output)
+        self.assertIn("configmap/lasting exists, and no deletion", output)
+
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
         target = f"--target=file://{self.folder}/target"
