@@ -13,6 +13,8 @@ package struct KeelsonStore: WritableObjectStore {
   package let client: StoreClient
   package let keys: EncryptionKeys
   package let writing: WriteEncryption
+  /// Whether `keys` may include some that the API server has retired, as for a recovery.
+  package var mayHaveRetiredKeys = false
 
   package init(_ client: StoreClient, _ keys: EncryptionKeys) {
     (self.client, self.keys, writing) = (client, keys, WriteEncryption(client, keys))
@@ -88,7 +90,7 @@ package struct KeelsonStore: WritableObjectStore {
 
   package func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {
     _ = try await writing.encrypted(value, at: key)
-    try await writing.checkWritingKeyIsInUse(at: key)
+    if mayHaveRetiredKeys { try await writing.checkWritingKeyIsInUse(at: key) }
   }
 
   /// The most reads per transaction, below the default of `--max-txn-ops`.

@@ -104,8 +104,10 @@ struct OwnerLinks {
     do throws(WriteFailure) {
       return try await linkedUID(of: owner, for: manifest, objects)
     } catch {
-      if case .store(let failure) = error, failure.isFinal { throw error }
-      return nil
+      guard case .store(let failure) = error, failure.isFinal,
+        failure.message != "etcdserver: permission denied"
+      else { return nil }
+      throw error
     }
   }
 

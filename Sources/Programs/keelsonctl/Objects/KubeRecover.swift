@@ -102,8 +102,9 @@ struct KubeRecover: AsyncParsableCommand {
       throw Failure.badArguments(
         "--from-backups needs --kubeconfig; with the etcd API, give --target")
     }
-    let store = try await KeelsonStore(
+    var store = try await KeelsonStore(
       global, source.server.encryption.keys(), for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
+    store.mayHaveRetiredKeys = true
     if let mirror = try await store.mirrorState() {
       throw Failure(
         .error,
