@@ -51,6 +51,18 @@ class Inheritance(Case):
     def names(self, path):
         return [each["metadata"]["name"] for each in self.member.get(path)["items"]]
 
+    def test_a_status_write_cannot_shed_a_policy(self):
+        member = Member(self, "--unsafe-no-fsync").start()
+        path = "/api/v1/namespaces/default"
+        member.must("PATCH", path, {"metadata": {"labels": {"guard": "on"}}})
+        rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["UPDATE"], "resources": ["namespaces", "namespaces/status"]}
+        constraints = {"namespaceSelector": {"matchLabels": {"guard": "on"}}, "resourceRules": [rule]}
+        member.create(f"{POLICIES}ies", named("frozen", spec={"matchConstraints": constraints, "validations": [{"expression": "false"}]}))
+        member.create(f"{POLICIES}ybindings", named("frozen", spec={"policyName": "frozen", "validationActions": ["Deny"]}))
+        removal = {"metadata": {"labels": {"guard": None}}}
+        self.assertEqual(member.status(f"{path}/status", "PATCH", removal), 422)
+        self.assertEqual(member.status(path, "PATCH", removal), 200)
+
     def test_defaults(self):
         member = self.member = Member(self, "--unsafe-no-fsync").start()
         label = {"kubernetes.io/metadata.name": "old"}
