@@ -54,7 +54,7 @@ private struct ObjectVersions {
 
     let type = ResourceTable.kubernetes.type(
       apiVersion: old.string("apiVersion"), kind: old.string("kind"))
-    if type != nil, changes("status") {
+    if type != nil, changes("status"), !addsDataWithSpec {
       return .status(isForDeletion: wasTerminating || preparesEviction)
     }
     // The object may grow by new defaults of its CRD. No finalizer can be added again, so the
@@ -74,6 +74,12 @@ private struct ObjectVersions {
     if growth() > 0 { return nil }
     // The garbage collector releases dependents, and the Job controller its pods.
     return shortens("ownerReferences") || shortens("finalizers") ? .removal : .bookkeeping
+  }
+
+  /// A user's change of a spec can reset the status, as for a Service that loses its load balancer.
+  /// The binding of a pod also changes both, but is no user's write.
+  private var addsDataWithSpec: Bool {
+    changes("spec") && !changes("spec", "nodeName") && growth(without: "status") > 0
   }
 
   /// A kube-apiserver marks a pod, and notes it in its PodDisruptionBudget, before it evicts it.

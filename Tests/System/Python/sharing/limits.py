@@ -16,6 +16,7 @@ from teams import NAMESPACES, Teams, config_map, define_things, thing, things, t
 MAPS = core("configmaps", "shop")
 PODS = core("pods", "shop")
 SECRETS = core("secrets", "shop")
+SERVICES = core("services", "shop")
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/shop/leases"
 FINALIZERS = ["example.test/first", "example.test/second"]
 RUNNING = {"status": {"phase": "Running", "podIP": "10.0.0.9", "message": "m" * 3_000}}
@@ -54,8 +55,12 @@ class Limits(Case):
         api.create(rbac("rolebindings", "shop"), binding("team", "edit", "ann", "bob"))
         api.create(rbac("roles", "shop"), named("team", rules=[rule("*", "pods")]))
         api.create(PODS, pod("web"))
+        api.create(SERVICES, named("web", spec={"type": "LoadBalancer", "ports": [{"port": 80}]}))
+        api.must("PATCH", f"{SERVICES}/web/status", {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.1"}]}}})
         set_budget(api, "1")
 
+        refusal = api.call("PATCH", f"{SERVICES}/web", annotation(0, 20_000) | {"spec": {"type": "NodePort"}})[1]
+        self.assertIn("storage budget", refusal["message"])
         for path in [f"{MAPS}/held", f"{things('shop')}/held", f"{PODS}/web", f"{LEASES}/lock"]:
             self.assertIn("storage budget", api.call("PATCH", path, annotation(0))[1]["message"], path)
         self.assertGreater(api.status(f"{things('shop')}/held", "PATCH", {"status": {"a": "b"}}), 400)
