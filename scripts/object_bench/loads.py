@@ -64,6 +64,7 @@ def applies(server: Server, title: str, path: str, make: Maker, then: Request | 
     server.row(f"{title}: create by apply", unchanged, server.objects)
     if then:
         server.row("", then, server.objects)
+    server.row(f"{title}: first apply without a change", unchanged, server.objects)
     server.writes(f"{title}: apply without a change", path, unchanged, changes=False)
     if changes:
         server.writes(f"{title}: apply a change", path, applier(path, lambda number: make(number, next(server.serial))))
