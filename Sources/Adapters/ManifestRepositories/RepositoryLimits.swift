@@ -5,6 +5,8 @@ package enum RepositoryLimits {
   static let repositoryDepth = 32
   /// The number of Flux Kustomizations and Applications that one run follows.
   static let followedSources = 20_000
+  /// How often a cluster is read again because its first orders were applied in another form.
+  static let orderRevisions = 8
   /// How much the substitution of variables may add to one object.
   static let substitutedBytes = 4 << 20
   /// How long one run of kustomize may take.

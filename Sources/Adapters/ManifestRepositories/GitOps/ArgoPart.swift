@@ -17,12 +17,13 @@ struct ArgoPart {
   /// The titles of the Applications.
   var applications: Set<ByteString> = []
   var sources: [Source] = []
+  var namespaces: [ManagedNamespace] = []
 
   /// Adds the clusters that the parts of one destination form.
   static func publish(_ parts: [ArgoPart], to repository: Repository) {
     let groups = parts.count > 1 ? joined(parts) : parts
     for (index, group) in groups.enumerated() {
-      repository.add(group.manifests)
+      repository.add(group.manifests, creating: group.namespaces)
 
       // Only two Applications of one name prove that there are two clusters.
       let other = groups.indices.first {
@@ -63,7 +64,9 @@ struct ArgoPart {
       together.flatMap(\.manifests.files), name: "\(together[0].manifests.name) and \(others)",
       isDeclared: true)
     let applications = Set(together.flatMap(\.applications))
-    return [ArgoPart(manifests: manifests, applications: applications)] + separate
+    let whole = ArgoPart(
+      manifests: manifests, applications: applications, namespaces: together.flatMap(\.namespaces))
+    return [whole] + separate
   }
 
   /// Returns the Applications, files and objects of this part. Objects count as they are written,

@@ -6,21 +6,40 @@ struct ClusterSources {
   /// ConfigMaps, Secrets and GitRepositories, by `KIND/NAMESPACE/NAME`.
   private var objects: [ByteString: Value] = [:]
   private var selected: Set<ByteString> = []
+  /// The objects in which variables have yet to be substituted.
+  private var unsubstituted: Set<ByteString> = []
   /// The copy operations that make each artifact of an ArtifactGenerator.
   private var artifacts: [ByteString: [Value]] = [:]
   /// The sources whose folders were found in this repository, with their revisions.
-  private var local: Set<ByteString> = []
+  private(set) var local: Set<ByteString> = []
   /// The variables that some Kustomization takes from a ConfigMap or a Secret.
   private var shared: [ByteString: Substitution.Variable] = [:]
 
-  mutating func add(_ object: Value, isSelected: Bool) {
+  private static func key(of object: Value) -> ByteString {
+    let namespace = object.string("metadata", "namespace")
+    return "\(object.string("kind"))/\(namespace)/\(object.string("metadata", "name"))"
+  }
+
+  /// Returns the key of a ConfigMap or a Secret, if substitution may change it.
+  static func templateKey(of object: Value) -> ByteString? {
+    guard object["kind"] == "ConfigMap" || object["kind"] == "Secret" else { return nil }
+    return object.json.contains(UInt8(ascii: "$")) ? key(of: object) : nil
+  }
+
+  mutating func add(_ item: RepositoryReader.Item, isSubstituted: Bool) {
+    let object = item.object.value
     let kind = object.string("kind")
     let namespace = object.string("metadata", "namespace")
     switch kind {
     case "ConfigMap", "Secret", "GitRepository":
-      let key: ByteString = "\(kind)/\(namespace)/\(object.string("metadata", "name"))"
+      let key = Self.key(of: object)
       objects[key] = object
-      if isSelected { selected.insert(key) }
+      if item.isSelected { selected.insert(key) }
+      if isSubstituted {
+        unsubstituted.remove(key)
+      } else {
+        unsubstituted.insert(key)
+      }
     case "ArtifactGenerator":
       for artifact in object.list("spec", "artifacts") {
         artifacts["ExternalArtifact/\(namespace)/\(artifact.string("name"))"] = artifact.list(
@@ -32,21 +51,26 @@ struct ClusterSources {
 
   // MARK: Repositories
 
-  private func revision(of sync: Sync) -> ByteString {
-    "\(sync.source) \(sync.spec.string("targetRevision"))"
+  mutating func noteLocal(_ sync: Sync) { local.insert(sync.revision) }
+
+  func isLocal(_ sync: Sync) -> Bool { local.contains(sync.revision) }
+
+  /// Whether the GitRepository of an order mounts another one at its path, or above or below it.
+  func includesOtherRepository(at sync: Sync) -> Bool {
+    (objects[sync.source]?.list("spec", "include") ?? []).contains { entry in
+      let target = Sync.steps(of: entry.string("toPath", or: entry.string("repository", "name")))
+      return sync.path.starts(with: target) || target.starts(with: sync.path)
+    }
   }
 
-  mutating func noteLocal(_ sync: Sync) { local.insert(revision(of: sync)) }
-
-  func isLocal(_ sync: Sync) -> Bool { local.contains(revision(of: sync)) }
-
-  private func url(of sync: Sync) -> ByteString? {
+  func url(of sync: Sync) -> ByteString? {
     guard sync.isFlux else { return sync.source }
     return objects[sync.source].map { Sync.normalized(url: $0.string("spec", "url")) }
   }
 
   /// Returns the path of an order within this repository; nil if its source is another one.
-  func localPath(of sync: Sync, appliedBy parent: Sync?) -> [Substring]? {
+  /// - Parameter parentURL: the source of the order that has applied it.
+  func localPath(of sync: Sync, parentURL: ByteString?) -> [Substring]? {
     if sync.hasBootstrapSource || isLocal(sync) && artifacts[sync.source] == nil {
       return sync.path
     }
@@ -56,30 +80,30 @@ struct ClusterSources {
       let to = Sync.steps(of: copy.string("to")).dropFirst()
       if sync.path.starts(with: to) { return Array(from + sync.path.dropFirst(to.count)) }
     }
-    if let own = url(of: sync), let known = parent.flatMap(url), own != known { return nil }
+    if let own = url(of: sync), let parentURL, own != parentURL { return nil }
     // Every repository has a root, so finding that folder proves nothing.
     return sync.path.isEmpty ? nil : sync.path
   }
 
   // MARK: Variables
 
-  private func variableKeys(of sync: Sync) -> [ByteString] {
-    sync.spec.list("postBuild", "substituteFrom").map {
-      "\($0.string("kind"))/\(sync.namespace)/\($0.string("name"))"
-    }
-  }
-
   func hasVariables(of sync: Sync) -> Bool {
-    variableKeys(of: sync).allSatisfy { objects[$0] != nil }
+    sync.variableKeys.allSatisfy { objects[$0] != nil }
   }
 
   func hasSelectedVariables(of sync: Sync) -> Bool {
-    variableKeys(of: sync).contains(where: selected.contains)
+    sync.variableKeys.contains(where: selected.contains)
   }
 
   mutating func variables(of sync: Sync, given: [ByteString: ByteString]) -> Variables {
     var variables = Variables()
-    for case let object? in variableKeys(of: sync).map({ objects[$0] }) {
+    for key in sync.variableKeys {
+      guard var object = objects[key] else { continue }
+      if unsubstituted.contains(key) {
+        // The object depends on this order in turn, so its values with variables are unknown.
+        let hiding = Variables(others: .hidden)
+        object = (try? hiding.substituted(in: object, VariableMarkers())) ?? object
+      }
       variables.add(dataOf: object)
     }
     shared.merge(variables.values.mapValues { _ in .uncertain }) { first, _ in first }

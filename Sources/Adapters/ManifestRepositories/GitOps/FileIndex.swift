@@ -20,7 +20,8 @@ final class FileIndex {
   private(set) var tops: [String] = []
   /// The Kustomizations and Applications as they are written, by file.
   private(set) var syncs: [String: [Sync]] = [:]
-  private(set) var applicationSets: [(file: String, name: ByteString)] = []
+  /// The ApplicationSets, and the ResourceSets of the Flux Operator. They are not expanded.
+  private(set) var sets: [(file: String, title: ByteString)] = []
   /// The files that may hold a CRD.
   private(set) var crdFiles: Set<String> = []
   /// The files that may hold rules of admission.
@@ -71,8 +72,8 @@ final class FileIndex {
     else { return }
     usesPostBuild = usesPostBuild || text.contains("postBuild")
     PathFile(path: file).forEachObject(mentioning: Sync.keywords) { node in
-      if node["kind"]?.string == "ApplicationSet" {
-        applicationSets.append((file, node.value.string("metadata", "name")))
+      if let kind = node["kind"]?.string, kind == "ApplicationSet" || kind == "ResourceSet" {
+        sets.append((file, "\(kind) \(node.value.string("metadata", "name"))"))
       }
       for sync in Sync.all(in: RenderedObject(node.value, from: file)) {
         syncs[file, default: []].append(sync)
@@ -101,6 +102,10 @@ final class FileIndex {
     let found = source.references.filter { checkout.allows($0.path, from: source.folder) }
     if isAsWritten { references[source.folder] = found }
     return found
+  }
+
+  func top(including file: String) -> String? {
+    tops.first { parts(of: $0).resources.contains(file) }
   }
 
   func parts(of file: String) -> Parts {

@@ -174,6 +174,17 @@ package final class Repository {
     if reported.insert(notice).inserted { skipped.append(notice) }
   }
 
+  typealias MessageCounts = (errors: Int, skipped: Int, unread: Int)
+
+  var messageCounts: MessageCounts { (errors.count, skipped.count, unread.count) }
+
+  func discardMessages(after counts: MessageCounts) {
+    errors.removeSubrange(counts.errors...)
+    skipped.removeSubrange(counts.skipped...)
+    unread.removeSubrange(counts.unread...)
+    reported = Set(errors + skipped + unread)
+  }
+
   private func documents(in path: String) -> [SourceNode] {
     let documents = parsed[path] ?? PathFile(path: path).objects
     parsed[path] = documents

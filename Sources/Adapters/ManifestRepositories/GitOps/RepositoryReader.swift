@@ -16,6 +16,7 @@ final class RepositoryReader {
   var appliers: [String: Sync] = [:]
   /// The parts that may share a cluster with others, by their destination.
   var argoParts: [ByteString: [ArgoPart]] = [:]
+  var unresolved = UnresolvedOrders()
   var followedCount = 0
 
   var checkout: Checkout { selection.checkout }
@@ -34,10 +35,11 @@ final class RepositoryReader {
   }
 
   func read() throws(Failure) {
-    for (file, name) in index.applicationSets where selected.contains(file) {
-      result.skip(file, Omission(.otherSource, "those of ApplicationSet \(name)"))
+    for (file, title) in index.sets where selected.contains(file) {
+      result.skip(file, Omission(.otherSource, "those of \(title)"))
     }
     try readClusters()
+    unresolved.report(in: checkout, to: result)
     for (_, parts) in argoParts.sorted(by: { $0.key < $1.key }) {
       ArgoPart.publish(parts, to: result)
     }
@@ -59,6 +61,23 @@ final class RepositoryReader {
   }
 
   // MARK: Clusters
+
+  /// The state to return to if a `ClusterWalk` is discarded.
+  struct Checkpoint {
+    let consumed: Set<String>
+    let appliers: [String: Sync]
+    let messages: Repository.MessageCounts
+  }
+
+  var checkpoint: Checkpoint {
+    Checkpoint(consumed: consumed, appliers: appliers, messages: result.messageCounts)
+  }
+
+  func restore(_ checkpoint: Checkpoint) {
+    consumed = checkpoint.consumed
+    appliers = checkpoint.appliers
+    result.discardMessages(after: checkpoint.messages)
+  }
 
   private func syncs(in top: String) -> [Sync] {
     index.parts(of: top).resources.flatMap { index.syncs[$0] ?? [] }
@@ -98,7 +117,9 @@ final class RepositoryReader {
       try readCluster(around: holder, among: free)
     }
     // What is left applies itself, or is part of a cycle.
-    for holder in holders where !consumed.contains(holder) {
+    let selfApplied = Set(bootstraps.map(\.sync.object.origin))
+    let roots = holders.filter { !selfApplied.isDisjoint(with: index.parts(of: $0).resources) }
+    for holder in roots + holders where !consumed.contains(holder) {
       try readCluster(around: holder, among: [holder])
     }
   }

@@ -9,7 +9,9 @@ struct Sync {
   /// The Kustomization's `spec`, or the Application's source.
   let spec: Value
 
-  static let keywords: [StaticString] = ["kustomize.toolkit.fluxcd.io/", "argoproj.io/"]
+  static let keywords: [StaticString] = [
+    "kustomize.toolkit.fluxcd.io/", "argoproj.io/", "fluxcd.controlplane.io/",
+  ]
 
   static func all(in object: RenderedObject) -> [Sync] {
     let apiVersion = object.value.string("apiVersion")
@@ -18,7 +20,8 @@ struct Sync {
     case "Kustomization" where apiVersion.hasPrefix("kustomize.toolkit.fluxcd.io/"):
       return [Sync(object: object, isFlux: true, spec: spec)]
     case "Application" where apiVersion.hasPrefix("argoproj.io/"):
-      let sources = spec.list("sources").isEmpty ? [spec["source"] ?? .null] : spec.list("sources")
+      let single = spec[path: "sourceHydrator", "drySource"] ?? spec["source"] ?? .null
+      let sources = spec.list("sources").isEmpty ? [single] : spec.list("sources")
       return sources.filter { $0["path"] != nil && $0["chart"] == nil }
         .map { Sync(object: object, isFlux: false, spec: $0) }
     default: return []
@@ -27,9 +30,10 @@ struct Sync {
 
   var namespace: ByteString { object.value.string("metadata", "namespace") }
 
+  var name: ByteString { object.value.string("metadata", "name") }
+
   var title: ByteString {
-    let name = object.value.string("metadata", "name")
-    return "\(object.value.string("kind")) \(namespace.isEmpty ? name : "\(namespace)/\(name)")"
+    "\(object.value.string("kind")) \(namespace.isEmpty ? name : "\(namespace)/\(name)")"
   }
 
   /// The steps of the path, which is relative to the root of the source.
@@ -47,6 +51,16 @@ struct Sync {
     return "\(reference.string("kind"))/\(namespace)/\(reference.string("name"))"
   }
 
+  /// The source, with the revision that an Application takes from it.
+  var revision: ByteString { "\(source) \(spec.string("targetRevision", or: "HEAD"))" }
+
+  /// `KIND/NAMESPACE/NAME` of the ConfigMaps and Secrets that hold its variables.
+  var variableKeys: [ByteString] {
+    spec.list("postBuild", "substituteFrom").map {
+      "\($0.string("kind"))/\(namespace)/\($0.string("name"))"
+    }
+  }
+
   /// Whether the source is the one that Flux's installers create for the cluster's own repository.
   var hasBootstrapSource: Bool { spec[path: "sourceRef", "name"] == "flux-system" }
 
@@ -55,7 +69,8 @@ struct Sync {
 
   /// Returns the owner and the name of a repository, which its HTTPS and SSH addresses share.
   static func normalized(url: ByteString) -> ByteString {
-    let name = url.lowercased().split { $0 == "/" || $0 == ":" }.suffix(2).joined(separator: "/")
+    let parts = url.lowercased().split { $0 == "/" || $0 == ":" || $0 == "@" }
+    let name = parts.suffix(2).joined(separator: "/")
     return name.hasSuffix(".git") ? ByteString(name.dropLast(4)) : name
   }
 
@@ -91,6 +106,21 @@ struct Sync {
       parts.count == 3
       ? parts[1].split(separator: ",").map { "\(parts[0])\($0)\(parts[2])" } : [String(pattern)]
     return patterns.contains { unsafe fnmatch($0, path, 0) == 0 }
+  }
+
+  /// Returns the fields and files that Flux or Argo CD would act on, but that are ignored here.
+  func unsupportedSettings(in folder: String) -> [ByteString] {
+    if isFlux {
+      let fields: [ByteString] = ["patchesStrategicMerge", "patchesJson6902"]
+      return fields.filter { !spec.list($0).isEmpty }
+    }
+    let overrides: [ByteString] = [".argocd-source.yaml", ".argocd-source-\(name).yaml"]
+    var settings = overrides.filter { Paths.isFile(folder + "/" + String($0)) }
+    for field: ByteString in ["include", "exclude"] {
+      let listCount = String(spec.string("directory", field)).count { $0 == "{" }
+      if listCount > 1 { settings.append("directory.\(field)") }
+    }
+    return settings
   }
 
   /// Returns a kustomization with this order's changes. Both tools edit the file before the build.

@@ -442,6 +442,74 @@ class Reading(Repository):
         self.assert_errors(["-R", ".", "--with", "base"], errors | {"copy/pod.yaml": "denied"})
 
 
+class Following(Repository):
+    def test_a_bootstrap_is_followed_as_it_is_rendered(self):
+        def patch(path, **spec):
+            patches = [{"patch": json.dumps(flux("flux-system", path, **spec))}]
+            self.write({"cluster/flux-system/kustomization.yaml": {"resources": ["sync.yaml"], "patches": patches}})
+
+        self.write({"cluster/flux-system/sync.yaml": [flux("flux-system", "cluster")], "cluster/a.yaml": [pod("a", dnsPolicy="${P}")]})
+        patch("cluster", postBuild={"substitute": {"P": "Nope"}})
+        for words in ["-R", "."], ["cluster/flux-system/kustomization.yaml"]:
+            self.assert_errors(words, {"cluster/a.yaml": "Nope"})
+        self.write({"moved/b.yaml": [pod("b", dnsPolicy="${P}")]})
+        patch("moved", postBuild={"substitute": {"P": "Nope"}})
+        self.assert_errors(["-R", "."], {"moved/b.yaml": "Nope"})
+
+    def test_an_application_that_manages_itself_patches_the_others(self):
+        patch = {"patch": json.dumps(application("shop", "shop", kustomize={"namePrefix": "new-"}))}
+        self.write({"apps/all.yaml": [application("shop", "shop"), application("root", "apps", kustomize={"patches": [patch]})],
+                    "apps/kustomization.yaml": {"resources": ["all.yaml"]},
+                    "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")]})
+        self.assertCountEqual(self.rendered(), ["root", "shop", "new-a"])
+
+    def test_an_order_that_keeps_changing_is_reported(self):
+        self.write({"cluster/all.yaml": [flux("flux-system", "cluster", postBuild={"substitute": {"A": "x${A}"}})]})
+        self.assertIn("further changes", str(self.report("-R", ".")["unchecked"]))
+
+    def test_variables_stay_in_their_cluster(self):
+        remote = {"kubeConfig": {"secretRef": {"name": "far"}}, "postBuild": {"substituteFrom": [{"kind": "ConfigMap", "name": "v"}]}}
+        self.write({"cluster/all.yaml": [config_map("v", "flux-system", P="hub"), flux("far", "far", **remote)],
+                    "far/all.yaml": [config_map("v", "flux-system", P="far"), config_map("a", k="${P}")]})
+        self.assertEqual(self.rendered()["a"]["data"], {"k": "hub"})
+
+    def test_variables_are_substituted_before_they_are_used(self):
+        orders = [flux("shop", "shop", postBuild={"substituteFrom": [{"kind": "ConfigMap", "name": "v"}]}),
+                  flux("v", "v", postBuild={"substitute": {"Q": "Nope"}})]
+        self.write({"v/v.yaml": [config_map("v", "flux-system", P="${Q}")], "shop/a.yaml": [pod("a", dnsPolicy="${P}")]})
+        for listed in orders, orders[::-1]:
+            self.write({"cluster/all.yaml": listed})
+            for words in ["-R", "."], ["v/v.yaml"]:
+                self.assert_errors(words, {"shop/a.yaml": "Nope"})
+
+    def test_a_mistyped_path_is_no_other_source(self):
+        (self.root / "submodule").mkdir()
+        self.write({
+            "flux/typo.yaml": [flux("a", "shpo")], "flux/others.yaml": [flux("b", "shpo", "other"), flux("c", "submodule/shop")],
+            "one/typo.yaml": [application("a", "shpo", targetRevision="HEAD")],
+            "one/old.yaml": [application("b", "gone", targetRevision="v1")],
+            "two/app.yaml": [application("shop", "shop")], "shop/a.yaml": [pod("a")],
+            "example/cluster/all.yaml": [flux("a", "apps")], "example/apps/a.yaml": [pod("a")]})
+        self.assert_errors(["-R", "."], {"flux/typo.yaml": "no folder", "one/typo.yaml": "no folder"})
+
+    def test_a_namespace_that_argo_cd_labels(self):
+        app = application("shop", "shop")
+        labels = namespace("shop", "baseline")["metadata"]["labels"]
+        app["spec"]["syncPolicy"] = {"syncOptions": ["CreateNamespace=true"], "managedNamespaceMetadata": {"labels": labels}}
+        self.write({"cluster/app.yaml": [app], "shop/a.yaml": [pod("a", hostPID=True)]})
+        self.assert_errors(["shop/a.yaml"], {"shop/a.yaml": "hostPID"})
+        self.write({"shop/namespace.yaml": [namespace("shop", "privileged")]})
+        self.assertIn("managedNamespaceMetadata", str(self.report("-R", ".")["unchecked"]))
+
+    def test_settings_that_are_ignored_are_reported(self):
+        self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
+                    "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
+                    "shop/a.yaml": [pod("a")], "shop/.argocd-source.yaml": {"kustomize": {"namePrefix": "new-"}}})
+        unchecked = str(self.report("-R", ".")["unchecked"])
+        for setting in "patchesStrategicMerge", ".argocd-source.yaml of", "ResourceSet apps":
+            self.assertIn(setting, unchecked)
+
+
 class Schemas(Repository):
     def test_a_field_may_be_newer_than_the_catalog(self):
         location = "--schema-location=../schemas"

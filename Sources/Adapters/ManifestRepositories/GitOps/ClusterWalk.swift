@@ -1,0 +1,260 @@
+internal import KeelsonDocuments
+internal import KeelsonManifests
+internal import KeelsonPrimitives
+
+/// One pass through the Flux Kustomizations and Argo CD Applications that some objects lead to.
+final class ClusterWalk {
+  typealias Failure = ManifestSearch.Failure
+  typealias Item = RepositoryReader.Item
+
+  struct Step {
+    var sync: Sync
+    var isSelected: Bool
+    /// The cluster that has the order; empty for this one.
+    var cluster: ByteString = ""
+    /// The orders that have led to it, the first one first.
+    var ancestors: [Sync] = []
+    /// The cluster that has the last of the ancestors.
+    var parentCluster: ByteString = ""
+
+    var destination: ByteString { sync.destination ?? cluster }
+
+    var identity: ByteString {
+      // The sources of one Application may take different objects from the same folder.
+      let choice = Value.array([sync.spec["directory"] ?? .null, sync.spec["kustomize"] ?? .null])
+      return "\(cluster) \(sync.title) \(sync.spec.string("path")) \(sync.source) \(choice.yaml)"
+    }
+  }
+
+  /// The objects of an order, before their variables are substituted.
+  private struct Build {
+    var step: Step
+    var folder: String
+    var items: [Item]
+    var hadSelectedVariables: Bool
+    /// The keys of its ConfigMaps and Secrets that substitution may change.
+    var templates: Set<ByteString>
+  }
+
+  let isDeclared: Bool
+  private(set) var first: FirstObjects
+  /// The objects by the cluster that they go to.
+  private(set) var items: [ByteString: [Item]] = [:]
+  /// What Applications send to each cluster.
+  private(set) var argoParts: [ByteString: ArgoPart] = [:]
+  private(set) var namespaces: [ByteString: [ManagedNamespace]] = [:]
+  private(set) var sources: [ByteString: ClusterSources] = [:]
+  /// The orders whose folders were not found.
+  private(set) var unresolved: [Step] = []
+  private(set) var usesFlux = false
+
+  private let reader: RepositoryReader
+  private let entry: String
+  private var pending: [Step] = []
+  private var seen: Set<ByteString> = []
+
+  init(_ reader: RepositoryReader, at entry: String, from first: FirstObjects, isDeclared: Bool) {
+    self.reader = reader
+    self.entry = entry
+    self.first = first
+    self.isDeclared = isDeclared
+  }
+
+  /// Follows all orders, but stops early if the first ones have to be revised.
+  func run() throws(Failure) {
+    register(first.items, appliedBy: nil)
+    var waiting: [Build] = []
+    while first.revised == nil {
+      // A later object may tell where the source of an earlier order is.
+      for step in exchange(&unresolved, with: []) + exchange(&pending, with: []) {
+        if let folder = folder(of: step) {
+          waiting.append(try build(step, in: folder))
+        } else {
+          unresolved.append(step)
+        }
+      }
+      if waiting.isEmpty { return }
+
+      let chosen = chooseNext(among: waiting)
+      for (build, isChosen) in zip(exchange(&waiting, with: []), chosen) {
+        if isChosen {
+          try finish(build)
+        } else {
+          waiting.append(build)
+        }
+      }
+    }
+  }
+
+  /// An order refers to objects in its own cluster, even if it applies to another one.
+  func visibleSources(for step: Step) -> ClusterSources {
+    sources[step.cluster] ?? ClusterSources()
+  }
+
+  private func register(_ found: [Item], appliedBy parent: Step?) {
+    let cluster = parent?.destination ?? ""
+    let ancestors = parent.map { $0.ancestors + [$0.sync] } ?? []
+    for item in found {
+      sources[cluster, default: ClusterSources()].add(item, isSubstituted: true)
+      if let namespace = ManagedNamespace(of: item) {
+        namespaces[namespace.application.destination ?? cluster, default: []].append(namespace)
+      }
+      for sync in Sync.all(in: item.object) {
+        let step = Step(
+          sync: sync, isSelected: item.isSelected, cluster: cluster, ancestors: ancestors,
+          parentCluster: parent?.cluster ?? "")
+        // An order may apply its own file, as the one of `flux bootstrap` does.
+        if ancestors.last?.title == sync.title, seen.contains(step.identity) { continue }
+        if let start = ancestors.firstIndex(where: { $0.title == sync.title }),
+          seen.contains(step.identity)
+        {
+          let cycle = (ancestors[start...] + [sync]).map(\.title).joined(separator: ", ")
+          fail(step, "these apply each other in a cycle: \(cycle)")
+        } else if seen.insert(step.identity).inserted {
+          pending.append(step)
+        }
+      }
+    }
+  }
+
+  private func fail(_ step: Step, _ message: ByteString) {
+    if step.isSelected {
+      reader.result.fail(step.sync.object, message)
+    } else if !reader.isExcluded(step.sync.object.origin) {
+      reader.result.noteUnread(step.sync.object.origin, message)
+    }
+  }
+
+  private func folder(of step: Step) -> String? {
+    let parentURL = step.ancestors.last.flatMap { sources[step.parentCluster]?.url(of: $0) }
+    let path = visibleSources(for: step).localPath(of: step.sync, parentURL: parentURL)
+    return path.flatMap { reader.folder(at: $0, for: step.sync) }
+  }
+
+  private func build(_ step: Step, in folder: String) throws(Failure) -> Build {
+    sources[step.cluster, default: ClusterSources()].noteLocal(step.sync)
+    let hadSelectedVariables = visibleSources(for: step).hasSelectedVariables(of: step.sync)
+    let found = try render(step, in: folder)
+    // An order may take its variables from its own folder.
+    for item in found {
+      sources[step.destination, default: ClusterSources()].add(item, isSubstituted: false)
+    }
+    return Build(
+      step: step, folder: folder, items: found, hadSelectedVariables: hadSelectedVariables,
+      templates: Set(found.compactMap { ClusterSources.templateKey(of: $0.object.value) }))
+  }
+
+  /// Variables may come from any other folder, so the builds that may supply some go first.
+  private func chooseNext(among builds: [Build]) -> [Bool] {
+    var suppliers: [[ByteString]: Int] = [:]
+    for (index, build) in builds.enumerated() {
+      for key in build.templates {
+        suppliers[[build.step.destination, key]] = index
+      }
+    }
+
+    let ranks = builds.enumerated().map { index, build -> Int in
+      let step = build.step
+      let awaitsOther = step.sync.variableKeys.contains {
+        suppliers[[step.cluster, $0], default: index] != index
+      }
+      if !awaitsOther, visibleSources(for: step).hasVariables(of: step.sync) { return 0 }
+      let leadsOn = build.items.contains { !Sync.all(in: $0.object).isEmpty }
+      if leadsOn { return awaitsOther ? 3 : 1 }
+      if !build.templates.isEmpty { return awaitsOther ? 4 : 2 }
+      return 5
+    }
+    let best = ranks.min()
+    return ranks.map { $0 == best }
+  }
+
+  private func render(_ step: Step, in folder: String) throws(Failure) -> [Item] {
+    let sync = step.sync
+    reader.followedCount += 1
+    guard reader.followedCount <= RepositoryLimits.followedSources else {
+      throw Failure("more than \(RepositoryLimits.followedSources) folders are applied")
+    }
+    guard reader.checkout.contains(folder) else {
+      fail(step, "the path \(sync.spec.string("path")) leads out of the repository")
+      return []
+    }
+    // A prefix or a variable can give each round of a cycle new names.
+    let repeats = step.ancestors.count { $0.path == sync.path && $0.source == sync.source }
+    guard repeats < 2, step.ancestors.count < RepositoryLimits.repositoryDepth else {
+      fail(step, "\(sync.title) is part of a cycle, or is nested too deeply")
+      return []
+    }
+
+    let name = Paths.relative(folder, to: reader.checkout.root)
+    let prefersHelm = sync.spec["helm"] != nil || reader.index.kustomization(in: folder) == nil
+    let isChart = prefersHelm && Paths.isFile(folder + "/Chart.yaml")
+    if !sync.isFlux, isChart || sync.spec["plugin"] != nil {
+      let omission = Omission(isChart ? .chart : .generator, ByteString(name))
+      if step.isSelected { reader.result.skip(sync.object.origin, omission) }
+      return []
+    }
+
+    var ignored = sync.unsupportedSettings(in: folder)
+    if visibleSources(for: step).includesOtherRepository(at: sync) {
+      ignored.append("the included repositories")
+    }
+    for setting in ignored where step.isSelected {
+      reader.result.skip(sync.object.origin, Omission(.otherSource, "\(setting) of \(sync.title)"))
+    }
+
+    let isSelected = step.isSelected || visibleSources(for: step).hasSelectedVariables(of: sync)
+    let root = reader.index.kustomization(for: sync, in: folder)
+    noteSources(of: step, root)
+    return try reader.render(
+      root, isSelected: isSelected && !reader.isExcluded(folder), isForFlux: sync.isFlux)
+  }
+
+  private func noteSources(of step: Step, _ root: Kustomization) {
+    let sync = step.sync
+    if sync.isFlux {
+      usesFlux = true
+      return
+    }
+    let destination = step.destination
+    let namespace = root.content.string("namespace", or: sync.defaultNamespace?.string ?? "")
+    argoParts[destination, default: ArgoPart()].sources += reader.index.parts(of: root).resources
+      .map { ArgoPart.Source(path: $0, defaultNamespace: namespace) }
+  }
+
+  private func finish(_ build: Build) throws(Failure) {
+    let step = build.step
+    let sync = step.sync
+    var rendered = build.items
+    // Variables from the input make these objects part of it, and may have been found only now.
+    let wasSelected = step.isSelected || build.hadSelectedVariables
+    if !wasSelected, visibleSources(for: step).hasSelectedVariables(of: sync) {
+      rendered = try render(step, in: build.folder)
+    }
+
+    var variables = sources[step.cluster, default: ClusterSources()]
+      .variables(of: sync, given: reader.result.options.variables)
+    // An order that nothing applies may lack variables that a patch would add.
+    if !isDeclared, reader.index.usesPostBuild { variables.others = .uncertain }
+
+    var found = rendered.compactMap { reader.substituted($0, variables) }
+    for index in found.indices {
+      found[index].object.value = sync.completed(found[index].object.value)
+      found[index].object.renderer = sync.object.origin
+    }
+    let cluster = step.destination
+    items[cluster, default: []] += found
+    for holder in [step.cluster, cluster] where !sync.isFlux {
+      argoParts[holder, default: ArgoPart()].applications.insert(sync.title)
+    }
+    if cluster.isEmpty { first.compare(with: found) }
+    register(found, appliedBy: step)
+
+    guard isDeclared, sync.isFlux else { return }
+    for item in found where !Sync.all(in: item.object).isEmpty {
+      for folder in Paths.ancestry(of: item.object.origin).dropFirst() {
+        if Paths.isWithin(entry, folder) || reader.appliers[folder] != nil { break }
+        reader.appliers[folder] = sync
+      }
+    }
+  }
+}
