@@ -49,6 +49,15 @@ extension APISource {
     } catch let failure as SourceFailure where [403, 410, 413].contains(failure.status) {
       states.gap = ByteString(failure.message)
     }
+
+    // A watch begins after the commit, but only that state shows which conditions are older.
+    let exact: [(String, String)] = [
+      selector, ("resourceVersion", "\(seen.rawValue)"), ("resourceVersionMatch", "Exact"),
+    ]
+    let past = try await client.send("GET", path, query: exact)
+    if past.status == 200, let first = try Self.accepted(past).list("items").first {
+      states.earlier.insert(first, at: 0)
+    }
     return states
   }
 
