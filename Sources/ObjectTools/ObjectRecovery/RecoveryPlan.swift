@@ -95,7 +95,13 @@ public struct RecoveryPlan: Sendable {
         _ = items[index].reclaim(from: &allocator, at: RequestStamp(seconds: 0, random: 0))
       }
     }
-    checkOwners(live, search.table)
+    // A rejected owner rejects its dependents, and a rejected Namespace or CRD its contents.
+    var writtenCount: Int
+    repeat {
+      writtenCount = items.count(where: \.isWritten)
+      checkOwners(live, search.table)
+      checkContainers(live)
+    } while items.count(where: \.isWritten) < writtenCount
     checkVolumes(live)
     omissions += search.lostCRDs.sorted().map {
       "the \($0) are left out, because their CRD is gone; name crd/\($0) too"
@@ -169,9 +175,7 @@ public struct RecoveryPlan: Sendable {
     guard let live = item.live else { return .create }
     if live.value == item.past.record.value { return .unchanged }
     let metadata = ObjectMetadata(live.value)
-    if metadata?.isDeleted == true,
-      item.past.type.isA(.namespaces) || item.past.type.isA(.customResourceDefinitions)
-    {
+    if metadata?.isDeleted == true, item.past.isContainer {
       // Its controller has deletions in flight, which would hit the recovered contents.
       return .conflict("it is still being deleted; wait until it is gone")
     }
@@ -189,12 +193,15 @@ public struct RecoveryPlan: Sendable {
   /// Rejects objects whose namespace or CRD is missing or being deleted.
   private mutating func checkContainers(_ live: [Bytes: StoredRecord]) {
     let created = Set(items.filter(\.isWritten).map(\.past.record.key))
+    let absent = Set(items.filter { !$0.isWritten && $0.live == nil }.map(\.past.record.key))
     for (index, item) in items.enumerated() where item.isWritten {
       let crd = Self.crdKey(of: item).flatMap { live[$0] }
       if item.past.type.isTerminating
         || crd.flatMap({ ObjectMetadata($0.value) })?.isDeleted == true
       {
         items[index].action = .conflict("its CRD is being deleted")
+      } else if let key = Self.crdKey(of: item), absent.contains(key) {
+        items[index].action = .conflict("its CRD cannot be recovered")
       }
       guard let key = Self.namespaceKey(of: item), !created.contains(key) else { continue }
       if let record = live[key] {
@@ -210,24 +217,19 @@ public struct RecoveryPlan: Sendable {
 
   /// Rejects objects that the garbage collector would delete at once.
   private mutating func checkOwners(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
-    var isSettled = false
-    while !isSettled {
-      isSettled = true
-      let written = Set(items.filter(\.isWritten).compactMap(\.past.metadata?.uid))
-      for (index, item) in items.enumerated() where item.isWritten {
-        guard let owners = item.past.metadata?.owners, let first = owners.first else { continue }
-        let hasOwner = owners.contains { owner in
-          guard !written.contains(owner.uid),
-            let key = Self.key(of: owner, in: item.namespace, table)
-          else { return true }
-          return live[key].map { ObjectMetadata($0.value).map { $0.uid == owner.uid } ?? true }
-            ?? false
-        }
-        if hasOwner { continue }
-        items[index].action = .conflict(
-          "its owner \(first.kind.lowercased())/\(first.name) is gone, so it would be collected")
-        isSettled = false
+    let written = Set(items.filter(\.isWritten).compactMap(\.past.metadata?.uid))
+    for (index, item) in items.enumerated() where item.isWritten {
+      guard let owners = item.past.metadata?.owners, let first = owners.first else { continue }
+      let hasOwner = owners.contains { owner in
+        guard !written.contains(owner.uid),
+          let key = Self.key(of: owner, in: item.namespace, table)
+        else { return true }
+        return live[key].map { ObjectMetadata($0.value).map { $0.uid == owner.uid } ?? true }
+          ?? false
       }
+      if hasOwner { continue }
+      items[index].action = .conflict(
+        "its owner \(first.kind.lowercased())/\(first.name) is gone, so it would be collected")
     }
   }
 

@@ -18,6 +18,7 @@ public struct PastObject: Sendable {
     (self.type, self.record, metadata) = (type, record, ObjectMetadata(record.value))
   }
 
+  var isContainer: Bool { type.isA(.namespaces) || type.isA(.customResourceDefinitions) }
   var name: ByteString { type.identity(ofKey: record.key)?.name ?? "" }
   var namespace: ByteString? { type.identity(ofKey: record.key)?.namespace }
 }
@@ -182,10 +183,8 @@ public struct RecoverySearch {
       Self.define(root.record, in: &table)
     }
     var pastTable = table
-    if roots.contains(where: { $0.object.type.isA(.namespaces) }) {
-      for record in try await goneCRDs(from: first.revision, to: last.revision, in: source) {
-        Self.define(record, in: &pastTable)
-      }
+    for record in try await goneCRDs(from: first.revision, to: last.revision, in: source) {
+      Self.define(record, in: &pastTable)
     }
     var state = RelatedObjects(to: roots.map(\.object), in: pastTable)
     for record in try await source.records(
@@ -205,6 +204,17 @@ public struct RecoverySearch {
       }
     }
     for root in rest { found += state.take(of: root.object).map { ($0, root.revision) } }
+
+    // An owned Namespace or CRD has taken its contents along, and only those of roots were read.
+    let rootKeys = Set(roots.map(\.object.record.key))
+    let containers = found.filter {
+      $0.object.isContainer && !rootKeys.contains($0.object.record.key)
+    }
+    guard containers.isEmpty else {
+      let all = (roots + containers).sorted { ($0.revision ?? .zero) < ($1.revision ?? .zero) }
+      return try await add(all, in: source)
+    }
+
     undecided.formUnion(state.encrypted)
     var sets: [PastVersions] = []
     for (object, revision) in found {

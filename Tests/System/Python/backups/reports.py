@@ -21,7 +21,7 @@ os.environ.update(AWS_EC2_METADATA_DISABLED="true", AWS_ACCESS_KEY_ID="id", AWS_
 
 
 def owned(name: str, owner: dict[str, Any]) -> dict[str, Any]:
-    reference = {"apiVersion": "v1", "kind": owner["kind"], "name": owner["metadata"]["name"], "uid": owner["metadata"]["uid"]}
+    reference = {"apiVersion": owner["apiVersion"], "kind": owner["kind"], "name": owner["metadata"]["name"], "uid": owner["metadata"]["uid"]}
     return {"metadata": {"name": name, "ownerReferences": [reference]}}
 
 
@@ -298,6 +298,20 @@ class Reports(Case):
         output = preview("configmap/prices", "configmap/lasting", "--target", target)
         self.assertIn("+  tea: second", output)
         self.assertIn("configmap/lasting exists, and no deletion", output)
+
+    def test_recovery_of_an_owned_namespace(self) -> None:
+        member = self.start_member()
+        tenants = member.define("tenants", "Tenant")
+        tenant = member.create(tenants, named("first", apiVersion="example.test/v1", kind="Tenant"))
+        team = "/api/v1/namespaces/team"
+        member.create("/api/v1/namespaces", owned("team", tenant))
+        member.create(f"{team}/secrets", named("password"))
+        member.must("DELETE", f"{tenants}/first")
+        until(lambda: member.status(team) == 404, "the deletion")
+
+        self.assertIn("its owner tenant/first is gone", self.control("kube", "recover", "namespace/team", "--yes", code=1))
+        self.assertEqual(member.status(f"{team}/secrets/password"), 404)
+        self.assertIn("+ secret/password in team", self.control("kube", "recover", "tenant/first", "--dry-run"))
 
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
