@@ -16,7 +16,7 @@ package struct RecoveryRequest: Sendable {
   package var usesBackups = false
   package var timeline: TimelineID?
   package var overwrites = false
-  /// Whether to write even if kube-controller-manager may delete the objects again.
+  /// Whether to write even if the garbage collector may then delete these objects, or others.
   package var isForced = false
   /// Whether the report has the contents of the objects that are created.
   package var showsContents = false

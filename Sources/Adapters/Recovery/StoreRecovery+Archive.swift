@@ -135,7 +135,7 @@ extension StoreRecovery {
         }
       }
       if search.objects.count > count { try noteMoment(in: plan) }
-      if !search.mayHaveDeletion(since: oldest.time.seconds) { break }
+      if !search.mayHaveDeletion(after: oldest.position.revision) { break }
     }
     try await addUndeletedObjects(of: newest)
     if let gap { findings.warnings.append("warning: \(gap)") }

@@ -55,7 +55,12 @@ package struct StoreRecovery {
   package func prepare(from origin: Origin) async throws -> Preparation {
     var search = try request.search(in: await store.table())
     search.storageRoot = keys.prefix.root
-    let findings = try await fill(&search, from: origin)
+    var findings = try await fill(&search, from: origin)
+    if search.isBehindHistory {
+      findings.warnings.append(
+        "warning: the store's history has a later state than the backup; to take that, leave out \(olderStates)"
+      )
+    }
     if let lost = search.missing.first(where: { $0.name != nil })
       ?? (search.objects.isEmpty && search.undecided.isEmpty ? search.missing.first : nil)
     {
@@ -69,8 +74,16 @@ package struct StoreRecovery {
     let span = revisions.count > 1 ? " at revisions \(revisions[0]) to " : " at revision "
     let time = findings.moment.map { ", written by \($0.time.text)" } ?? ""
     let source = findings.source + (revisions.last.map { "\(span)\($0)" } ?? "") + time
+    let orphans = try await plan.orphans(of: search, in: history).joined(separator: ", ")
+    if request.isForced, !orphans.isEmpty {
+      findings.warnings.append("warning: the garbage collector will delete \(orphans)")
+    }
     var refusal: ByteString?
-    if !request.isForced,
+    if !request.isForced, !orphans.isEmpty {
+      refusal =
+        "nothing was written, because the garbage collector would delete \(orphans), whose owner is "
+        + "replaced. Remove that owner reference first, or add --force"
+    } else if !request.isForced,
       try await ControllerManagerCheck(store: store, history: history)
         .remembersDeletion(of: plan.revivedOwnership)
     {
@@ -133,7 +146,10 @@ package struct StoreRecovery {
       selection.name.map(selection.type.title) ?? "matching \(selection.type.qualifiedName)"
     let place = selection.namespace.map { " in the namespace \($0)" } ?? ""
     guard request.moment == nil else { return "\(source) has no \(title)\(place) at that point" }
-    guard case .history = origin else { return "\(source) has no \(title)\(place)" }
+    guard case .history = origin else {
+      let condition: String = selection.name == nil ? " that the store lacks" : ""
+      return "\(source) has no \(title)\(place)\(condition)"
+    }
     return "\(source) has no deletion of \(title)\(place). For an older one, add \(olderStates);"
       + " for an earlier state of a live object, add --at or --revision"
   }

@@ -1,3 +1,4 @@
+internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
@@ -19,14 +20,26 @@ struct LastVersions {
     if keys.isEmpty { return }
     try await source.forEachVersion(of: keys) {
       let version = $0.record
-      if !version.value.isEmpty, ObjectMetadata(version.value)?.isDeleted != true {
-        alive[version.key] = version
-      } else if let record = alive.removeValue(forKey: version.key) {
+      let isAlive = !version.value.isEmpty && ObjectMetadata(version.value)?.isDeleted != true
+      if let record = alive[version.key], !isAlive || isSuccessor(version, of: record) {
         deleted[version.key] = Deletion(
           record: record, lastRevision: Revision(version.modRevision.rawValue - 1),
           author: $0.author)
       }
+      alive[version.key] = isAlive ? version : nil
     }
+  }
+
+  /// Whether a write puts a newer object in the place of another, as an atomic apply does, or a
+  /// mirror that has missed the deletion. A recovery puts an older one there.
+  private func isSuccessor(_ new: StoredRecord, of old: StoredRecord) -> Bool {
+    func creation(_ record: StoredRecord) -> ByteString? {
+      StoredValue(record.value).object?.string("metadata", "creationTimestamp")
+    }
+    guard !Self.isSame(old, as: new), !hasDeletion(of: new), let before = creation(old),
+      let after = creation(new)
+    else { return false }
+    return before <= after
   }
 
   /// Whether the object of a record exists, and not only another one with its name.

@@ -53,6 +53,8 @@ public struct RecoverySearch {
   private(set) var lostCRDs: Set<ByteString> = []
   /// The keys of encrypted objects that may match the filter, or have a recovered owner.
   package private(set) var undecided: Set<Bytes> = []
+  /// Whether the store's history has a later state of an object that was taken from a backup.
+  package private(set) var isBehindHistory = false
   /// Who began the last deletion of each selected object, if that is recorded.
   private(set) var deleters: [Bytes: ChangeAuthor] = [:]
   /// The versions of the apply sets among the objects, by the keys of their parents.
@@ -97,7 +99,7 @@ public struct RecoverySearch {
       selected($0)
     }
     let present = try await LastVersions(
-      of: survivors.filter(\.isNamed).map(\.record.key), in: history)
+      of: survivors.isEmpty ? [] : missing.map(\.key), in: history)
 
     var lost: [PastObject] = []
     for object in survivors {
@@ -105,9 +107,12 @@ public struct RecoverySearch {
       // A repeated command must choose the object that it has already recovered.
       if let deletion = past.deleted[record.key], present.has(deletion.record) { continue }
       if present.has(record), !present.hasDeletion(of: record) {
-        undeleted[record.key] = object
-      } else {
-        lost.append(object)
+        if object.isNamed { undeleted[record.key] = object }
+        continue
+      }
+      lost.append(object)
+      if let last = present.deleted[record.key], last.record.value != record.value {
+        isBehindHistory = true
       }
     }
     try await addDeletions(past, except: Set(lost.map(\.record.key)), in: backup)
@@ -115,12 +120,11 @@ public struct RecoverySearch {
     updateMissing()
   }
 
-  /// Whether a missing object may have been deleted after a Unix time.
-  package func mayHaveDeletion(since seconds: Int64) -> Bool {
+  /// Whether a missing object may have been deleted after a revision.
+  package func mayHaveDeletion(after revision: Revision) -> Bool {
     missing.contains { selection in
       guard let object = undeleted[selection.key] else { return selection.name != nil }
-      let created = StoredValue(object.record.value).object?.string("metadata", "creationTimestamp")
-      return created.flatMap { Timestamp($0) }?.seconds ?? .max >= seconds
+      return object.record.modRevision > revision
     }
   }
 

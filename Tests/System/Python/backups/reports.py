@@ -289,7 +289,10 @@ class Reports(Case):
 
         replace("third")
         self.assertIn("+  tea: second", preview("configmap/prices", "--snapshot", snapshot))
-        self.assertIn("+  tea: second", preview("configmaps", "--all", "--snapshot", snapshot))
+        self.member.must("PATCH", MAPS + "/lasting", {"data": {"tea": "new"}})
+        output = preview("configmaps", "--all", "--snapshot", snapshot)
+        self.assertIn("+  tea: second", output)
+        self.assertNotIn("lasting", output)
 
         # The newest full backup has only the replacement.
         self.control("compaction", str(self.archive()))
@@ -312,6 +315,22 @@ class Reports(Case):
         self.assertIn("its owner tenant/first is gone", self.control("kube", "recover", "namespace/team", "--yes", code=1))
         self.assertEqual(member.status(f"{team}/secrets/password"), 404)
         self.assertIn("+ secret/password in team", self.control("kube", "recover", "tenant/first", "--dry-run"))
+
+    def test_recovery_of_a_replaced_object(self) -> None:
+        member = self.start_member()
+        for value in ["first", "second"]:
+            metadata = {"name": "prices", "annotations": {"keelson.dev/replace": "true"}}
+            content = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "immutable": True, "data": {"tea": value}}
+            (self.folder / "map.json").write_text(json.dumps(content))
+            self.control("apply", "--atomic", "-f", self.folder / "map.json")
+        member.create(SECRETS, owned("generated", member.get(MAPS + "/prices")))
+
+        recover = ["kube", "recover", "configmap/prices", "--overwrite", "--yes"]
+        self.assertIn("would delete secret/generated in default", self.control(*recover, code=1))
+        self.assertEqual(member.get(MAPS + "/prices")["data"], {"tea": "second"})
+        self.assertIn("will delete secret/generated in default", self.control(*recover, "--force"))
+        self.assertIn("0 objects recovered", self.control(*recover))
+        self.assertEqual(member.get(MAPS + "/prices")["data"], {"tea": "first"})
 
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
