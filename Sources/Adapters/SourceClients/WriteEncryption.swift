@@ -82,6 +82,11 @@ package actor WriteEncryption {
     for prefix in Self.prefixes(of: resource, beside: key) {
       found += try await sampleIfPermitted(of: prefix) ?? []
     }
+    if found.isEmpty, !keys.oldKeyNames.isEmpty {
+      return StoreFailure(
+        "no stored \(resource) show which of the keys kube-apiserver has: create one through it first",
+        isFinal: false)
+    }
     guard let newest = found.max(by: { $0.modRevision < $1.modRevision }),
       !found.contains(where: { (try? keys.decrypt($0.value, at: $0.key))?.isOfFirstKey == true })
     else { return nil }

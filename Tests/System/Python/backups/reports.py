@@ -246,8 +246,9 @@ class Reports(Case):
         must_run(*control, "put", "/registry/leases/kube-system/apiserver-one", "{}")
         apply("old", "a")
         must_run(*control, "del", "/registry/secrets/default/old")
-        apply("new", "b")
         recover = [*control, "kube", "recover", "secret/old", "--dry-run"]
+        self.assertIn("no stored secrets show which of the keys", run(*recover, keys("a", "b")).stdout)
+        apply("new", "b")
         self.assertIn("with aesgcm:v1:b, and may lack the first key", run(*recover, keys("a", "b")).stdout)
         self.assertIn("1 object would be recovered", must_run(*recover, keys("b", "a")))
 
