@@ -52,7 +52,7 @@ struct KubeRecover: AsyncParsableCommand {
   @Flag(help: "Replace live objects that differ.")
   var overwrite = false
 
-  @Flag(help: "Write even if kube-controller-manager may delete the objects again.")
+  @Flag(help: "Write even if the garbage collector may then delete these objects, or others.")
   var force = false
 
   @Flag(help: "Also show the contents of the objects that are created.")
