@@ -243,6 +243,8 @@ public struct WriteRequest: Sendable {
   /// for. A client can repeat the other steps of a deletion, so the member bounds those (`UpdateEffect`).
   func isEssential(_ plan: WritePlan, replacing record: StoredRecord?) -> Bool {
     guard let record else { return false }
+    // Each eviction rewrites the pod's whole PodDisruptionBudget.
+    if subresource == "eviction", plan.related.contains(where: { $0.value != nil }) { return false }
     if case .delete = plan.change { return true }
     return isHousekeeping || isDeletion && ObjectMetadata(record.value)?.isDeleted != true
   }

@@ -356,6 +356,29 @@ class History(Limits):
         cluster.must("DELETE", f"{MAPS}/owner-0")
         until(lambda: owner_count() == 4, "the removal of the owners")
 
+    def test_evictions_do_not_fill_the_store(self) -> None:
+        flags = ["--disable-admission-plugins=ServiceAccount", "--quota-backend-bytes=5000000", "--auto-compaction-retention=12h"]
+        cluster = Teams(self, ["shop", "bank"], *flags)
+        set_budget(cluster, "300Ki")
+        count = 60
+        for number in range(count):
+            cluster.create(PODS, pod(f"web-{number}"))
+            ready = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
+            cluster.must("PATCH", f"{PODS}/web-{number}/status", {"status": ready})
+        budgets = "/apis/policy/v1/namespaces/shop/poddisruptionbudgets"
+        cluster.create(budgets, named("all", spec={"minAvailable": 0, "selector": {}}))
+        cluster.must("PATCH", f"{budgets}/all", annotation(0, 100_000))
+        cluster.must("PATCH", f"{budgets}/all/status", {"status": {"observedGeneration": 1, "disruptionsAllowed": count}})
+
+        def evict(number: int) -> int:
+            return cluster.status(f"{PODS}/web-{number}/eviction", "POST", named(f"web-{number}", apiVersion="policy/v1", kind="Eviction"))
+
+        # Throttling begins after about 22 of them.
+        self.assertGreater(accepted(evict, count), 35)
+        self.assertEqual(evict(count - 1), 429)
+        cluster.must("DELETE", f"{PODS}/web-{count - 1}")
+        cluster.create(core("configmaps", "bank"), config_map("entry", 100_000))
+
     def test_retention(self) -> None:
         self.check("--quota-backend-bytes=10000000", "--auto-compaction-mode=adaptive", "--auto-compaction-retention=12h")
 
