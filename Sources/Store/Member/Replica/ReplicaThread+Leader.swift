@@ -49,7 +49,7 @@ extension ReplicaThread {
           .init("without-leader-ms", "\(time.saturatingNanoseconds / 1_000_000)"),
         ])
     case .replaced(let leader):
-      return MemberNotice(.information, "another member leads", [.init("leader", "\(leader)")])
+      return MemberNotice(.information, "the leader has changed", [.init("leader", "\(leader)")])
     }
   }
 }
