@@ -175,7 +175,13 @@ struct ManifestTranslation {
     let hint = APIServerFlagHints.hint(for: name) ?? "Keelson does not know this flag"
     let text = "--\(name)=\(value) has no counterpart: \(hint)"
     if name == "etcd-servers-overrides" {
-      warnings.append("--\(name): the objects in those other stores are not checked or moved")
+      let loss = "--\(name): the objects in those other stores are not checked or moved"
+      // Events expire anyway, but other objects would look deleted.
+      if value.split(separator: ",").allSatisfy({ $0.contains("/events#") }) {
+        warnings.append(loss)
+      } else {
+        problems.append(loss)
+      }
     } else if hint == APIServerFlagHints.ownStore {
       storeFlags.append("--\(name)")
     } else if hint.hasPrefix("remove it") {
