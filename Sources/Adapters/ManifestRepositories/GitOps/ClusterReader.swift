@@ -64,6 +64,33 @@ struct ClusterReader {
     }
   }
 
+  /// Returns what the orders apply to this cluster, after the first objects that they leave alone.
+  private func ownItems(of walk: ClusterWalk, firstItems: [Item]) -> [Item] {
+    var appliedFiles: Set<String> = []
+    for item in walk.items.values.joined() {
+      appliedFiles.insert(item.object.origin)
+      appliedFiles.formUnion(item.object.patches)
+    }
+    var applied = walk.items[""] ?? []
+    let byOrigin = Dictionary(grouping: applied.indices) { applied[$0].object.origin }
+
+    var byHand: [Item] = []
+    for item in firstItems {
+      let object = item.object
+      let twin = byOrigin[object.origin]?.first { object.isReplaced(by: applied[$0].object) }
+      // A plain file or a whole kustomization that an order applies is written for that order.
+      let isForOrder = appliedFiles.isSuperset(of: [
+        object.origin, object.renderer ?? object.origin,
+      ])
+      if let twin {
+        if item.isSelected { applied[twin].isSelected = true }
+      } else if !isForOrder {
+        byHand.append(item)
+      }
+    }
+    return byHand + applied
+  }
+
   private func publish(_ walk: ClusterWalk, firstItems: [Item]) {
     let result = reader.result
     for sync in walk.first.changedOrders {
@@ -81,9 +108,7 @@ struct ClusterReader {
       return
     }
 
-    let applied = Set(items.values.joined().map(\.object.origin))
-    items["", default: []].insert(
-      contentsOf: firstItems.filter { !applied.contains($0.object.origin) }, at: 0)
+    items[""] = ownItems(of: walk, firstItems: firstItems)
 
     var argoParts = walk.argoParts
     argoParts["", default: ArgoPart()].sources += Set(firstItems.map(\.object.origin))
@@ -102,5 +127,21 @@ struct ClusterReader {
         result.add(manifests, creating: namespaces)
       }
     }
+  }
+}
+
+extension RenderedObject {
+  /// Whether both are one object, once an order has filled in the namespace and the variables.
+  fileprivate func isReplaced(by other: RenderedObject) -> Bool {
+    func group(of object: Value) -> ByteString {
+      ByteString(object.string("apiVersion").prefix { $0 != "/" })
+    }
+    func agrees(in field: ByteString) -> Bool {
+      let own = value.string("metadata", field)
+      return own.isEmpty || own.contains(UnknownValues.marker)
+        || own == other.value.string("metadata", field)
+    }
+    return value["kind"] == other.value["kind"] && group(of: value) == group(of: other.value)
+      && agrees(in: "name") && agrees(in: "namespace")
   }
 }

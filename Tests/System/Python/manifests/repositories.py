@@ -501,6 +501,16 @@ class Following(Repository):
         self.write({"shop/namespace.yaml": [namespace("shop", "privileged")]})
         self.assertIn("managedNamespaceMetadata", str(self.report("-R", ".")["unchecked"]))
 
+    def test_an_object_that_is_also_applied_by_hand(self):
+        patches = [{"patch": json.dumps(pod("a", "shop", dnsPolicy="Nope"))}]
+        self.write({"cluster/kustomization.yaml": {"resources": ["all.yaml", "../shop"], "patches": patches},
+                    "cluster/all.yaml": [flux("shop", "shop")],
+                    "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a", "shop")]})
+        self.assertNotIn("more than once", str(self.report("-R", ".")))
+        for elsewhere in {"targetNamespace": "other"}, {"kubeConfig": {"secretRef": {"name": "spoke"}}}:
+            self.write({"cluster/all.yaml": [flux("shop", "shop", **elsewhere)]})
+            self.assert_errors(["-R", "."], {"shop/a.yaml": "Nope"})
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
