@@ -51,6 +51,37 @@ struct ClusterReader {
     publish(walk, firstItems: firstItems)
   }
 
+  /// Reads the Namespaces of Applications that have only charts. The file itself is checked later.
+  func readNamespaces(in file: String) throws(Failure) {
+    let start = reader.checkpoint
+    let root = reader.index.kustomization(at: file)
+    if root?.isComponent == true { return }
+    let found = if let root { try reader.render(root) } else { reader.objects(in: file) }
+    let namespaces = found.compactMap { reader.substituted($0, reader.looseVariables) }
+      .compactMap(ManagedNamespace.init(of:))
+    reader.restore(start)
+    let byDestination = Dictionary(grouping: namespaces) { $0.application.destination ?? "" }
+    addParts(creating: byDestination, isDeclared: true)
+  }
+
+  private func name(for destination: ByteString) -> ByteString {
+    reader.result.name(of: entry) + (destination.isEmpty ? "" : " to \(destination)")
+  }
+
+  /// Adds the Namespaces of destinations that get nothing else from here.
+  private func addParts(creating namespaces: [ByteString: [ManagedNamespace]], isDeclared: Bool) {
+    for (destination, namespaces) in namespaces.sorted(by: { $0.key < $1.key }) {
+      let manifests = ClusterManifests([], name: name(for: destination))
+      if isDeclared {
+        let titles = Set(namespaces.map(\.application.title))
+        let part = ArgoPart(manifests: manifests, applications: titles, namespaces: namespaces)
+        reader.argoParts[destination, default: []].append(part)
+      } else {
+        reader.result.add(manifests, creating: namespaces)
+      }
+    }
+  }
+
   /// Starts again whenever one of the first orders turns out to be applied in another form.
   private func settledWalk(from items: [Item], isDeclared: Bool) throws(Failure) -> ClusterWalk {
     let start = reader.checkpoint
@@ -105,19 +136,22 @@ struct ClusterReader {
       result.looseFiles += firstItems.filter(\.isSelected).map {
         result.file(for: $0.object, isSelected: true)
       }
+      addParts(creating: walk.namespaces, isDeclared: walk.isDeclared)
       return
     }
 
     items[""] = ownItems(of: walk, firstItems: firstItems)
+    addParts(
+      creating: walk.namespaces.filter { items[$0.key] == nil },
+      isDeclared: walk.isDeclared && !walk.usesFlux)
 
     var argoParts = walk.argoParts
     argoParts["", default: ArgoPart()].sources += Set(firstItems.map(\.object.origin))
       .map { ArgoPart.Source(path: $0, defaultNamespace: "") }
 
     for (destination, items) in items.sorted(by: { $0.key < $1.key }) {
-      let name = result.name(of: entry) + (destination.isEmpty ? "" : " to \(destination)")
       let files = items.map { result.file(for: $0.object, isSelected: $0.isSelected) }
-      let manifests = ClusterManifests(files, name: name, isDeclared: isDeclared)
+      let manifests = ClusterManifests(files, name: name(for: destination), isDeclared: isDeclared)
       let namespaces = walk.namespaces[destination] ?? []
       if isDeclared, !walk.usesFlux, var part = argoParts[destination] {
         part.manifests = manifests

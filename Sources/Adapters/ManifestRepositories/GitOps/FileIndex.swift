@@ -26,6 +26,8 @@ final class FileIndex {
   private(set) var crdFiles: Set<String> = []
   /// The files that may hold rules of admission.
   private(set) var policyFiles: Set<String> = []
+  /// The files that may hold an Application with `managedNamespaceMetadata`.
+  private(set) var namespaceFiles: Set<String> = []
   /// The files with `${`.
   private(set) var templates: Set<String> = []
   private(set) var usesPostBuild = false
@@ -70,6 +72,7 @@ final class FileIndex {
     guard Sync.keywords.contains(where: { text.contains(ByteString($0.description)) }),
       chart(of: file) == nil
     else { return }
+    if text.contains("managedNamespaceMetadata") { namespaceFiles.insert(file) }
     usesPostBuild = usesPostBuild || text.contains("postBuild")
     PathFile(path: file).forEachObject(mentioning: Sync.keywords) { node in
       if let kind = node["kind"]?.string, kind == "ApplicationSet" || kind == "ResourceSet" {

@@ -39,6 +39,10 @@ final class RepositoryReader {
       result.skip(file, Omission(.otherSource, "those of \(title)"))
     }
     try readClusters()
+    for top in index.tops where !consumed.contains(top) {
+      if index.namespaceFiles.isDisjoint(with: index.parts(of: top).resources) { continue }
+      try ClusterReader(self, at: Paths.parent(of: top)).readNamespaces(in: top)
+    }
     unresolved.report(in: checkout, to: result)
     for (_, parts) in argoParts.sorted(by: { $0.key < $1.key }) {
       ArgoPart.publish(parts, to: result)

@@ -511,6 +511,16 @@ class Following(Repository):
             self.write({"cluster/all.yaml": [flux("shop", "shop", **elsewhere)]})
             self.assert_errors(["-R", "."], {"shop/a.yaml": "Nope"})
 
+    def test_a_namespace_of_an_application_that_is_not_followed(self):
+        labels = namespace("shop", "baseline")["metadata"]["labels"]
+        self.write({"cluster/app.yaml": [application("shop", "shop")], "shop/a.yaml": [pod("a", hostPID=True)]})
+        for source in {"chart": "c"}, {"repoURL": "https://example.test/team/other.git"}:
+            app = application("other", "elsewhere", **source)
+            app["spec"]["destination"]["namespace"] = "shop"
+            app["spec"]["syncPolicy"] = {"syncOptions": ["CreateNamespace=true"], "managedNamespaceMetadata": {"labels": labels}}
+            self.write({"infra/app.yaml": [app]})
+            self.assert_errors(["-R", "."], {"shop/a.yaml": "hostPID"})
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
