@@ -51,7 +51,7 @@ final class ClusterWalk {
   private let reader: RepositoryReader
   private let entry: String
   private var pending: [Step] = []
-  private var seen: Set<ByteString> = []
+  private var seen: [ByteString: Step] = [:]
 
   init(_ reader: RepositoryReader, at entry: String, from first: FirstObjects, isDeclared: Bool) {
     self.reader = reader
@@ -104,13 +104,18 @@ final class ClusterWalk {
           sync: sync, isSelected: item.isSelected, cluster: cluster, ancestors: ancestors,
           parentCluster: parent?.cluster ?? "")
         // An order may apply its own file, as the one of `flux bootstrap` does.
-        if ancestors.last?.title == sync.title, seen.contains(step.identity) { continue }
+        if ancestors.last?.title == sync.title, seen[step.identity] != nil { continue }
         if let start = ancestors.firstIndex(where: { $0.title == sync.title }),
-          seen.contains(step.identity)
+          seen[step.identity] != nil
         {
           let cycle = (ancestors[start...] + [sync]).map(\.title).joined(separator: ", ")
           fail(step, "these apply each other in a cycle: \(cycle)")
-        } else if seen.insert(step.identity).inserted {
+        } else if let followed = seen[step.identity] {
+          guard step.isSelected, followed.sync.effectiveSpec != sync.effectiveSpec else { continue }
+          let omission = Omission(.otherSource, "a second form of \(sync.title)")
+          reader.result.skip(sync.object.origin, omission)
+        } else {
+          seen[step.identity] = step
           pending.append(step)
         }
       }

@@ -49,7 +49,7 @@ extension Sync {
   }
 
   /// The spec without the fields that are often patched, but are not worth a run of kustomize.
-  fileprivate var effectiveSpec: Value {
+  var effectiveSpec: Value {
     let ignored: [ByteString] = ["decryption", "interval", "serviceAccountName", "timeout"]
     return ignored.reduce(object.value["spec"] ?? Value.emptyObject) { $0.with($1, nil) }
   }

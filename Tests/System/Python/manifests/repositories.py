@@ -521,6 +521,11 @@ class Following(Repository):
             self.write({"infra/app.yaml": [app]})
             self.assert_errors(["-R", "."], {"shop/a.yaml": "hostPID"})
 
+    def test_a_second_form_of_an_order_is_reported(self):
+        self.write({"cluster/all.yaml": [flux("one", "one"), flux("two", "two")], "shop/a.yaml": [pod("a")],
+                    "one/all.yaml": [flux("shop", "shop")], "two/all.yaml": [flux("shop", "shop", namePrefix="new-")]})
+        self.assertIn("a second form", str(self.report("-R", ".")["unchecked"]))
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
