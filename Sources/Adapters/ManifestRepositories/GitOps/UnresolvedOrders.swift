@@ -57,6 +57,6 @@ struct UnresolvedOrders {
 
     // A URL means the same in all clusters, but the name of a Flux source does not.
     guard sync.isFlux else { return localRevisions.contains(sync.revision) }
-    return sync.hasBootstrapSource && !sync.hasPackedSource && order.step.cluster.isEmpty
+    return sync.source == "GitRepository/flux-system/flux-system" && order.step.cluster.isEmpty
   }
 }

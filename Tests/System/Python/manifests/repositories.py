@@ -526,6 +526,10 @@ class Following(Repository):
                     "one/all.yaml": [flux("shop", "shop")], "two/all.yaml": [flux("shop", "shop", namePrefix="new-")]})
         self.assertIn("a second form", str(self.report("-R", ".")["unchecked"]))
 
+    def test_a_tenant_may_call_its_source_flux_system(self):
+        self.write({"cluster/all.yaml": [flux("a", "deploy") | {"metadata": {"name": "a", "namespace": "tenant"}}]})
+        self.assertIn("deploy of", str(self.report("-R", ".")["unchecked"]))
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
