@@ -16,6 +16,7 @@ package struct ReadinessWait {
     package var reason: ByteString = ""
     /// Whether it may have gone before the apply, as a finished Job with a TTL does.
     fileprivate var mayBeAbsent: Bool
+    fileprivate var isUpdated: Bool
     /// The revision up to which its states have been judged.
     fileprivate var revision: Revision?
     fileprivate var uid: Value?
@@ -25,8 +26,8 @@ package struct ReadinessWait {
     /// Whether it has gone in a way that may have hidden its success.
     fileprivate var isUndecided = false
     fileprivate var hasStatus = false
-    /// A condition that does not end the wait, because it is older than the spec.
-    fileprivate var earlierFailure: Value?
+    /// A failure that has lasted since before the change, and so does not end the wait.
+    fileprivate var earlierFailure: ByteString?
     /// Whether it is a Job, a Pod or a hook, which may go once it has done its work.
     fileprivate var isTemporary = false
 
@@ -58,7 +59,8 @@ package struct ReadinessWait {
       pending.append(
         Pending(
           object: ObjectReference(type, namespace: object.namespace, name: parts[1]),
-          mayBeAbsent: object.action == .unchanged, revision: revision))
+          mayBeAbsent: object.action == .unchanged, isUpdated: object.action == .configured,
+          revision: revision))
     }
   }
 
@@ -127,6 +129,9 @@ package struct ReadinessWait {
       guard let state, entry.uid == nil || entry.uid == uid else {
         return disappearance(of: &entry, hasGap: hasGap)
       }
+      let failure = Readiness.repairableFailure(of: state, entry.object.type)
+      let isEarlier = entry.uid == nil ? entry.isUpdated : failure == entry.earlierFailure
+      entry.earlierFailure = isEarlier ? failure : nil
       entry.uid = uid
       entry.isTemporary = Readiness.isTemporary(state, entry.object.type)
       entry.hasStatus =
@@ -135,10 +140,8 @@ package struct ReadinessWait {
       // A finished Job may first be seen when its deletion has started.
       var own = Readiness(
         of: state.with(path: ["metadata", "deletionTimestamp"], nil), entry.object.type)
-      entry.earlierFailure = Readiness.earlierFailure(of: state) ?? entry.earlierFailure
       if case .failed(let reason) = own {
-        let conditions = state.list("status", "conditions")
-        guard let earlier = entry.earlierFailure, conditions.contains(earlier) else { return own }
+        guard reason == entry.earlierFailure else { return own }
         own = .inProgress(reason)
       }
       let isTerminating = state[path: "metadata", "deletionTimestamp"] != nil

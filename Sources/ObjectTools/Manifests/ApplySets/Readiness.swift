@@ -70,15 +70,19 @@ package enum Readiness: Hashable, Sendable {
     }
   }
 
-  /// Returns the condition by which the rollout of an earlier spec has failed. The Deployment
-  /// controller keeps it for a moment after it has raised `observedGeneration`.
-  package static func earlierFailure(of object: Value) -> Value? {
-    guard let observed = object[path: "status", "observedGeneration"]?.integerValue,
-      observed < object.number("metadata", "generation")
-    else { return nil }
-    return object.list("status", "conditions").first {
-      $0["type"] == "Progressing" && $0["reason"] == "ProgressDeadlineExceeded"
+  /// Returns a failure that a change of the spec may repair, and whose age the status does not show.
+  package static func repairableFailure(of object: Value, _ type: ResourceType) -> ByteString? {
+    var object = object
+    switch type.qualifiedName {
+    case "jobs.batch": return nil
+    case "pods" where object.string("status", "phase") == "Failed": return nil
+    case "deployments.apps":
+      // Its controller raises the generation before it clears an exceeded deadline.
+      object = object.with(path: ["status", "observedGeneration"], nil)
+    default: break
     }
+    guard case .failed(let reason) = Readiness(of: object, type) else { return nil }
+    return reason
   }
 
   /// Whether a condition describes an earlier spec.

@@ -471,6 +471,16 @@ class Releases(Case):
         assert "1 object ready" in control(*words, stdin=text([suspended]))
         assert "not complete" in control(*words, "--timeout=1ms", stdin=text([resumed]), code=1)
 
+    def test_a_crd_whose_names_are_corrected(self):
+        def offers(short_name):
+            names = {"plural": "offers", "kind": "Offer", "shortNames": [short_name]}
+            return text([manifest("CustomResourceDefinition", "offers.example.test", spec=orders_with({})["spec"] | {"names": names})])
+
+        words = ["apply", "-f", "-", "--wait", "--atomic", self.api]
+        control(*words, stdin=text([orders_with({})]))
+        assert "ShortNamesConflict" in control(*words, stdin=offers("orders"), code=1)
+        assert "1 object ready" in control(*words, stdin=offers("of"))
+
     def test_the_deadline_of_an_earlier_rollout(self):
         path = "/apis/apps/v1/namespaces/default/deployments/web"
 
