@@ -89,13 +89,16 @@ struct ArgoPart {
     return claims
   }
 
-  private var hasRules: Bool {
+  private var hasRules: Bool { manifests.files.contains { $0.hasRules } }
+}
+
+extension ManifestFile {
+  /// Whether it holds a LimitRange, an admission policy or a binding of one.
+  var hasRules: Bool {
     var hasRules = false
-    for file in manifests.files where !hasRules {
-      file.forEachObject(mentioning: ["LimitRange", "AdmissionPolicy"]) { node in
-        let kind = node["kind"]?.string ?? ""
-        hasRules = hasRules || kind == "LimitRange" || kind.contains("AdmissionPolicy")
-      }
+    forEachObject(mentioning: ["LimitRange", "AdmissionPolicy"]) { node in
+      let kind = node["kind"]?.string ?? ""
+      hasRules = hasRules || kind == "LimitRange" || kind.contains("AdmissionPolicy")
     }
     return hasRules
   }

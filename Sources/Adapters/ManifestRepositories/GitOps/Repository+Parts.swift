@@ -37,12 +37,29 @@ extension Repository {
     return groups
   }
 
+  /// Other folders may be examples, or be meant for other clusters, so their rules fail nothing.
+  func warnOfOutsidePolicies() {
+    guard let part = clusters.first(where: { !$0.isDeclared && !input(of: $0).isEmpty }) else {
+      return
+    }
+    let files = outsideRules.filter { PathFile(path: $0).hasRules }
+    guard let first = files.first else { return }
+    let others: ByteString = files.count > 1 ? " and \(files.count - 1) more" : ""
+    let message: ByteString = """
+      the policies and LimitRanges of \(name(of: first))\(others) lie outside the input, and are \
+      applied only if --with names them
+      """
+    warn(about: part, message)
+  }
+
   /// Returns a warning for each namespace that a part uses, and that only another part restricts.
   func unappliedPodSecurity() -> [ManifestError] {
-    guard clusters.count > 1 else { return [] }
-    var defined = clusters.map { _ in Set<ByteString>() }
+    let outside = outsideRules.map { ClusterManifests([PathFile(path: $0)], name: name(of: $0)) }
+    let parts = clusters + outside
+    guard parts.count > 1 else { return [] }
+    var defined = parts.map { _ in Set<ByteString>() }
     var restrictedBy: [ByteString: ByteString] = [:]
-    for (index, cluster) in clusters.enumerated() {
+    for (index, cluster) in parts.enumerated() {
       for file in cluster.files {
         file.forEachObject(mentioning: ["Namespace"]) { node in
           guard node["kind"]?.string == "Namespace" else { return }

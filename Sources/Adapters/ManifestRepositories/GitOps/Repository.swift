@@ -31,6 +31,8 @@ package final class Repository {
   let markers = VariableMarkers()
   /// The manifests of no cluster that are checked together.
   var looseFiles: [any ManifestFile] = []
+  /// The files around the input that may hold rules, but were checked with no part of it.
+  var outsideRules: [String] = []
   /// The paths as the user knows them, by canonical path.
   private var names: [String: String] = [:]
   /// The objects that are not files on the disk, by the names of their files in `clusters`.
@@ -85,6 +87,7 @@ package final class Repository {
       let name: ByteString = hasFolders ? "files outside kustomizations" : "named files"
       clusters.insert(ClusterManifests(looseFiles, name: name), at: 0)
     }
+    if hasFolders { warnOfOutsidePolicies() }
   }
 
   /// A user who names a policy and a workload expects the policy to apply to that workload.

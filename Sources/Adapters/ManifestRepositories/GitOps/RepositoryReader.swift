@@ -62,6 +62,8 @@ final class RepositoryReader {
       }
     }
     readLooseFiles()
+    result.outsideRules += index.policyFiles.subtracting(consumed).subtracting(selected).sorted()
+      .filter { index.omission(of: $0) == nil }
   }
 
   // MARK: Clusters

@@ -530,6 +530,14 @@ class Following(Repository):
         self.write({"cluster/all.yaml": [flux("a", "deploy") | {"metadata": {"name": "a", "namespace": "tenant"}}]})
         self.assertIn("deploy of", str(self.report("-R", ".")["unchecked"]))
 
+    def test_rules_outside_a_subfolder_are_reported(self):
+        self.write({"rules/a.yaml": [namespace("safe", "baseline"), *policy("false")], "apps/a.yaml": [pod("a", "safe", hostPID=True)]})
+        for folders in [], ["rules", "apps"]:
+            self.write({f"{name}/kustomization.yaml": {"resources": ["a.yaml"]} for name in folders})
+            warnings = str(self.report("-R", "apps")["warnings"])
+            self.assertIn("LimitRanges of rules/a.yaml", warnings)
+            self.assertIn("checked apart from rules/a.yaml", warnings)
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
