@@ -9,6 +9,12 @@ enum Paths {
     return unsafe String(cString: resolved)
   }
 
+  /// Like `canonical`, but does not follow a link in the last component.
+  static func place(of path: String) -> String? {
+    let folder = canonical(parent(of: path.hasPrefix("/") ? path : "./" + path))
+    return folder.map { ($0 == "/" ? "" : $0) + "/" + name(of: path) }
+  }
+
   static func isFolder(_ path: String) -> Bool { type(of: path) == S_IFDIR }
 
   static func isFile(_ path: String) -> Bool { type(of: path) == S_IFREG }

@@ -70,7 +70,12 @@ package final class Repository {
         if checkout.isGit, !checkout.contains(file) {
           let message: ByteString = "the link leads out of the repository"
           errors.append(ManifestError(file: ByteString(name), position: .start, message: message))
-        } else if names[file] == nil {
+          continue
+        }
+        if let place = Paths.place(of: name), place != file, checkout.contains(place) {
+          selections[index].links[place] = file
+        }
+        if names[file] == nil {
           names[file] = name
           selections[index].files.append(file)
         }

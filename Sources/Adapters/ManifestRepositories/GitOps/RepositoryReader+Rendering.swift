@@ -39,6 +39,7 @@ extension RepositoryReader {
   {
     let parts = index.parts(of: root)
     consumed.formUnion(parts.all)
+    noteLinks(usedBy: root, parts)
     let touched = isSelected ? Set(parts.all + [root.path]) : affectedFiles(of: root, parts)
     let affected = touched.filter { !isExcluded($0) }
     func unrendered() -> [Item] {
@@ -98,6 +99,16 @@ extension RepositoryReader {
         result.noteUnread(problem.file, ByteString(problem.message))
       }
       return []
+    }
+  }
+
+  private func noteLinks(usedBy root: Kustomization, _ parts: FileIndex.Parts) {
+    if unusedLinks.isEmpty { return }
+    for source in [root] + parts.settings.compactMap(index.kustomization(at:)) {
+      let resources = source.content.list("resources").compactMap(\.string).map { String($0) }
+      for entry in resources + ManifestSearch.kustomizations {
+        if let place = Paths.place(of: "\(source.folder)/\(entry)") { unusedLinks[place] = nil }
+      }
     }
   }
 

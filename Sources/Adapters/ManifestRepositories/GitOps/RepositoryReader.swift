@@ -17,6 +17,8 @@ final class RepositoryReader {
   /// The parts that may share a cluster with others, by their destination.
   var argoParts: [ByteString: [ArgoPart]] = [:]
   var unresolved = UnresolvedOrders()
+  /// The links of the input that no rendered kustomization has used.
+  var unusedLinks: [String: String]
   var followedCount = 0
 
   var checkout: Checkout { selection.checkout }
@@ -25,6 +27,7 @@ final class RepositoryReader {
     self.result = result
     self.selection = selection
     selected = Set(selection.files)
+    unusedLinks = selection.links
     var others: [String] = []
     do {
       others = try selection.surroundings(excluding: result.options.search.excluded)
@@ -62,6 +65,7 @@ final class RepositoryReader {
       }
     }
     readLooseFiles()
+    reportUnusedLinks()
     result.outsideRules += index.policyFiles.subtracting(consumed).subtracting(selected).sorted()
       .filter { index.omission(of: $0) == nil }
   }
@@ -175,6 +179,15 @@ final class RepositoryReader {
     var variables = Variables(others: index.usesPostBuild ? .uncertain : .literal)
     variables.supply(result.options.variables)
     return variables
+  }
+
+  /// A link is read as its target, but orders and kustomizations depend on the files around them.
+  private func reportUnusedLinks() {
+    for (link, target) in unusedLinks.sorted(by: { $0.key < $1.key }) {
+      let isOrder = index.syncs[target] != nil && !Paths.isWithin(target, Paths.parent(of: link))
+      guard isOrder || index.kustomization(at: link) != nil else { continue }
+      result.noteUnread(link, "it is a link, and was read only in the folder of its target")
+    }
   }
 
   private func readLooseFiles() {

@@ -6,6 +6,8 @@ struct Selection {
   /// The files that were named, or found in `folders`.
   var files: [String] = []
   var namedFiles: Set<String> = []
+  /// The targets of the files that are links, by the places of those links.
+  var links: [String: String] = [:]
   var folders: [String] = []
 
   /// Whether the rest of the checkout is read too. Without Git it might be a home directory, so

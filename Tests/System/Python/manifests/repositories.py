@@ -538,6 +538,15 @@ class Following(Repository):
             self.assertIn("LimitRanges of rules/a.yaml", warnings)
             self.assertIn("checked apart from rules/a.yaml", warnings)
 
+    def test_a_link_that_is_not_read_in_its_folder_is_reported(self):
+        self.write({"one/a.yaml": [flux("shop", "shop")], "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")],
+                    "two/b.yaml": [pod("b")], "copy/a.yaml": [pod("c")]})
+        (self.root / "two/a.yaml").symlink_to("../one/a.yaml")
+        (self.root / "copy/kustomization.yaml").symlink_to("../shop/kustomization.yaml")
+        self.assertEqual(str(self.report("-R", ".")["warnings"]).count("it is a link"), 2)
+        self.write({"two/sync.yaml": [flux("flux-system", "two")]})
+        self.assertEqual(str(self.report("-R", ".")["warnings"]).count("it is a link"), 1)
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
