@@ -26,7 +26,7 @@ final class FileIndex {
   private(set) var crdFiles: Set<String> = []
   /// The files that may hold rules of admission.
   private(set) var policyFiles: Set<String> = []
-  /// The files that may hold an Application with `managedNamespaceMetadata`.
+  /// The files that may give an Application `managedNamespaceMetadata`.
   private(set) var namespaceFiles: Set<String> = []
   /// The files with `${`.
   private(set) var templates: Set<String> = []
@@ -61,6 +61,9 @@ final class FileIndex {
   private func survey(_ file: String) {
     let text = ByteString(decoding: PathFile(path: file).contents ?? [])
     if text.contains("CustomResourceDefinition") { crdFiles.insert(file) }
+    if text.contains("managedNamespaceMetadata"), chart(of: file) == nil {
+      namespaceFiles.insert(file)
+    }
     if text.contains("${") { templates.insert(file) }
     if ["AdmissionPolicy", "LimitRange", "pod-security."].contains(where: {
       text.contains($0 as ByteString)
@@ -72,7 +75,6 @@ final class FileIndex {
     guard Sync.keywords.contains(where: { text.contains(ByteString($0.description)) }),
       chart(of: file) == nil
     else { return }
-    if text.contains("managedNamespaceMetadata") { namespaceFiles.insert(file) }
     usesPostBuild = usesPostBuild || text.contains("postBuild")
     PathFile(path: file).forEachObject(mentioning: Sync.keywords) { node in
       if let kind = node["kind"]?.string, kind == "ApplicationSet" || kind == "ResourceSet" {
@@ -133,6 +135,16 @@ final class FileIndex {
       }
     }
     return parts
+  }
+
+  /// Whether kustomize may copy a field from one of these objects to another.
+  func copiesFields(_ parts: Parts) -> Bool {
+    parts.settings.contains { file in
+      let fields = kustomization(at: file)?.content.object?.members.map { $0.name.lowercased() }
+      if fields?.contains(where: { $0 == "replacements" || $0 == "vars" }) == true { return true }
+      let text = ByteString(decoding: PathFile(path: file).contents ?? [])
+      return text.contains("ReplacementTransformer")
+    }
   }
 
   /// Whether the objects of these files can change how others are rendered or judged.

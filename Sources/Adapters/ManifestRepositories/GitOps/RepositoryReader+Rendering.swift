@@ -116,6 +116,7 @@ extension RepositoryReader {
   private func affectedFiles(of root: Kustomization, _ parts: FileIndex.Parts) -> Set<String> {
     var affected = Set(parts.all.filter(selected.contains))
     if affected.isEmpty || affected.count == parts.all.count { return affected }
+    if index.copiesFields(parts) { return Set(parts.all) }
     for source in [root] + parts.settings.compactMap(index.kustomization(at:)) {
       let settings = index.references(of: source).filter { $0.role != .resource }.flatMap {
         index.kustomization(in: $0.path).map { index.parts(of: $0).all } ?? [$0.path]

@@ -43,7 +43,7 @@ final class RepositoryReader {
     }
     try readClusters()
     for top in index.tops where !consumed.contains(top) {
-      if index.namespaceFiles.isDisjoint(with: index.parts(of: top).resources) { continue }
+      if index.namespaceFiles.isDisjoint(with: index.parts(of: top).all) { continue }
       try ClusterReader(self, at: Paths.parent(of: top)).readNamespaces(in: top)
     }
     unresolved.report(in: checkout, to: result)

@@ -547,6 +547,22 @@ class Following(Repository):
         self.write({"two/sync.yaml": [flux("flux-system", "two")]})
         self.assertEqual(str(self.report("-R", ".")["warnings"]).count("it is a link"), 1)
 
+    def test_a_named_source_of_a_replacement(self):
+        replacement = {"source": {"kind": "ConfigMap", "fieldPath": "data.P"},
+                       "targets": [{"select": {"kind": "Pod"}, "fieldPaths": ["spec.dnsPolicy"]}]}
+        self.write({"kustomization.yaml": {"resources": ["a.yaml", "v.yaml"], "replacements": [replacement]},
+                    "a.yaml": [pod("a", dnsPolicy="Default")], "v.yaml": [config_map("v", P="Nope")]})
+        self.assert_errors(["v.yaml"], {"a.yaml": "Nope"})
+
+    def test_a_patch_labels_the_namespace_of_a_chart(self):
+        app = application("other", "elsewhere", chart="c")
+        labels = namespace("other", "baseline")["metadata"]["labels"]
+        patch = app | {"spec": {"syncPolicy": {"syncOptions": ["CreateNamespace=true"], "managedNamespaceMetadata": {"labels": labels}}}}
+        self.write({"infra/kustomization.yaml": {"resources": ["a.yaml"], "patches": [{"patch": json.dumps(patch)}]},
+                    "infra/a.yaml": [app], "cluster/a.yaml": [application("shop", "shop")],
+                    "shop/a.yaml": [pod("a", "other", hostPID=True)]})
+        self.assert_errors(["-R", "."], {"shop/a.yaml": "hostPID"})
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
