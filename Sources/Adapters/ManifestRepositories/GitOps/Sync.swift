@@ -62,7 +62,12 @@ struct Sync {
   }
 
   /// Whether the source is the one that Flux's installers create for the cluster's own repository.
-  var hasBootstrapSource: Bool { spec[path: "sourceRef", "name"] == "flux-system" }
+  /// In another namespace it may be a tenant's, unless the order has the installer's name too.
+  var hasBootstrapSource: Bool {
+    guard spec[path: "sourceRef", "name"] == "flux-system" else { return false }
+    let home = spec.string("sourceRef", "namespace", or: namespace)
+    return home.isEmpty || home == "flux-system" || name == "flux-system"
+  }
 
   /// Whether the source is an archive, which may hold any subfolder of the repository.
   var hasPackedSource: Bool { isFlux && spec[path: "sourceRef", "kind"] != "GitRepository" }

@@ -61,7 +61,9 @@ struct Kustomization {
 
   /// Whether kustomize would fetch an entry that is not on the disk.
   static func isRemote(_ entry: String) -> Bool {
-    entry.contains(":") || entry.hasPrefix("github.com/")
+    if ["github.com/", "github.com:", "git::"].contains(where: entry.hasPrefix) { return true }
+    guard let colon = entry.firstIndex(of: ":") else { return false }
+    return entry[colon...].hasPrefix("://") || entry[..<colon].contains("@")
   }
 
   /// Returns the canonical path of an entry; nil if it is not on the disk.

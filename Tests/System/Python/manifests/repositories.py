@@ -529,6 +529,12 @@ class Following(Repository):
     def test_a_tenant_may_call_its_source_flux_system(self):
         self.write({"cluster/all.yaml": [flux("a", "deploy") | {"metadata": {"name": "a", "namespace": "tenant"}}]})
         self.assertIn("deploy of", str(self.report("-R", ".")["unchecked"]))
+        self.write({"cluster/all.yaml": [flux("a", "./") | {"metadata": {"name": "a", "namespace": "tenant"}}]})
+        self.assertIn("of Kustomization tenant/a", str(self.report("-R", ".")["unchecked"]))
+
+    def test_a_colon_makes_no_remote_base(self):
+        self.write({"kustomization.yaml": {"resources": ["system:reader.yaml"]}})
+        self.assert_errors(["-R", "."], {"kustomization.yaml": "does not exist"})
 
     def test_rules_outside_a_subfolder_are_reported(self):
         self.write({"rules/a.yaml": [namespace("safe", "baseline"), *policy("false")], "apps/a.yaml": [pod("a", "safe", hostPID=True)]})
