@@ -74,21 +74,22 @@ package struct StoreRecovery {
     let span = revisions.count > 1 ? " at revisions \(revisions[0]) to " : " at revision "
     let time = findings.moment.map { ", written by \($0.time.text)" } ?? ""
     let source = findings.source + (revisions.last.map { "\(span)\($0)" } ?? "") + time
-    let orphans = try await plan.orphans(of: search, in: history).joined(separator: ", ")
-    if request.isForced, !orphans.isEmpty {
-      findings.warnings.append("warning: the garbage collector will delete \(orphans)")
-    }
+    let losses = try await plan.losses(after: search, in: history).joined(separator: ", ")
     var refusal: ByteString?
-    if !request.isForced, !orphans.isEmpty {
+    if request.isForced {
+      if !losses.isEmpty { findings.warnings.append("warning: controllers may delete \(losses)") }
+    } else if !losses.isEmpty {
       refusal =
-        "nothing was written, because the garbage collector would delete \(orphans), whose owner is "
-        + "replaced. Remove that owner reference first, or add --force"
-    } else if !request.isForced,
-      try await ControllerManagerCheck(store: store, history: history)
-        .remembersDeletion(of: plan.revivedOwnership)
-    {
-      refusal = ByteString(ControllerManagerCheck.advice)
-    } else if let expected = request.expectedPlan, expected != plan.digest {
+        "nothing was written, because replacing a live object could delete \(losses). "
+        + "Save or detach what you need, and add --force"
+    } else {
+      let earlier = try await plan.recoveredOwners(after: search, in: history)
+      let check = ControllerManagerCheck(store: store, history: history)
+      if try await check.remembersDeletion(of: plan.revivedOwnership.union(earlier)) {
+        refusal = ByteString(ControllerManagerCheck.advice)
+      }
+    }
+    if refusal == nil, let expected = request.expectedPlan, expected != plan.digest {
       refusal = "nothing was written, because the objects have changed since the preview; try again"
     }
     let report = RecoveryReport(

@@ -19,6 +19,8 @@ extension RecoveryPlan {
       if let version = Self.storedVersions(of: current).first(where: { !Self.has($0, past) }) {
         items[index].action = .conflict(
           "it lacks the version \(version), in which objects are stored")
+      } else if item.live != nil, Self.shape(of: current) != Self.shape(of: past) {
+        items[index].action = .conflict("the live CRD has another kind or scope; delete it first")
       } else {
         crds[item.past.record.key] = past
       }
@@ -29,7 +31,10 @@ extension RecoveryPlan {
         let object = StoredValue(item.past.record.value).object
       else { continue }
       let version = ResourceTable.groupAndVersion(object.string("apiVersion")).version
-      if !Self.has(version, crd) {
+      let scope: ByteString = item.namespace == nil ? "Cluster" : "Namespaced"
+      if Self.shape(of: crd) != [object.string("kind"), scope] {
+        items[index].action = .conflict("its CRD now has another kind or scope")
+      } else if !Self.has(version, crd) {
         items[index].action = .conflict(
           "its CRD has dropped the version \(version); add that version with its conversion first")
       } else if !Self.storedVersions(of: crd).contains(version) {
@@ -50,6 +55,10 @@ extension RecoveryPlan {
     // The API `v1beta1`, in which CRDs are stored, also has a field for a single version.
     crd.string("spec", "version") == version
       || crd.list("spec", "versions").contains { $0.string("name") == version }
+  }
+
+  private static func shape(of crd: Value) -> [ByteString] {
+    [crd.string("spec", "names", "kind"), crd.string("spec", "scope", or: "Namespaced")]
   }
 
   private static func storedVersions(of crd: Value) -> [ByteString] {

@@ -1,16 +1,13 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
 package import KeelsonPrimitives
 internal import KeelsonSerialization
 package import KeelsonStoredObjects
 
 extension RecoveryPlan {
-  /// The kinds that hold no data, and that controllers create again for a recovered owner.
-  private static let derivedKinds: Set<ByteString> = [
-    "pods", "replicasets.apps", "controllerrevisions.apps", "endpointslices.discovery.k8s.io",
-  ]
-
-  /// Returns the titles of the live objects whose owners are all replaced by objects with other UIDs.
-  package func orphans(of search: RecoverySearch, in history: some RecordHistory) async throws
+  /// Returns the live objects that may be deleted because the plan changes the UID at a key, which
+  /// controllers take for a deletion.
+  package func losses(after search: RecoverySearch, in history: some RecordHistory) async throws
     -> [ByteString]
   {
     let written = items.filter(\.isWritten)
@@ -21,31 +18,73 @@ extension RecoveryPlan {
     if replaced.isEmpty { return [] }
 
     let writtenKeys = Set(written.map(\.past.record.key))
-    let scope = RelatedObjects(to: replaced, in: search.table).scope
-    let records = try await history.records(at: scope, revision: nil) {
-      !writtenKeys.contains($0.key) && ObjectMetadata.mayAffectDeletion($0.value)
+    let related = RelatedObjects(to: replaced, in: search.table)
+    let tokenPrefixes = replaced.filter { $0.type.isA(.serviceAccounts) }
+      .map { ResourceType.secrets.prefix(namespace: $0.namespace) }
+    let records = try await history.records(at: related.scope, revision: nil) { record in
+      if writtenKeys.contains(record.key) { return false }
+      return related.isCandidate(record) || tokenPrefixes.contains { record.key.starts(with: $0) }
     }
-    var dependents = records.compactMap { record in
+    let candidates = records.compactMap { record in
       search.table.type(ofKey: record.key).map { PastObject(record, of: $0) }
     }
 
+    var losses = Self.orphans(of: replaced, among: candidates)
+      .filter { !RelatedObjects.derivedKinds.contains($0.type.qualifiedName) }.map(\.fullTitle)
+    for claim in replaced where claim.type.isA(.persistentVolumeClaims) {
+      let volume = StoredValue(claim.record.value).object?.string("spec", "volumeName") ?? ""
+      if !volume.isEmpty { losses.append("persistentvolume/\(volume) with its data") }
+    }
+    losses.sort()
+    if records.contains(where: \.isEncrypted) {
+      losses.append("encrypted objects, which only --encryption-provider-config can rule out")
+    }
+    return losses
+  }
+
+  private static func orphans(of replaced: [PastObject], among candidates: [PastObject])
+    -> [PastObject]
+  {
     var goneUIDs = Set(replaced.compactMap(\.metadata?.uid))
+    var rest = candidates
     var orphans: [PastObject] = []
     while true {
-      let start = dependents.partition { object in
-        guard let metadata = object.metadata, !metadata.owners.isEmpty else { return false }
-        return metadata.owners.allSatisfy { goneUIDs.contains($0.uid) }
-      }
-      if start == dependents.count { break }
-      goneUIDs.formUnion(dependents[start...].compactMap(\.metadata?.uid))
-      orphans += dependents[start...]
-      dependents.removeSubrange(start...)
+      let start = rest.partition { $0.isDeleted(with: goneUIDs) }
+      if start == rest.count { return orphans }
+      goneUIDs.formUnion(rest[start...].compactMap(\.metadata?.uid))
+      orphans += rest[start...]
+      rest.removeSubrange(start...)
     }
+  }
 
-    return orphans.filter { !Self.derivedKinds.contains($0.type.qualifiedName) }
-      .map { object -> ByteString in
-        let title = object.type.title(of: object.name)
-        return object.namespace.map { "\(title) in \($0)" } ?? title
-      }.sorted()
+  /// Returns the keys of the written objects' owners that an earlier command has recovered.
+  package func recoveredOwners(after search: RecoverySearch, in history: some RecordHistory)
+    async throws -> Set<Bytes>
+  {
+    let written = items.filter(\.isWritten)
+    let owners = written.flatMap { item in
+      (item.past.metadata?.owners ?? []).compactMap {
+        Self.key(of: $0, in: item.namespace, search.table)
+      }
+    }
+    let keys = Set(owners).subtracting(written.filter { $0.live == nil }.map(\.past.record.key))
+    let versions = try await LastVersions(of: Array(keys), in: history)
+    return Set(versions.alive.values.filter(versions.hasDeletion).map(\.key))
+  }
+}
+
+extension PastObject {
+  fileprivate var fullTitle: ByteString {
+    let title = type.title(of: name)
+    return namespace.map { "\(title) in \($0)" } ?? title
+  }
+
+  /// Whether a controller deletes it once no object has one of these UIDs.
+  fileprivate func isDeleted(with uids: Set<ByteString>) -> Bool {
+    let owners = metadata?.owners ?? []
+    if !owners.isEmpty, owners.allSatisfy({ uids.contains($0.uid) }) { return true }
+    guard type.isA(.secrets), let secret = StoredValue(record.value).object else { return false }
+    let account = secret[path: "metadata", "annotations", "kubernetes.io/service-account.uid"]
+    return account?.string.map(uids.contains) == true
   }
 }

@@ -133,7 +133,9 @@ extension RecoveryPlan {
     func rank(_ members: [Int]) -> (Int, Int) {
       func has(_ type: ResourceType) -> Bool { members.contains { items[$0].past.type.isA(type) } }
       // A storage budget would refuse the rest of a namespace that had exceeded it.
-      if has(.resourceQuotas) { return (4, members[0]) }
+      if has(.resourceQuotas) { return (5, members[0]) }
+      // After an interruption, a binding without its Namespace would apply to the next one of that name.
+      if has(.roleBindings), !has(.namespaces) { return (4, members[0]) }
       // The token controller deletes a token Secret whose ServiceAccount is missing.
       return (
         has(.namespaces) ? 3 : has(.customResourceDefinitions) ? 0 : has(.serviceAccounts) ? 1 : 2,

@@ -72,7 +72,7 @@ public struct RecoveryPlan: Sendable {
     let required = items.flatMap { item in
       [Self.namespaceKey(of: item), Self.volumeKey(of: item), Self.crdKey(of: item)]
         + (item.past.metadata?.owners ?? []).map {
-          Self.key(of: $0, in: item.namespace, search.table)
+          Self.key(of: $0, in: item.namespace, search.pastTable)
         }
     }
     var live = try await store.admissionRecords(Array(Set(required.compactMap(\.self))))
@@ -99,10 +99,11 @@ public struct RecoveryPlan: Sendable {
     var writtenCount: Int
     repeat {
       writtenCount = items.count(where: \.isWritten)
-      checkOwners(live, search.table)
+      checkOwners(live, search.pastTable)
       checkContainers(live)
     } while items.count(where: \.isWritten) < writtenCount
     checkVolumes(live)
+    noteLifetimes(search.pastTable)
     omissions += search.lostCRDs.sorted().map {
       "the \($0) are left out, because their CRD is gone; name crd/\($0) too"
     }
@@ -193,6 +194,11 @@ public struct RecoveryPlan: Sendable {
   /// Rejects objects whose namespace or CRD is missing or being deleted.
   private mutating func checkContainers(_ live: [Bytes: StoredRecord]) {
     let created = Set(items.filter(\.isWritten).map(\.past.record.key))
+    let reused = Set(
+      items.filter { item in
+        item.past.isContainer
+          && item.live.flatMap { ObjectMetadata($0.value) }?.uid != item.past.metadata?.uid
+      }.map(\.past.record.key))
     let absent = Set(items.filter { !$0.isWritten && $0.live == nil }.map(\.past.record.key))
     for (index, item) in items.enumerated() where item.isWritten {
       let crd = Self.crdKey(of: item).flatMap { live[$0] }
@@ -207,6 +213,9 @@ public struct RecoveryPlan: Sendable {
       if let record = live[key] {
         if ObjectMetadata(record.value)?.isDeleted == true {
           items[index].action = .conflict("its namespace is being deleted")
+        } else if reused.contains(key), item.past.type.isA(.roleBindings), !item.past.isNamed {
+          items[index].action = .conflict(
+            "it would grant rights in another namespace of that name; name it to recover it")
         }
       } else {
         items[index].action = .conflict(
@@ -230,6 +239,22 @@ public struct RecoveryPlan: Sendable {
       if hasOwner { continue }
       items[index].action = .conflict(
         "its owner \(first.kind.lowercased())/\(first.name) is gone, so it would be collected")
+    }
+  }
+
+  /// Notes the objects that may go sooner, or stay longer, than a user expects.
+  private mutating func noteLifetimes(_ table: ResourceTable) {
+    for item in items where item.isWritten {
+      let owners = item.past.metadata?.owners ?? []
+      guard let owner = owners.first,
+        owners.allSatisfy({ Self.key(of: $0, in: item.namespace, table) == nil })
+      else { continue }
+      notes.append(
+        "\(item.title) has an owner of the unknown kind \(owner.kind), and may be collected when that kind is installed"
+      )
+    }
+    if items.contains(where: { $0.isWritten && $0.past.type.isEvent }) {
+      notes.append("a kube-apiserver does not let recovered Events expire")
     }
   }
 
@@ -266,7 +291,7 @@ public struct RecoveryPlan: Sendable {
   }
 
   /// Returns an owner's key, or nil if the garbage collector cannot resolve it either.
-  private static func key(
+  static func key(
     of owner: ObjectMetadata.Owner, in namespace: ByteString?, _ table: ResourceTable
   ) -> Bytes? {
     let group = ResourceTable.groupAndVersion(owner.apiVersion).group

@@ -62,6 +62,8 @@ public struct RecoverySearch {
   /// The key prefix under which the objects are stored, which is a part of the keys of versions.
   package var storageRoot = Bytes(ResourceType.root.utf8)
   private(set) var table: ResourceTable
+  /// The same, with the kinds whose CRDs have been deleted since the objects existed.
+  private(set) var pastTable: ResourceTable
   private let filter: ((Value) -> Bool)?
   private var keys: Set<Bytes> = []
   /// Named objects in the last state of a backup that the store still has. They are taken only if
@@ -70,6 +72,7 @@ public struct RecoverySearch {
 
   public init(_ selections: [Selection], in table: ResourceTable, filter: ((Value) -> Bool)?) {
     (missing, self.table, self.filter) = (selections, table, filter)
+    pastTable = table
   }
 
   /// Adds the missing objects as they were at a revision, or in the last state for nil.
@@ -98,15 +101,15 @@ public struct RecoverySearch {
     let survivors = past.alive.values.filter { undeleted[$0.key] == nil }.compactMap {
       selected($0)
     }
-    let present = try await LastVersions(
-      of: survivors.isEmpty ? [] : missing.map(\.key), in: history)
+    if past.alive.isEmpty, past.deleted.isEmpty { return }
+    let present = try await LastVersions(of: missing.map(\.key), in: history)
 
     var lost: [PastObject] = []
     for object in survivors {
       let record = object.record
       // A repeated command must choose the object that it has already recovered.
       if let deletion = past.deleted[record.key], present.has(deletion.record) { continue }
-      if present.has(record), !present.hasDeletion(of: record) {
+      if present.has(record), !object.isNamed || !present.hasDeletion(of: record) {
         if object.isNamed { undeleted[record.key] = object }
         continue
       }
@@ -115,7 +118,10 @@ public struct RecoverySearch {
         isBehindHistory = true
       }
     }
-    try await addDeletions(past, except: Set(lost.map(\.record.key)), in: backup)
+    let named = Set(missing.map(\.key))
+    let recovered = past.deleted.filter { !named.contains($0.key) && present.has($0.value.record) }
+    try await addDeletions(
+      past, except: Set(lost.map(\.record.key)).union(recovered.keys), in: backup)
     try await add(lost.map { ($0, nil) }, in: backup)
     updateMissing()
   }
@@ -185,8 +191,8 @@ public struct RecoverySearch {
     guard let first = roots.first, let last = roots.last else { return }
     for (root, _) in roots where root.type.isA(.customResourceDefinitions) {
       Self.define(root.record, in: &table)
+      Self.define(root.record, in: &pastTable)
     }
-    var pastTable = table
     for record in try await goneCRDs(from: first.revision, to: last.revision, in: source) {
       Self.define(record, in: &pastTable)
     }
@@ -211,11 +217,11 @@ public struct RecoverySearch {
 
     // An owned Namespace or CRD has taken its contents along, and only those of roots were read.
     let rootKeys = Set(roots.map(\.object.record.key))
-    let containers = found.filter {
-      $0.object.isContainer && !rootKeys.contains($0.object.record.key)
+    let further = found.filter {
+      !state.covers($0.object) && !rootKeys.contains($0.object.record.key)
     }
-    guard containers.isEmpty else {
-      let all = (roots + containers).sorted { ($0.revision ?? .zero) < ($1.revision ?? .zero) }
+    guard further.isEmpty else {
+      let all = (roots + further).sorted { ($0.revision ?? .zero) < ($1.revision ?? .zero) }
       return try await add(all, in: source)
     }
 

@@ -17,18 +17,36 @@ struct RelatedObjects {
   private var members: [ByteString: Set<Bytes>] = [:]
   /// The objects outside the containers whose owners are unknown, because they are encrypted.
   private(set) var encrypted: Set<Bytes> = []
+  /// The namespaces of the roots; nil if a root can own objects anywhere.
+  private let namespaces: Set<ByteString>?
+
+  /// The kinds that hold no data, and that controllers create again for a recovered owner.
+  static let derivedKinds: Set<ByteString> = [
+    "pods", "replicasets.apps", "controllerrevisions.apps", "endpointslices.discovery.k8s.io",
+  ]
 
   init(to roots: [PastObject], in table: ResourceTable) {
-    let types = table.types.filter(Self.isRecovered)
-    let namespaces = Set(roots.map { $0.type.isA(.namespaces) ? $0.name : $0.namespace })
-    // A cluster-scoped object can own any object, and only it can own another cluster-scoped one.
-    let clusterScoped =
-      roots.contains { !$0.type.isNamespaced } ? types.filter { !$0.isNamespaced } : []
-    let prefixes = (namespaces.contains(nil) ? [nil] : namespaces).flatMap { namespace in
-      types.filter(\.isNamespaced).map { $0.prefix(namespace: namespace) }
+    let places = Set(roots.map { $0.type.isA(.namespaces) ? $0.name : $0.namespace })
+    let hasClusterScopedRoot = roots.contains { !$0.type.isNamespaced }
+    let prefixes = table.types.filter(Self.isRecovered).flatMap { type -> [Bytes] in
+      // A cluster-scoped object can own any object, and only it can own another cluster-scoped one.
+      // But the recovery of a Namespace must not read all pods of a cluster.
+      if places.contains(nil)
+        || hasClusterScopedRoot && !Self.derivedKinds.contains(type.qualifiedName)
+      {
+        return [type.prefix()]
+      }
+      return type.isNamespaced ? places.map { type.prefix(namespace: $0) } : []
     }
-    scope = Set(prefixes + clusterScoped.map { $0.prefix() }).sorted { isOrdered($0, before: $1) }
-    (self.table, containers) = (table, Set(roots.compactMap(Self.container)))
+    scope = Set(prefixes).sorted { isOrdered($0, before: $1) }
+    namespaces = places.contains(nil) ? nil : Set(places.compactMap(\.self))
+    self.table = table
+    containers = Set(roots.compactMap(Self.container))
+  }
+
+  /// Whether all that a related object contains or owns is among the candidates too.
+  func covers(_ object: PastObject) -> Bool {
+    !object.isContainer && namespaces?.contains(object.namespace ?? "") != false
   }
 
   private static func isRecovered(_ type: ResourceType) -> Bool {
@@ -45,6 +63,11 @@ struct RelatedObjects {
     guard !record.value.isEmpty, let type = table.type(ofKey: record.key), Self.isRecovered(type),
       let identity = type.identity(ofKey: record.key)
     else { return nil }
+    if let namespace = identity.namespace, namespaces?.contains(namespace) == false {
+      guard ObjectMetadata.mayAffectDeletion(record.value),
+        ObjectMetadata(record.value)?.owners.contains(where: { $0.kind == "Namespace" }) == true
+      else { return nil }
+    }
     let own = ["namespace/" + (identity.namespace ?? ""), "crd/" + type.qualifiedName].filter(
       containers.contains)
     return own.isEmpty && !record.isEncrypted && !ObjectMetadata.mayAffectDeletion(record.value)

@@ -225,8 +225,11 @@ class Reports(Case):
         self.assertIn("kube-controller-manager remembers", self.control(*recover, keys, code=1))
         self.assertEqual(member.status(MAPS + "/owner"), 404)
         self.control(*recover, keys, "--force", "--dry-run")
+        # Without the keys, only the owner returns. The manager still remembers it as absent.
+        self.control(*recover, code=1)
+        self.assertIn("kube-controller-manager remembers", self.control(*recover, keys, code=1))
         member.must("PATCH", LEASES + "/kube-controller-manager", {"spec": {"holderIdentity": "second"}})
-        self.assertIn("2 objects recovered", self.control(*recover, keys))
+        self.assertIn("1 object recovered", self.control(*recover, keys))
 
         # Nothing shows that a key in a snapshot is the members' key of the same name.
         member.must("DELETE", SECRETS + "/db")
@@ -310,12 +313,19 @@ class Reports(Case):
         team = "/api/v1/namespaces/team"
         member.create("/api/v1/namespaces", owned("team", tenant))
         member.create(f"{team}/secrets", named("password"))
+        member.create(SECRETS, owned("indirect", member.create(MAPS, owned("elsewhere", member.get(team)))))
         member.must("DELETE", f"{tenants}/first")
-        until(lambda: member.status(team) == 404, "the deletion")
+        until(lambda: member.status(f"{SECRETS}/indirect") == 404, "the deletion")
 
         self.assertIn("its owner tenant/first is gone", self.control("kube", "recover", "namespace/team", "--yes", code=1))
         self.assertEqual(member.status(f"{team}/secrets/password"), 404)
         self.assertIn("+ secret/password in team", self.control("kube", "recover", "tenant/first", "--dry-run"))
+
+        member.must("DELETE", f"{CRDS}/tenants.example.test")
+        until(lambda: member.status(f"{CRDS}/tenants.example.test") == 404, "the deletion of the CRD")
+        output = self.control("kube", "recover", "namespace/team", "--dry-run", code=1)
+        self.assertIn("its owner tenant/first is gone", output)
+        self.assertIn("secret/indirect in default", output)
 
     def test_recovery_of_a_replaced_object(self) -> None:
         member = self.start_member()
@@ -327,11 +337,38 @@ class Reports(Case):
         member.create(SECRETS, owned("generated", member.get(MAPS + "/prices")))
 
         recover = ["kube", "recover", "configmap/prices", "--overwrite", "--yes"]
-        self.assertIn("would delete secret/generated in default", self.control(*recover, code=1))
+        self.assertIn("could delete secret/generated in default", self.control(*recover, code=1))
         self.assertEqual(member.get(MAPS + "/prices")["data"], {"tea": "second"})
-        self.assertIn("will delete secret/generated in default", self.control(*recover, "--force"))
+        self.assertIn("may delete secret/generated in default", self.control(*recover, "--force"))
         self.assertIn("0 objects recovered", self.control(*recover))
         self.assertEqual(member.get(MAPS + "/prices")["data"], {"tea": "first"})
+
+    def test_recovery_over_a_newer_namespace(self) -> None:
+        keys = encryption(self.folder / "keys", ["secrets"], "a")
+        member = self.start_member(keys)
+        team = "/api/v1/namespaces/team"
+
+        def install(volume: str) -> None:
+            member.create("/api/v1/namespaces", named("team"))
+            member.create(f"{team}/serviceaccounts", named("robot"))
+            spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}, "volumeName": volume}
+            member.create(f"{team}/persistentvolumeclaims", named("data", spec=spec))
+
+        install("old")
+        binding = named("former", roleRef={"kind": "ClusterRole", "name": "edit"}, subjects=[{"kind": "User", "name": "ann"}])
+        member.create("/apis/rbac.authorization.k8s.io/v1/namespaces/team/rolebindings", binding)
+        member.must("DELETE", team)
+        until(lambda: member.status(team) == 404, "the deletion")
+        install("new")
+        metadata = {"name": "token", "annotations": {"kubernetes.io/service-account.name": "robot"}}
+        member.create(f"{team}/secrets", {"metadata": metadata, "type": "kubernetes.io/service-account-token"})
+        until(lambda: "data" in member.get(f"{team}/secrets/token"), "the token")
+
+        recover = ["kube", "recover", "namespace/team", "--yes"]
+        self.assertIn("former in team: it would grant rights", self.control(*recover, keys, "--dry-run", code=1))
+        self.assertIn("persistentvolume/new with its data, secret/token in team", self.control(*recover, keys, "--overwrite", code=1))
+        self.assertIn("encrypted objects, which only", self.control(*recover, "--overwrite", code=1))
+        self.assertEqual(member.get(f"{team}/persistentvolumeclaims/data")["spec"]["volumeName"], "new")
 
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
