@@ -75,16 +75,17 @@ package actor WriteEncryption {
     async throws(StoreFailure) -> StoreFailure?
   {
     if keys.prefix.stored(key) == key, try await record() != nil { return nil }
-    let servers = ResourceType.leases.prefix(namespace: "kube-system") + "apiserver-".utf8
-    if try await sampleIfPermitted(of: servers)?.isEmpty == true { return nil }
+    // Every kube-apiserver registers its groups. Without one, no other program needs the key.
+    let groups = ResourceType.builtIn("apiservices").prefix()
+    if try await sampleIfPermitted(of: groups)?.isEmpty == true { return nil }
 
     var found: [KeyValue] = []
     for prefix in Self.prefixes(of: resource, beside: key) {
       found += try await sampleIfPermitted(of: prefix) ?? []
     }
-    if found.isEmpty, !keys.oldKeyNames.isEmpty {
+    if found.isEmpty, keys.encrypts(keys.prefix.stored(key)) {
       return StoreFailure(
-        "no stored \(resource) show which of the keys kube-apiserver has: create one through it first",
+        "no stored \(resource) show which key kube-apiserver has: create one through it first",
         isFinal: false)
     }
     guard let newest = found.max(by: { $0.modRevision < $1.modRevision }),

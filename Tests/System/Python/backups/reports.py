@@ -246,11 +246,11 @@ class Reports(Case):
             must_run(*control, "apply", "-f", self.folder / "secret.json", keys(letter))
 
         control = [PROGRAMS / "keelsonctl", "--endpoints", self.start_etcd(PROGRAMS / "keelson")[1]]
-        must_run(*control, "put", "/registry/leases/kube-system/apiserver-one", "{}")
+        must_run(*control, "put", "/registry/apiregistration.k8s.io/apiservices/v1.", "{}")
         apply("old", "a")
         must_run(*control, "del", "/registry/secrets/default/old")
         recover = [*control, "kube", "recover", "secret/old", "--dry-run"]
-        self.assertIn("no stored secrets show which of the keys", run(*recover, keys("a", "b")).stdout)
+        self.assertIn("no stored secrets show which key", run(*recover, keys("a")).stdout)
         apply("new", "b")
         self.assertIn("with aesgcm:v1:b, and may lack the first key", run(*recover, keys("a", "b")).stdout)
         self.assertIn("1 object would be recovered", must_run(*recover, keys("b", "a")))
