@@ -15,7 +15,8 @@ enum APIServerFlags {
   /// The flags that `APIServerCommandLine` translates.
   static let translated = [
     "admission-control", "bind-address", "endpoint-reconciler-type", "etcd-cafile", "etcd-certfile",
-    "etcd-keyfile", "etcd-prefix", "etcd-servers", "feature-gates", "logging-format",
+    "etcd-keyfile", "etcd-prefix", "etcd-servers", "etcd-servers-overrides", "feature-gates",
+    "logging-format",
     "secure-port", "tls-cipher-suites", "tls-min-version",
   ]
 

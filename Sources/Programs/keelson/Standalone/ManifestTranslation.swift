@@ -177,7 +177,9 @@ struct ManifestTranslation {
     if name == "etcd-servers-overrides" {
       let loss = "--\(name): the objects in those other stores are not checked or moved"
       // Events expire anyway, but other objects would look deleted.
-      if value.split(separator: ",").allSatisfy({ $0.contains("/events#") }) {
+      if value.split(separator: ",").allSatisfy({
+        $0.hasPrefix("/events#") || $0.hasPrefix("events.k8s.io/events#")
+      }) {
         warnings.append(loss)
       } else {
         problems.append(loss)

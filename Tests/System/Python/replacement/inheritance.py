@@ -186,7 +186,8 @@ class Inheritance(Case):
             "/go-runner", "/bin/kube-apiserver", "--audit-webhook-config-file", "a", "--typo", "--request-timeout=5m",
             "--enable-admission-plugins=AlwaysDeny,Priority", "--enable-admission-plugins=PodNodeSelector",
             "--feature-gates=CBORServingAndStorage=true", "--authorization-mode=ABAC,RBAC", "--advertise-address=$(IP)",
-            "--etcd-servers-overrides=/secrets#http://127.0.0.1:1", self.limits({"type": "Server", "qps": 0, "burst": 1}))
+            "--etcd-servers-overrides=/secrets#http://127.0.0.1:1", "--etcd-servers-overrides=/events#http://127.0.0.1:1",
+            self.limits({"type": "Server", "qps": 0, "burst": 1}))
         self.assertEqual(refused.returncode, 1)
         self.assertIn("9 problems", refused.stderr, refused.stdout)
         for text in ("audit-webhook", "typo", "AlwaysDeny", "PodNodeSelector", "CBOR", "ABAC", "variable", "qps", "other stores"):
