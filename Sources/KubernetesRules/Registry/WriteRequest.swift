@@ -239,12 +239,16 @@ public struct WriteRequest: Sendable {
     verb == .delete && !isService || quotaCounter != nil || RBACIndex.follows(target.type)
   }
 
+  /// Each eviction adds the pod's whole PodDisruptionBudget to the history. Up to this size, that is
+  /// about as much as the pod's own deletion adds.
+  package static let exemptDisruptionBudgetBytes = 16 << 10
+
   /// Whether the write starts or ends a deletion, or is a controller's housekeeping, which a deletion may wait
   /// for. A client can repeat the other steps of a deletion, so the member bounds those (`UpdateEffect`).
   func isEssential(_ plan: WritePlan, replacing record: StoredRecord?) -> Bool {
     guard let record else { return false }
-    // Each eviction rewrites the pod's whole PodDisruptionBudget.
-    if subresource == "eviction", plan.related.contains(where: { $0.value != nil }) { return false }
+    let relatedBytes = plan.related.reduce(0) { $0 + ($1.value?.count ?? 0) }
+    if subresource == "eviction", relatedBytes > Self.exemptDisruptionBudgetBytes { return false }
     if case .delete = plan.change { return true }
     return isHousekeeping || isDeletion && ObjectMetadata(record.value)?.isDeleted != true
   }

@@ -33,7 +33,7 @@ extension DecryptingStore {
       return growth <= Self.deletionStepBytes ? UpdateEffect(.unreadable, growth: growth) : nil
     }
     guard let after = new.object, let before = completed(records[0]).object,
-      let kind = ObjectVersions(old: before, new: after).kind
+      let kind = ObjectVersions(old: before, new: after, byteCount: records[1].valueCount).kind
     else { return nil }
     return UpdateEffect(kind, growth: growth)
   }
@@ -43,6 +43,8 @@ extension DecryptingStore {
 private struct ObjectVersions {
   let old: Value
   let new: Value
+  /// The stored size of `new`.
+  let byteCount: Int
 
   /// The finalizers that a request to delete an object can add.
   private static let collectorFinalizers: [Value] = ["orphan", "foregroundDeletion"]
@@ -55,6 +57,8 @@ private struct ObjectVersions {
     let type = ResourceTable.kubernetes.type(
       apiVersion: old.string("apiVersion"), kind: old.string("kind"))
     if type != nil, changes("status"), !addsDataWithSpec {
+      // Users can cause this write at will, so it must be counted if it adds much history.
+      if addsDisruptedPod, byteCount > WriteRequest.exemptDisruptionBudgetBytes { return .removal }
       return .status(isForDeletion: wasTerminating || preparesEviction)
     }
     // The object may grow by new defaults of its CRD. No finalizer can be added again, so the
@@ -80,6 +84,13 @@ private struct ObjectVersions {
   /// The binding of a pod also changes both, but is no user's write.
   private var addsDataWithSpec: Bool {
     changes("spec") && !changes("spec", "nodeName") && growth(without: "status") > 0
+  }
+
+  private var addsDisruptedPod: Bool {
+    func count(_ budget: Value) -> Int {
+      budget[path: "status", "disruptedPods"]?.object?.members.count ?? 0
+    }
+    return count(new) > count(old)
   }
 
   /// A kube-apiserver marks a pod, and notes it in its PodDisruptionBudget, before it evicts it.

@@ -17,8 +17,6 @@ public enum ReplicaLimits {
   public static let exemptUpdateBytes = 2 * 1024
   /// The number of a client's steps in deleting one object that are exempt from throttling.
   public static let exemptUpdates = 8
-  /// The number of exempt updates of one object once its group has nearly filled the space for history.
-  public static let lastExemptUpdates = 2
   /// The maximum number of proposals that wait for the replica thread. More fail with ResourceExhausted.
   public static let queuedProposals = 5_000
   /// The size of flushed log that is kept for followers that were down: 30 s of 8,000 puts/s of 1 KiB. A follower that

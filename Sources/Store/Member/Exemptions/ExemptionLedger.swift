@@ -11,8 +11,6 @@ struct ExemptionLedger {
     let record: Record
     let newByteCount: Int
     let effect: UpdateEffect
-    /// Whether its group is throttled, and has nearly filled the space for history.
-    let isSpaceRunningOut: Bool
   }
 
   private struct Account: Hashable {
@@ -24,8 +22,6 @@ struct ExemptionLedger {
   private struct Balance {
     var bytes = 0
     var updates = 0
-    /// The updates since the space began to run out.
-    var lastUpdates = 0
     /// The size of the value with the growth of the last exempt update.
     var valueBytes = 0
     /// The revision that this update was to replace.
@@ -68,10 +64,6 @@ struct ExemptionLedger {
       guard balance.updates <= ReplicaLimits.exemptUpdates else { return false }
     }
 
-    // Users cannot write a status, but they can make controllers and evictions write it without end.
-    balance.lastUpdates = update.isSpaceRunningOut ? balance.lastUpdates + 1 : 0
-    guard balance.lastUpdates <= ReplicaLimits.lastExemptUpdates else { return false }
-
     // An update of an older revision will fail.
     if isDryRun || balance.revision < last.revision { return true }
     if balance.revision == last.revision, balance.valueBytes < last.valueBytes {
@@ -96,5 +88,5 @@ extension UpdateEffect.Kind {
 }
 
 extension ProposalError {
-  var isThrottling: Bool { if case .throttled = self { true } else { false } }
+  fileprivate var isThrottling: Bool { if case .throttled = self { true } else { false } }
 }

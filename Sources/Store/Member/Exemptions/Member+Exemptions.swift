@@ -73,23 +73,13 @@ extension Member {
       }
 
       let update = ExemptionLedger.Update(
-        record: record, newByteCount: put.value.count, effect: effect,
-        isSpaceRunningOut: refusal.isThrottling && isFillingHistory(at: put.key))
+        record: record, newByteCount: put.value.count, effect: effect)
       let isGranted = exemptions.withLock {
         $0.grant(update, from: origin, against: refusal, isDryRun: isDryRun)
       }
       if !isGranted { return .refused }
     }
     return .exempt
-  }
-
-  /// Whether a key is in a group with a budget that has nearly filled the space for history.
-  private func isFillingHistory(at key: Bytes) -> Bool {
-    let space = historySpace
-    return budgets.refresh()
-      && store.usage.groups(of: key).contains {
-        space.isRunningOut(dueTo: store.historyBytes(of: $0)) && budgets.bytes(of: $0) != nil
-      }
   }
 }
 

@@ -27,12 +27,6 @@ package struct HistorySpace: Sendable {
 
   var free: Int64 { bytes - used }
 
-  /// Whether little space is left, and a group with this much history is a main cause of that.
-  /// Throttled writes alone leave a quarter free.
-  package func isRunningOut(dueTo history: Int64) -> Bool {
-    free < bytes / 8 && history > bytes / 4
-  }
-
   /// Returns the rate for a group whose history has outgrown the free space, or nil if that history
   /// is too small to be the cause.
   func rate(forHistory history: Int64, budget: Int64, free: Int64) -> HistoryThrottle.Rate? {

@@ -360,7 +360,7 @@ class History(Limits):
         flags = ["--disable-admission-plugins=ServiceAccount", "--quota-backend-bytes=5000000", "--auto-compaction-retention=12h"]
         cluster = Teams(self, ["shop", "bank"], *flags)
         set_budget(cluster, "300Ki")
-        count = 60
+        count = 45
         for number in range(count):
             cluster.create(PODS, pod(f"web-{number}"))
             ready = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
@@ -374,7 +374,7 @@ class History(Limits):
             return cluster.status(f"{PODS}/web-{number}/eviction", "POST", named(f"web-{number}", apiVersion="policy/v1", kind="Eviction"))
 
         # Throttling begins after about 22 of them.
-        self.assertGreater(accepted(evict, count), 35)
+        self.assertGreater(accepted(evict, count), 26)
         self.assertEqual(evict(count - 1), 429)
         cluster.must("DELETE", f"{PODS}/web-{count - 1}")
         cluster.create(core("configmaps", "bank"), config_map("entry", 100_000))
