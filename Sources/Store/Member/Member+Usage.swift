@@ -25,7 +25,8 @@ extension Member {
   package var historySpace: HistorySpace {
     HistorySpace(
       store, quota: configuration.quotaBytes,
-      countsTowardsQuota: configuration.autoCompaction.quotaCountsHistory)
+      countsTowardsQuota: configuration.autoCompaction.quotaCountsHistory,
+      deletionAllowance: budgets.deletionAllowance)
   }
 
   /// Reports the largest groups of keys. Cost: linear in the number of groups; may read budgets

@@ -84,8 +84,9 @@ public final class Member: Sendable {
     shared.noteAttributes()
     shared.reportQuotaAlarm(wasRaised: false)
     let periodicTasks = PeriodicTasks(shared: shared, clock: clock, upgrades: upgrades)
-    let engine = EngineThread(shared: shared, clock: clock, periodic: { periodicTasks.tick($0) }) {
-      revision in
+    let engine = EngineThread(
+      shared: shared, budgets: opening.budgets, clock: clock, periodic: { periodicTasks.tick($0) }
+    ) { revision in
       Self.submit(
         .store(.compact(revision)), by: .member, at: clock.now(), within: .seconds(60), to: shared
       ) { result, _ in

@@ -44,6 +44,14 @@ struct AutoCompactor {
     peaks.append((revision, live))
   }
 
+  /// Returns how much history is kept beyond its budget. Deleted data needs no new space, so it does not
+  /// count. Neither does as much again, for tombstones and for the versions with a deletionTimestamp,
+  /// while the store stays within five quarters of the quota.
+  func deletionAllowance(live: Int64) -> Int64 {
+    guard let peak = peaks.first else { return 0 }
+    return max(0, min(2 * (peak.liveBytes - live), quotaBytes - live))
+  }
+
   private func budget(live: Int64) -> Int64 {
     HistorySpace.bytes(quota: quotaBytes, live: live, countsTowardsQuota: false)
   }
@@ -84,10 +92,8 @@ struct AutoCompactor {
     let live = store.liveBytes
     let sizes = store.statistics
     let history = sizes.logicalBytes - live
-    // Deleted data needs no new space, so it does not count. Neither does as much again, for tombstones and for the
-    // versions with a deletionTimestamp, while the store stays within five quarters of the quota.
     let peak = peaks.first ?? (floor, live)
-    let exempt = max(0, min(2 * (peak.liveBytes - live), quotaBytes - live))
+    let exempt = deletionAllowance(live: live)
     let (budget, memoryUsage) = (budget(live: live), memoryUsage(sizes, live: live))
     guard history - exempt > budget || memoryUsage > 1 else { return nil }
 

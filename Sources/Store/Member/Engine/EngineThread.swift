@@ -23,6 +23,7 @@ final class EngineThread: @unchecked Sendable {
   private static let retryTimeout = Duration.seconds(60)
 
   private let shared: SharedMemberState
+  private let budgets: StorageBudgets
   private let clock: any Clock
   private let propose: @Sendable (Revision) -> Void
   private let periodic: @Sendable (MonotonicTime) -> Void
@@ -33,12 +34,13 @@ final class EngineThread: @unchecked Sendable {
 
   /// `propose` is called with each revision to auto-compact. `periodic` is called about twice a second.
   init(
-    shared: SharedMemberState, clock: any Clock,
+    shared: SharedMemberState, budgets: StorageBudgets, clock: any Clock,
     periodic: @escaping @Sendable (MonotonicTime) -> Void,
     propose: @escaping @Sendable (Revision) -> Void
   ) {
     self.periodic = periodic
     self.shared = shared
+    self.budgets = budgets
     self.clock = clock
     self.propose = propose
     compactor = AutoCompactor(
@@ -105,6 +107,7 @@ final class EngineThread: @unchecked Sendable {
   /// Proposes an automatic compaction if one is due. Only the leader does, because a compaction applies to all members.
   private func proposeCompaction(_ now: MonotonicTime) {
     compactor.observe(shared.store)
+    budgets.deletionAllowance = compactor.deletionAllowance(live: shared.store.liveBytes)
     guard shared.isServingLeader.load(ordering: .acquiring),
       shared.serves.load(ordering: .acquiring)
     else { return }

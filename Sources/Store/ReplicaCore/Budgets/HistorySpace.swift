@@ -10,11 +10,13 @@ package struct HistorySpace: Sendable {
   package static let defaultRetentionSeconds: Int64 = 600
 
   package init(
-    _ store: Store, quota: Int64, countsTowardsQuota: Bool,
+    _ store: Store, quota: Int64, countsTowardsQuota: Bool, deletionAllowance: Int64,
     retentionSeconds: Int64 = defaultRetentionSeconds
   ) {
     let live = store.liveBytes
-    bytes = Self.bytes(quota: quota, live: live, countsTowardsQuota: countsTowardsQuota)
+    bytes =
+      Self.bytes(quota: quota, live: live, countsTowardsQuota: countsTowardsQuota)
+      + deletionAllowance
     used = store.logicalBytes - live
     self.retentionSeconds = max(1, retentionSeconds)
   }

@@ -30,6 +30,14 @@ public final class StorageBudgets: Sendable {
   private let prefixChanges: ChangeCounter
   private let quotaChanges: ChangeCounter
   private let cache = Mutex(Cache())
+  private let allowance = Atomic<Int64>(0)
+
+  /// The space that compaction adds for the history of deleted data. Without it, one group's large
+  /// deletion would throttle the others.
+  package var deletionAllowance: Int64 {
+    get { allowance.load(ordering: .relaxed) }
+    set { allowance.store(newValue, ordering: .relaxed) }
+  }
 
   public init(_ store: Store, decode: @escaping QuotaDecoder) {
     (self.store, self.decode) = (store, decode)

@@ -379,6 +379,21 @@ class History(Limits):
         cluster.must("DELETE", f"{PODS}/web-{count - 1}")
         cluster.create(core("configmaps", "bank"), config_map("entry", 100_000))
 
+    def test_a_large_deletion_throttles_no_neighbour(self) -> None:
+        cluster = Teams(self, ["shop", "bank"], "--quota-backend-bytes=10000000")
+        set_budget(cluster, "30Ki")
+        for number in range(4):
+            cluster.create(core("configmaps", "bank"), config_map(f"ledger-{number}", 800_000))
+        cluster.create(MAPS, config_map("state", 10_000))
+        for number in range(50):
+            cluster.must("PATCH", f"{MAPS}/state", annotation(number))
+        # The leader samples the size of the live data, and does so first when it starts.
+        cluster.restart()
+
+        cluster.must("DELETE", core("configmaps", "bank"))
+        until(lambda: json.loads(cluster.ctl("usage", "-o", "json"))["historySpaceBytes"] > 8_000_000, "the next sample")
+        cluster.create(MAPS, config_map("entry", 10_000))
+
     def test_retention(self) -> None:
         self.check("--quota-backend-bytes=10000000", "--auto-compaction-mode=adaptive", "--auto-compaction-retention=12h")
 
