@@ -15,8 +15,7 @@ enum APIServerFlags {
   /// The flags that `APIServerCommandLine` translates.
   static let translated = [
     "admission-control", "bind-address", "endpoint-reconciler-type", "etcd-cafile", "etcd-certfile",
-    "etcd-keyfile", "etcd-prefix", "etcd-servers", "etcd-servers-overrides", "feature-gates",
-    "logging-format",
+    "etcd-keyfile", "etcd-prefix", "etcd-servers", "feature-gates", "logging-format",
     "secure-port", "tls-cipher-suites", "tls-min-version",
   ]
 
@@ -62,8 +61,8 @@ enum APIServerFlags {
   static func isRepeatable(_ name: String) -> Bool {
     FlagDefinition.named(name)?.isRepeatable == true
       || [
-        "admission-control", "authorization-mode", "etcd-servers", "feature-gates",
-        "tls-cipher-suites",
+        "admission-control", "authorization-mode", "etcd-servers", "etcd-servers-overrides",
+        "feature-gates", "tls-cipher-suites",
       ].contains(name)
   }
 }
