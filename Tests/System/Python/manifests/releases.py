@@ -474,12 +474,13 @@ class Releases(Case):
     def test_a_crd_whose_names_are_corrected(self):
         def offers(short_name):
             names = {"plural": "offers", "kind": "Offer", "shortNames": [short_name]}
-            return text([manifest("CustomResourceDefinition", "offers.example.test", spec=orders_with({})["spec"] | {"names": names})])
+            return manifest("CustomResourceDefinition", "offers.example.test", spec=orders_with({})["spec"] | {"names": names})
 
-        words = ["apply", "-f", "-", "--wait", "--atomic", self.api]
-        control(*words, stdin=text([orders_with({})]))
-        assert "ShortNamesConflict" in control(*words, stdin=offers("orders"), code=1)
-        assert "1 object ready" in control(*words, stdin=offers("of"))
+        crds = collection("CustomResourceDefinition")
+        self.apply(orders_with({}), offers("first"), query="")
+        self.member.must("PATCH", f"{crds}/offers.example.test", offers("orders"))
+        until(lambda: "ShortNamesConflict" in str(self.member.get(f"{crds}/offers.example.test")), "the conflict")
+        assert "1 object ready" in control("apply", "-f", "-", "--wait", "--atomic", self.api, stdin=text([offers("second")]))
 
     def test_the_deadline_of_an_earlier_rollout(self):
         path = "/apis/apps/v1/namespaces/default/deployments/web"
