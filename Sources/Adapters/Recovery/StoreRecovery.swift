@@ -82,12 +82,10 @@ package struct StoreRecovery {
       refusal =
         "nothing was written, because replacing a live object could delete \(losses). "
         + "Save or detach what you need, and add --force"
-    } else {
-      let earlier = try await plan.recoveredOwners(after: search, in: history)
-      let check = ControllerManagerCheck(store: store, history: history)
-      if try await check.remembersDeletion(of: plan.revivedOwnership.union(earlier)) {
-        refusal = ByteString(ControllerManagerCheck.advice)
-      }
+    } else if try await ControllerManagerCheck(store: store, history: history)
+      .remembersDeletion(of: plan.revivedOwnership)
+    {
+      refusal = ByteString(ControllerManagerCheck.advice)
     }
     if refusal == nil, let expected = request.expectedPlan, expected != plan.digest {
       refusal = "nothing was written, because the objects have changed since the preview; try again"

@@ -13,7 +13,8 @@ extension RecoveryPlan {
     let written = items.filter(\.isWritten)
     let replaced = written.compactMap { item -> PastObject? in
       let live = item.live.map { PastObject($0, of: item.past.type) }
-      return live?.metadata?.uid == item.past.metadata?.uid ? nil : live
+      guard let uid = live?.metadata?.uid else { return live }
+      return uid == item.past.metadata?.uid ? nil : live
     }
     if replaced.isEmpty { return [] }
 
@@ -36,7 +37,7 @@ extension RecoveryPlan {
       if !volume.isEmpty { losses.append("persistentvolume/\(volume) with its data") }
     }
     losses.sort()
-    if records.contains(where: \.isEncrypted) {
+    if records.contains(where: \.isEncrypted), replaced.contains(where: { $0.metadata != nil }) {
       losses.append("encrypted objects, which only --encryption-provider-config can rule out")
     }
     return losses
@@ -46,6 +47,13 @@ extension RecoveryPlan {
     -> [PastObject]
   {
     var goneUIDs = Set(replaced.compactMap(\.metadata?.uid))
+    // Only its dependents show the UID of an encrypted object.
+    let unreadable = Set(replaced.filter { $0.metadata == nil }.map { [$0.type.kind, $0.name] })
+    for owner in candidates.flatMap({ $0.metadata?.owners ?? [] })
+    where unreadable.contains([owner.kind, owner.name]) {
+      goneUIDs.insert(owner.uid)
+    }
+
     var rest = candidates
     var orphans: [PastObject] = []
     while true {
@@ -55,21 +63,6 @@ extension RecoveryPlan {
       orphans += rest[start...]
       rest.removeSubrange(start...)
     }
-  }
-
-  /// Returns the keys of the written objects' owners that an earlier command has recovered.
-  package func recoveredOwners(after search: RecoverySearch, in history: some RecordHistory)
-    async throws -> Set<Bytes>
-  {
-    let written = items.filter(\.isWritten)
-    let owners = written.flatMap { item in
-      (item.past.metadata?.owners ?? []).compactMap {
-        Self.key(of: $0, in: item.namespace, search.table)
-      }
-    }
-    let keys = Set(owners).subtracting(written.filter { $0.live == nil }.map(\.past.record.key))
-    let versions = try await LastVersions(of: Array(keys), in: history)
-    return Set(versions.alive.values.filter(versions.hasDeletion).map(\.key))
   }
 }
 

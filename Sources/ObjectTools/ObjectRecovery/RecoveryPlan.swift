@@ -54,6 +54,8 @@ public struct RecoveryPlan: Sendable {
   package private(set) var omissions: [ByteString] = []
   /// The versions that may have to follow their parents, by the parents' indexes in `items`.
   var pendingVersions: [Int: PastVersions] = [:]
+  /// Whether an object that is left out, or cannot be read, may be the dependent of an item.
+  private var hasUnknownDependents = false
 
   private static let volumes = ResourceType.builtIn("persistentvolumes")
 
@@ -124,6 +126,9 @@ public struct RecoveryPlan: Sendable {
       let live = item.live.flatMap { ObjectMetadata($0.value) }
       return item.isWritten && live?.uid != item.past.metadata?.uid
     }
+    // A later command that recovers such a dependent could not tell that its owner had been deleted.
+    if hasUnknownDependents { return Set(revived.map(\.past.record.key)) }
+
     let keys = Dictionary(revived.map { ($0.past.metadata?.uid ?? "", $0.past.record.key) }) {
       first, _ in first
     }
@@ -162,6 +167,8 @@ public struct RecoveryPlan: Sendable {
 
     let undecided = search.undecided.subtracting(items.map(\.past.record.key))
     let gone = undecided.subtracting(try await store.records(at: Array(undecided)).map(\.key))
+    hasUnknownDependents =
+      !gone.isEmpty || !search.lostCRDs.isEmpty || items.contains(where: \.past.record.isEncrypted)
     for key in gone.sorted(by: { isOrdered($0, before: $1) }) {
       guard let type = search.table.type(ofKey: key), let identity = type.identity(ofKey: key)
       else { continue }

@@ -225,11 +225,16 @@ class Reports(Case):
         self.assertIn("kube-controller-manager remembers", self.control(*recover, keys, code=1))
         self.assertEqual(member.status(MAPS + "/owner"), 404)
         self.control(*recover, keys, "--force", "--dry-run")
-        # Without the keys, only the owner returns. The manager still remembers it as absent.
-        self.control(*recover, code=1)
-        self.assertIn("kube-controller-manager remembers", self.control(*recover, keys, code=1))
+        # Without the keys, the Secret may be a dependent, which a second command would recover.
+        self.assertIn("kube-controller-manager remembers", self.control(*recover, code=1))
         member.must("PATCH", LEASES + "/kube-controller-manager", {"spec": {"holderIdentity": "second"}})
-        self.assertIn("1 object recovered", self.control(*recover, keys))
+        self.assertIn("2 objects recovered", self.control(*recover, keys))
+
+        member.create(SECRETS, named("parent"))
+        member.must("DELETE", SECRETS + "/parent")
+        member.create(MAPS, owned("child", member.create(SECRETS, named("parent"))))
+        self.assertIn("could delete configmap/child", self.control("kube", "recover", "secret/parent", "--overwrite", "--yes", code=1))
+        member.must("DELETE", SECRETS + "/parent")
 
         # Nothing shows that a key in a snapshot is the members' key of the same name.
         member.must("DELETE", SECRETS + "/db")
