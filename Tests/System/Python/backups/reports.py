@@ -318,6 +318,9 @@ class Reports(Case):
         team = "/api/v1/namespaces/team"
         member.create("/api/v1/namespaces", owned("team", tenant))
         member.create(f"{team}/secrets", named("password"))
+        bindings = "/apis/rbac.authorization.k8s.io/v1/namespaces/team/rolebindings"
+        member.create(bindings, owned("team", tenant) | {"roleRef": {"kind": "ClusterRole", "name": "edit"}})
+        member.create(f"{team}/resourcequotas", owned("team", tenant))
         member.create(SECRETS, owned("indirect", member.create(MAPS, owned("elsewhere", member.get(team)))))
         member.must("DELETE", f"{tenants}/first")
         until(lambda: member.status(f"{SECRETS}/indirect") == 404, "the deletion")
@@ -331,6 +334,13 @@ class Reports(Case):
         output = self.control("kube", "recover", "namespace/team", "--dry-run", code=1)
         self.assertIn("its owner tenant/first is gone", output)
         self.assertIn("secret/indirect in default", output)
+
+        self.control("kube", "recover", "crd/tenants.example.test", "--yes")
+        self.control("kube", "recover", "tenant/first", "--yes")
+        paths = [f"{team}/secrets/password", team, f"{bindings}/team"]
+        secret, namespace, binding = (int(member.get(path)["metadata"]["resourceVersion"]) for path in paths)
+        self.assertLess(secret, namespace)
+        self.assertLess(namespace, binding)
 
     def test_recovery_of_a_replaced_object(self) -> None:
         member = self.start_member()
