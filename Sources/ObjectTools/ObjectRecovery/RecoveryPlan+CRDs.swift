@@ -20,7 +20,8 @@ extension RecoveryPlan {
         items[index].action = .conflict(
           "it lacks the version \(version), in which objects are stored")
       } else if item.live != nil, Self.shape(of: current) != Self.shape(of: past) {
-        items[index].action = .conflict("the live CRD has another kind or scope; delete it first")
+        items[index].action = .conflict(
+          "the live CRD has another kind or scope, which its objects need")
       } else {
         crds[item.past.record.key] = past
       }

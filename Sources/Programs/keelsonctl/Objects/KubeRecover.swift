@@ -52,7 +52,8 @@ struct KubeRecover: AsyncParsableCommand {
   @Flag(help: "Replace live objects that differ.")
   var overwrite = false
 
-  @Flag(help: "Write even if the garbage collector may then delete these objects, or others.")
+  @Flag(
+    help: "Write even if controllers may then delete objects, or kube-apiserver may lack the key.")
   var force = false
 
   @Flag(help: "Also show the contents of the objects that are created.")
@@ -104,7 +105,7 @@ struct KubeRecover: AsyncParsableCommand {
     }
     var store = try await KeelsonStore(
       global, source.server.encryption.keys(), for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
-    store.mayHaveRetiredKeys = true
+    store.mayHaveRetiredKeys = !force
     if let mirror = try await store.mirrorState() {
       throw Failure(
         .error,
