@@ -136,6 +136,7 @@ struct ClusterReader {
       result.looseFiles += firstItems.filter(\.isSelected).map {
         result.file(for: $0.object, isSelected: true)
       }
+      reader.filesOfNoCluster.formUnion(firstItems.map(\.object.origin))
       addParts(creating: walk.namespaces, isDeclared: walk.isDeclared)
       return
     }

@@ -90,7 +90,10 @@ extension RepositoryReader {
         return Item(object: object, isSelected: mayBeAffected || affected.contains(object.origin))
       }
     case .failure(let problem) where problem.lacksTarget && !build.omissions.isEmpty:
-      // A patch fails without the object that was left out.
+      // A patch fails without the object that was left out, so all objects lose their changes.
+      for (file, omission) in build.omissions where !affected.isEmpty && !affected.contains(file) {
+        result.skip(file, omission)
+      }
       return unrendered()
     case .failure(let problem):
       if !affected.isEmpty {

@@ -12,6 +12,8 @@ final class RepositoryReader {
   let selected: Set<String>
   /// The files that have been rendered.
   var consumed: Set<String> = []
+  /// The files of folders whose orders are all for other repositories. They count as loose files.
+  var filesOfNoCluster: Set<String> = []
   /// For a folder, the first Flux Kustomization that has applied a file below it.
   var appliers: [String: Sync] = [:]
   /// The parts that may share a cluster with others, by their destination.
@@ -64,6 +66,7 @@ final class RepositoryReader {
         result.add(ClusterManifests(files, name: result.name(of: root.path)))
       }
     }
+    consumed.subtract(filesOfNoCluster.subtracting(selected))
     readLooseFiles()
     reportUnusedLinks()
     result.outsideRules += index.policyFiles.subtracting(consumed).subtracting(selected).sorted()
@@ -196,7 +199,7 @@ final class RepositoryReader {
     let hasSurroundings = selection.hasSurroundings
     // The other files count only for named ones. Any of them may be the parameter of a policy.
     let needsAll =
-      loose.contains(where: selection.namedFiles.contains)
+      (loose + filesOfNoCluster).contains(where: selection.namedFiles.contains)
       && loose.contains(where: index.policyFiles.contains)
 
     for path in loose where selected.contains(path) || needsAll {

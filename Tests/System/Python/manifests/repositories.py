@@ -544,6 +544,17 @@ class Following(Repository):
             self.assertIn("LimitRanges of rules/a.yaml", warnings)
             self.assertIn("checked apart from rules/a.yaml", warnings)
 
+    def test_a_policy_beside_an_order_for_another_repository(self):
+        self.write({"rules/a.yaml": policy("false"), "rules/b.yaml": [flux("far", "elsewhere", source="other")],
+                    "rules/c.yaml": [pod("c", "default")], "apps/a.yaml": [pod("a", "default")]})
+        for name in ["apps/a.yaml", "rules/c.yaml"]:
+            self.assert_errors([name], {name: "denied request"})
+
+    def test_a_named_file_that_is_checked_unrendered(self):
+        resources = ["a.yaml", "https://example.test/team/other//base"]
+        self.write({"kustomization.yaml": {"resources": resources, "patches": [{"patch": json.dumps(pod("far"))}]}, "a.yaml": [pod("a")]})
+        self.assertIn("remote base", self.command("validate", "--fail-on-unchecked", "a.yaml", code=1))
+
     def test_a_link_that_is_not_read_in_its_folder_is_reported(self):
         self.write({"one/a.yaml": [flux("shop", "shop")], "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")],
                     "two/b.yaml": [pod("b")], "copy/a.yaml": [pod("c")]})
