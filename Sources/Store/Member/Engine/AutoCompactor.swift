@@ -22,6 +22,9 @@ struct AutoCompactor {
   private var lastPolicy: AutoCompaction?
   /// The sizes from which the live data has shrunk since the last compaction, oldest and largest first.
   private var peaks: [(revision: Revision, liveBytes: Int64)] = []
+  /// The largest fall from one of `peaks`. It stays when the data grows again, because a recovery of
+  /// one part must not cost the history of the rest.
+  private var largestFall: (revision: Revision, bytes: Int64) = (.zero, 0)
 
   init(_ mode: AutoCompaction, quotaBytes: Int64, memory: StoreMemoryLimit) {
     self.mode = mode
@@ -42,14 +45,19 @@ struct AutoCompactor {
     while let last = peaks.last, last.liveBytes / step <= live / step { peaks.removeLast() }
     while let first = peaks.first, first.revision < floor { peaks.removeFirst() }
     peaks.append((revision, live))
+
+    let fall = peaks[0].liveBytes - live
+    if fall >= largestFall.bytes || largestFall.revision < floor {
+      largestFall = (peaks[0].revision, fall)
+    }
   }
 
   /// Returns how much history is kept beyond its budget. Deleted data needs no new space, so it does not
   /// count. Neither does as much again, for tombstones and for the versions with a deletionTimestamp,
   /// while the store stays within five quarters of the quota.
   func deletionAllowance(live: Int64) -> Int64 {
-    guard let peak = peaks.first else { return 0 }
-    return max(0, min(2 * (peak.liveBytes - live), quotaBytes - live))
+    let fall = max(largestFall.bytes, (peaks.first?.liveBytes ?? live) - live)
+    return max(0, min(2 * fall, quotaBytes - live))
   }
 
   private func budget(live: Int64) -> Int64 {
@@ -92,7 +100,6 @@ struct AutoCompactor {
     let live = store.liveBytes
     let sizes = store.statistics
     let history = sizes.logicalBytes - live
-    let peak = peaks.first ?? (floor, live)
     let exempt = deletionAllowance(live: live)
     let (budget, memoryUsage) = (budget(live: live), memoryUsage(sizes, live: live))
     guard history - exempt > budget || memoryUsage > 1 else { return nil }
@@ -102,8 +109,8 @@ struct AutoCompactor {
     // Without old versions, the history consists of the tombstones at the compacted revision.
     var revision = store.compactionRevision(keepingHistoryBytes: Int64(kept)) ?? floor.next
     // That is an estimate, so first try whether the history before a large deletion is enough.
-    if exempt > budget / 4, peak.revision > max(floor, Revision(1)) {
-      revision = min(revision, peak.revision)
+    if exempt > budget / 4, largestFall.revision > max(floor, Revision(1)) {
+      revision = min(revision, largestFall.revision)
     }
     guard revision > max(floor, .zero), revision <= store.currentRevision else { return nil }
     proposedBySize = (revision, now + Self.retryInterval)

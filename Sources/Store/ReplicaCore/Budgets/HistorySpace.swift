@@ -5,6 +5,8 @@ package struct HistorySpace: Sendable {
   package let bytes: Int64
   package let used: Int64
   private let retentionSeconds: Int64
+  /// The history up to which no group is throttled, whatever its budget.
+  private let negligibleBytes: Int64
 
   /// A kube-apiserver compacts every five minutes, and keeps the five minutes before that.
   package static let defaultRetentionSeconds: Int64 = 600
@@ -17,6 +19,8 @@ package struct HistorySpace: Sendable {
     bytes =
       Self.bytes(quota: quota, live: live, countsTowardsQuota: countsTowardsQuota)
       + deletionAllowance
+    // Compaction by size keeps the space nearly full, so little free space is no sign of a busy group.
+    negligibleBytes = countsTowardsQuota ? 0 : bytes / 8
     used = store.logicalBytes - live
     self.retentionSeconds = max(1, retentionSeconds)
   }
@@ -34,7 +38,7 @@ package struct HistorySpace: Sendable {
   func rate(forHistory history: Int64, budget: Int64, free: Int64) -> HistoryThrottle.Rate? {
     // A group that deletes all of its data must be able to recover it at full speed.
     let guaranteed = min(max(budget, bytes / 64), bytes / 4)
-    guard history > guaranteed else { return nil }
+    guard history > max(guaranteed, negligibleBytes) else { return nil }
     // The rate falls as the history grows, so a quarter stays free even if nothing compacts.
     let allowed = max(free, guaranteed) - history / 3
     return HistoryThrottle.Rate(bytes: max(0, allowed), seconds: retentionSeconds)

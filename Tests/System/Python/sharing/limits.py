@@ -393,6 +393,9 @@ class History(Limits):
         cluster.must("DELETE", core("configmaps", "bank"))
         until(lambda: json.loads(cluster.ctl("usage", "-o", "json"))["historySpaceBytes"] > 8_000_000, "the next sample")
         cluster.create(MAPS, config_map("entry", 10_000))
+        for names in ["ledger-0 ledger-1 ledger-2", "ledger-3"]:
+            cluster.ctl("kube", "recover", "configmaps", *names.split(), "-n", "bank", "--yes")
+        cluster.create(MAPS, config_map("later"))
 
     def test_retention(self) -> None:
         self.check("--quota-backend-bytes=10000000", "--auto-compaction-mode=adaptive", "--auto-compaction-retention=12h")
