@@ -21,6 +21,9 @@ struct GroupAdmission {
     var changes: [StorageGroup: GroupGrowth.Change] = [:]
   }
 
+  private static let allocationBitmaps = StorageGroup(
+    prefix: StorageGroup.objectRoot + "ranges/".utf8)
+
   /// The admitted writes that the store does not count yet.
   private var proposed: [Batch] = []
   private var open = Batch()
@@ -75,15 +78,23 @@ struct GroupAdmission {
     of growth: GroupGrowth, _ store: Store, _ budgets: StorageBudgets, _ space: HistorySpace,
     at now: MonotonicTime
   ) -> ProposalError? {
-    for (group, change) in growth.sorted where change.written > 0 {
+    var charges = growth.sorted.map { (group: $0.key, change: $0.value, writer: $0.key) }
+    // Each new Service rewrites a bitmap of up to 128 KiB, which is in no namespace.
+    if let change = growth.changes[Self.allocationBitmaps] {
+      let namespaces = charges.map(\.group).filter { $0.prefix == nil && $0.namespace != nil }
+      charges += namespaces.map { (Self.allocationBitmaps, change, $0) }
+    }
+
+    for (group, change, writer) in charges where change.written > 0 {
       let pending = inFlight(in: group).written
       let history = store.historyBytes(of: group) + pending
       let free = space.free - pending
-      guard history + change.written > free, let budget = budgets.bytes(of: group),
+      guard history + change.written > free, let budget = budgets.bytes(of: writer),
         let rate = space.rate(forHistory: history, budget: budget, free: free)
       else { continue }
 
-      if !throttle.admits(change.written, of: group, rate, at: now) {
+      let bucket = StorageGroup(prefix: group.prefix, namespace: writer.namespace)
+      if !throttle.admits(change.written, of: bucket, rate, at: now) {
         return .throttled(group, history: history, rate)
       }
     }

@@ -8,7 +8,23 @@ import subprocess
 import unittest
 from collections.abc import Callable
 
-from harness import CRDS, PEERS, PORTS, PROGRAMS, Case, Client, EnvtestFiles, Member, encryption, must_run, named, pod, start_cluster, until
+from harness import (
+    CRDS,
+    PEERS,
+    PORTS,
+    PROGRAMS,
+    Case,
+    Client,
+    EnvtestFiles,
+    Member,
+    encryption,
+    must_run,
+    named,
+    pod,
+    service,
+    start_cluster,
+    until,
+)
 from http_client import request
 from review.support import binding, core, manifest, rbac, rule
 from teams import NAMESPACES, Teams, config_map, define_things, thing, things, titles
@@ -396,6 +412,15 @@ class History(Limits):
         for names in ["ledger-0 ledger-1 ledger-2", "ledger-3"]:
             cluster.ctl("kube", "recover", "configmaps", *names.split(), "-n", "bank", "--yes")
         cluster.create(MAPS, config_map("later"))
+
+    def test_services_do_not_fill_the_store(self) -> None:
+        cluster = Teams(self, ["shop", "bank"], "--quota-backend-bytes=3000000", "--auto-compaction-retention=12h")
+        set_budget(cluster, "300Ki")
+        cluster.create(SERVICES, service("high", clusterIP="10.111.0.10"))
+        self.assertLess(accepted(lambda number: cluster.status(SERVICES, "POST", service(f"web-{number}"))), 15)
+        self.assertIn("resource ranges has", cluster.call("POST", SERVICES, service("more"))[1]["message"])
+        cluster.create(MAPS, config_map("entry"))
+        cluster.create(core("configmaps", "bank"), config_map("entry", 100_000))
 
     def test_retention(self) -> None:
         self.check("--quota-backend-bytes=10000000", "--auto-compaction-mode=adaptive", "--auto-compaction-retention=12h")
