@@ -82,6 +82,8 @@ package struct StoreRecovery {
       refusal =
         "nothing was written, because replacing a live object could delete \(losses). "
         + "Save or detach what you need, and add --force"
+    } else if let reason = await plan.budgetRefusal(in: store) {
+      refusal = "nothing was written: \(reason)"
     } else if try await ControllerManagerCheck(store: store, history: history)
       .remembersDeletion(of: plan.revivedOwnership)
     {

@@ -1,5 +1,5 @@
 public import KeelsonAPIMachinery
-internal import KeelsonPrimitives
+package import KeelsonPrimitives
 internal import KeelsonRegistry
 public import KeelsonSerialization
 public import KeelsonStoredObjects
@@ -8,6 +8,7 @@ extension RecoveryPlan {
   /// The size of one transaction, below the defaults of `--max-txn-ops` and `--max-request-bytes`.
   private static let batchObjects = 32
   private static let batchBytes = 1 << 20
+  private static let predictedBytesMax = 8 << 20
   private static let attemptsMax = 16
   private static let tooManyOperations = "etcdserver: too many operations in txn request"
 
@@ -67,6 +68,18 @@ extension RecoveryPlan {
       }
     }
     await recoverVersions(in: store)
+  }
+
+  /// Returns why a storage budget would refuse some of the writes, if the store can tell.
+  package func budgetRefusal(in store: some WritableObjectStore) async -> ByteString? {
+    let records = items.filter(\.isWritten).map(\.past.record)
+    let byteCount = records.reduce(0) { $0 + $1.value.count }
+    guard (1...Self.predictedBytesMax).contains(byteCount) else { return nil }
+
+    var transaction = RecordTransaction()
+    transaction.writes = records.map { ($0.key, $0.value) }
+    // The writes are made in small transactions, so an error about this large one says nothing.
+    return try? await store.budgetError(of: transaction)?.message
   }
 
   /// Turns the written objects that a controller has deleted since into conflicts.

@@ -413,6 +413,10 @@ class History(Limits):
             cluster.ctl("kube", "recover", "configmaps", *names.split(), "-n", "bank", "--yes")
         cluster.create(MAPS, config_map("later"))
 
+        cluster.must("DELETE", f"{MAPS}/entry")
+        set_budget(cluster, "1")
+        self.assertIn("storage budget", cluster.attempt("kube", "recover", "configmap/entry", "-n", "shop", "--dry-run").stderr)
+
     def test_services_do_not_fill_the_store(self) -> None:
         cluster = Teams(self, ["shop", "bank"], "--quota-backend-bytes=3000000", "--auto-compaction-retention=12h")
         set_budget(cluster, "300Ki")
