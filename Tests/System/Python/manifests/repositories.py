@@ -553,7 +553,7 @@ class Following(Repository):
     def test_a_named_file_that_is_checked_unrendered(self):
         resources = ["a.yaml", "https://example.test/team/other//base"]
         self.write({"kustomization.yaml": {"resources": resources, "patches": [{"patch": json.dumps(pod("far"))}]}, "a.yaml": [pod("a")]})
-        self.assertIn("remote base", self.command("validate", "--fail-on-unchecked", "a.yaml", code=1))
+        self.assertIn("Remote bases", self.command("validate", "--fail-on-unchecked", "a.yaml", code=1))
 
     def test_a_link_that_is_not_read_in_its_folder_is_reported(self):
         self.write({"one/a.yaml": [flux("shop", "shop")], "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")],
