@@ -21,8 +21,7 @@ struct GroupAdmission {
     var changes: [StorageGroup: GroupGrowth.Change] = [:]
   }
 
-  private static let allocationBitmaps = StorageGroup(
-    prefix: StorageGroup.objectRoot + "ranges/".utf8)
+  private static let bitmaps = StorageGroup(prefix: StorageGroup.objectRoot + "ranges/".utf8)
 
   /// The admitted writes that the store does not count yet.
   private var proposed: [Batch] = []
@@ -78,24 +77,36 @@ struct GroupAdmission {
     of growth: GroupGrowth, _ store: Store, _ budgets: StorageBudgets, _ space: HistorySpace,
     at now: MonotonicTime
   ) -> ProposalError? {
-    var charges = growth.sorted.map { (group: $0.key, change: $0.value, writer: $0.key) }
-    // Each new Service rewrites a bitmap of up to 128 KiB, which is in no namespace.
-    if let change = growth.changes[Self.allocationBitmaps] {
-      let namespaces = charges.map(\.group).filter { $0.prefix == nil && $0.namespace != nil }
-      charges += namespaces.map { (Self.allocationBitmaps, change, $0) }
-    }
-
-    for (group, change, writer) in charges where change.written > 0 {
+    for (group, change) in growth.sorted where change.written > 0 {
       let pending = inFlight(in: group).written
       let history = store.historyBytes(of: group) + pending
       let free = space.free - pending
-      guard history + change.written > free, let budget = budgets.bytes(of: writer),
+      guard history + change.written > free, let budget = budgets.bytes(of: group),
         let rate = space.rate(forHistory: history, budget: budget, free: free)
       else { continue }
 
-      let bucket = StorageGroup(prefix: group.prefix, namespace: writer.namespace)
-      if !throttle.admits(change.written, of: bucket, rate, at: now) {
+      if !throttle.admits(change.written, of: group, rate, at: now) {
         return .throttled(group, history: history, rate)
+      }
+    }
+    return delay(ofBitmapsIn: growth, store, budgets, space, at: now)
+  }
+
+  /// Each new Service rewrites a bitmap of up to 128 KiB, which is in no namespace. The store cannot
+  /// tell whose history that is, so each namespace gets the same share once there is too much.
+  private mutating func delay(
+    ofBitmapsIn growth: GroupGrowth, _ store: Store, _ budgets: StorageBudgets,
+    _ space: HistorySpace,
+    at now: MonotonicTime
+  ) -> ProposalError? {
+    guard let change = growth.changes[Self.bitmaps] else { return nil }
+    let history = store.historyBytes(of: Self.bitmaps)
+    guard history > max(space.free, space.bytes / 4) else { return nil }
+
+    for (group, _) in growth.sorted where group.prefix == nil && budgets.bytes(of: group) != nil {
+      let share = StorageGroup(prefix: Self.bitmaps.prefix, namespace: group.namespace)
+      if !throttle.admits(change.written, of: share, space.sharedRate, at: now) {
+        return .throttled(allocationsOf: group, history: history)
       }
     }
     return nil

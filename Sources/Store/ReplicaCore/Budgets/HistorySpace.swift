@@ -16,11 +16,10 @@ package struct HistorySpace: Sendable {
     retentionSeconds: Int64 = defaultRetentionSeconds
   ) {
     let live = store.liveBytes
-    bytes =
-      Self.bytes(quota: quota, live: live, countsTowardsQuota: countsTowardsQuota)
-      + deletionAllowance
-    // Compaction by size keeps the space nearly full, so little free space is no sign of a busy group.
-    negligibleBytes = countsTowardsQuota ? 0 : bytes / 8
+    bytes = Self.bytes(quota: quota, live: live, countsTowardsQuota: countsTowardsQuota)
+    // A large deletion fills the space, which must not stop small groups. The room for it is not
+    // lent to large ones, because their history would displace the deletion when that room shrinks.
+    negligibleBytes = deletionAllowance > bytes / 2 ? bytes / 8 : 0
     used = store.logicalBytes - live
     self.retentionSeconds = max(1, retentionSeconds)
   }
@@ -32,6 +31,11 @@ package struct HistorySpace: Sendable {
   }
 
   var free: Int64 { bytes - used }
+
+  /// What each namespace may add to the history of records that all of them share.
+  var sharedRate: HistoryThrottle.Rate {
+    HistoryThrottle.Rate(bytes: bytes / 8, seconds: retentionSeconds, startsFull: true)
+  }
 
   /// Returns the rate for a group whose history has outgrown the free space, or nil if that history
   /// is too small to be the cause.

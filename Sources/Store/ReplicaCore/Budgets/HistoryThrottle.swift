@@ -7,13 +7,14 @@ struct HistoryThrottle {
   struct Rate {
     let bytes: Int64
     let seconds: Int64
+    /// A bucket starts empty if its group has just had its burst.
+    var startsFull = false
 
     var bytesPerSecond: Double { Double(bytes) / Double(seconds) }
   }
 
   private struct Bucket {
-    /// A bucket starts empty, because its group has just had its burst.
-    var bytes = 0.0
+    var bytes: Double
     var filledAt: MonotonicTime
   }
 
@@ -24,7 +25,8 @@ struct HistoryThrottle {
     _ bytes: Int64, of group: StorageGroup, _ rate: Rate, at now: MonotonicTime
   ) -> Bool {
     if buckets.count >= StoreLimits.countedNamespaces { buckets = [:] }
-    var bucket = buckets[group] ?? Bucket(filledAt: now)
+    var bucket =
+      buckets[group] ?? Bucket(bytes: rate.startsFull ? Double(rate.bytes) : 0, filledAt: now)
     let seconds = (now - bucket.filledAt) / .seconds(1)
     bucket.bytes = min(Double(rate.bytes), bucket.bytes + seconds * rate.bytesPerSecond)
     bucket.filledAt = now

@@ -40,6 +40,12 @@ extension ProposalError {
         + "until that is compacted; see \(command(showing: group))")
   }
 
+  static func throttled(allocationsOf group: StorageGroup, history: Int64) -> ProposalError {
+    .throttled(
+      "the resource ranges has \(size(history)) of history, so \(group) must allocate ClusterIPs "
+        + "and NodePorts more slowly until that is compacted")
+  }
+
   private static func size(_ bytes: Int64) -> String { StorageUsage.text(bytes: bytes) }
 
   private static func command(showing group: StorageGroup) -> String {

@@ -32,8 +32,7 @@ public final class StorageBudgets: Sendable {
   private let cache = Mutex(Cache())
   private let allowance = Atomic<Int64>(0)
 
-  /// The space that compaction adds for the history of deleted data. Without it, one group's large
-  /// deletion would throttle the others.
+  /// The space that compaction adds for the history of deleted data.
   package var deletionAllowance: Int64 {
     get { allowance.load(ordering: .relaxed) }
     set { allowance.store(newValue, ordering: .relaxed) }

@@ -401,14 +401,13 @@ class History(Limits):
         for number in range(4):
             cluster.create(core("configmaps", "bank"), config_map(f"ledger-{number}", 800_000))
         cluster.create(MAPS, config_map("state", 10_000))
-        for number in range(50):
+        for number in range(20):
             cluster.must("PATCH", f"{MAPS}/state", annotation(number))
         # The leader samples the size of the live data, and does so first when it starts.
         cluster.restart()
 
         cluster.must("DELETE", core("configmaps", "bank"))
-        until(lambda: json.loads(cluster.ctl("usage", "-o", "json"))["historySpaceBytes"] > 8_000_000, "the next sample")
-        cluster.create(MAPS, config_map("entry", 10_000))
+        until(lambda: cluster.status(MAPS, "POST", config_map("entry", 10_000)) == 201, "the next sample")
         for names in ["ledger-0 ledger-1 ledger-2", "ledger-3"]:
             cluster.ctl("kube", "recover", "configmaps", *names.split(), "-n", "bank", "--yes")
         cluster.create(MAPS, config_map("later"))
@@ -421,7 +420,9 @@ class History(Limits):
         cluster = Teams(self, ["shop", "bank"], "--quota-backend-bytes=3000000", "--auto-compaction-retention=12h")
         set_budget(cluster, "300Ki")
         cluster.create(SERVICES, service("high", clusterIP="10.111.0.10"))
-        self.assertLess(accepted(lambda number: cluster.status(SERVICES, "POST", service(f"web-{number}"))), 15)
+        self.assertLess(accepted(lambda number: cluster.status(SERVICES, "POST", service(f"web-{number}"))), 20)
+        cluster.create(core("resourcequotas", "bank"), named("storage", spec={"hard": {"keelson.dev/storage": "300Ki"}}))
+        cluster.create(core("services", "bank"), service("first"))
         self.assertIn("resource ranges has", cluster.call("POST", SERVICES, service("more"))[1]["message"])
         cluster.create(MAPS, config_map("entry"))
         cluster.create(core("configmaps", "bank"), config_map("entry", 100_000))
