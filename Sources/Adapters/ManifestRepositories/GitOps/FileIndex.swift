@@ -164,7 +164,7 @@ final class FileIndex {
 
   /// Returns the kustomization that Flux or Argo CD builds for a folder.
   func kustomization(for sync: Sync, in folder: String) -> Kustomization {
-    if let own = kustomization(in: folder) { return sync.edited(own) }
+    if !sync.isDirectory, let own = kustomization(in: folder) { return sync.edited(own) }
     var resources: [Value] = []
     var pending = [""]
     while let prefix = pending.popLast() {

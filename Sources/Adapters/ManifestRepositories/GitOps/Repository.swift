@@ -92,7 +92,7 @@ package final class Repository {
       let name: ByteString = hasFolders ? "files outside kustomizations" : "named files"
       clusters.insert(ClusterManifests(looseFiles, name: name), at: 0)
     }
-    if hasFolders { warnOfOutsidePolicies() }
+    warnOfOutsidePolicies()
   }
 
   /// A user who names a policy and a workload expects the policy to apply to that workload.

@@ -75,7 +75,8 @@ extension RepositoryReader {
       build = try KustomizeBuild(in: checkout, fetchesRemotes: false)
       outcome = Result { () throws(KustomizeBuild.Problem) in try build.objects(of: root) }
     }
-    for (file, omission) in build.omissions where affected.contains(file) {
+    // A part that was left out may change any object of the build.
+    for (file, omission) in build.omissions where !affected.isEmpty {
       result.skip(file, omission)
     }
 
@@ -91,8 +92,8 @@ extension RepositoryReader {
       }
     case .failure(let problem) where problem.lacksTarget && !build.omissions.isEmpty:
       // A patch fails without the object that was left out, so all objects lose their changes.
-      for (file, omission) in build.omissions where !affected.isEmpty && !affected.contains(file) {
-        result.skip(file, omission)
+      if affected.isEmpty, !isExcluded(root.path) {
+        result.noteUnread(root.path, "it patches a remote or generated object")
       }
       return unrendered()
     case .failure(let problem):

@@ -94,6 +94,12 @@ struct Sync {
   /// The namespace that Argo CD gives to objects that name none.
   var defaultNamespace: Value? { object.value[path: "spec", "destination", "namespace"] }
 
+  /// Whether Argo CD takes the plain files, even if the folder has a kustomization.
+  var isDirectory: Bool {
+    spec[path: "directory", "recurse"] == true || !spec.string("directory", "include").isEmpty
+      || !spec.string("directory", "exclude").isEmpty
+  }
+
   /// Whether a file or a subfolder counts, if the folder has no kustomization.
   /// - Parameter path: relative to that folder.
   func takes(_ path: String, isFolder: Bool) -> Bool {

@@ -555,6 +555,16 @@ class Following(Repository):
         self.write({"kustomization.yaml": {"resources": resources, "patches": [{"patch": json.dumps(pod("far"))}]}, "a.yaml": [pod("a")]})
         self.assertIn("Remote bases", self.command("validate", "--fail-on-unchecked", "a.yaml", code=1))
 
+    def test_a_named_file_with_a_remote_component(self):
+        components = ["https://example.test/team/other//part"]
+        self.write({"kustomization.yaml": {"resources": ["a.yaml"], "components": components}, "a.yaml": [pod("a")]})
+        self.assertIn("Remote bases", self.command("validate", "--fail-on-unchecked", "a.yaml", code=1))
+
+    def test_a_directory_wins_over_a_kustomization(self):
+        self.write({"cluster/a.yaml": [application("shop", "shop", directory={"recurse": True})], "shop/a.yaml": policy("false"),
+                    "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/b.yaml": [pod("b", "default")]})
+        self.assert_errors(["-R", "."], {"shop/b.yaml": "denied request"})
+
     def test_a_link_that_is_not_read_in_its_folder_is_reported(self):
         self.write({"one/a.yaml": [flux("shop", "shop")], "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")],
                     "two/b.yaml": [pod("b")], "copy/a.yaml": [pod("c")]})
