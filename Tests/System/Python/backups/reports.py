@@ -21,7 +21,7 @@ os.environ.update(AWS_EC2_METADATA_DISABLED="true", AWS_ACCESS_KEY_ID="id", AWS_
 
 
 def owned(name: str, owner: dict[str, Any]) -> dict[str, Any]:
-    reference = {"apiVersion": owner["apiVersion"], "kind": owner["kind"], "name": owner["metadata"]["name"], "uid": owner["metadata"]["uid"]}
+    reference = {key: (owner | owner["metadata"])[key] for key in ["apiVersion", "kind", "name", "uid"]}
     return {"metadata": {"name": name, "ownerReferences": [reference]}}
 
 

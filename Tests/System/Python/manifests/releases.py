@@ -487,7 +487,8 @@ class Releases(Case):
 
         def deployment(image):
             template = {"metadata": {"labels": {"app": "web"}}, "spec": {"containers": [{"name": "c", "image": image}]}}
-            return manifest("Deployment", "web", apiVersion="apps/v1", spec={"selector": {"matchLabels": {"app": "web"}}, "template": template})
+            spec = {"selector": {"matchLabels": {"app": "web"}}, "template": template}
+            return manifest("Deployment", "web", apiVersion="apps/v1", spec=spec)
 
         def report(*messages):
             """Plays the controller. Each message is that of an exceeded deadline, and None is a success."""
