@@ -86,7 +86,7 @@ package actor WriteEncryption {
     if found.isEmpty, keys.encrypts(keys.prefix.stored(key)) {
       return StoreFailure(
         "no stored \(resource) show which key kube-apiserver has: create one through it, "
-          + "or add --force if the first key is its present one",
+          + "or add --skip-key-check if the first key is its present one",
         isFinal: false)
     }
     guard let newest = found.max(by: { $0.modRevision < $1.modRevision }),
@@ -95,7 +95,7 @@ package actor WriteEncryption {
     return StoreFailure(
       "kube-apiserver has written \(resource) with \(EncryptionKeys.keyName(of: newest.value)), "
         + "and may lack the first key of --encryption-provider-config: put its present key "
-        + "first, or add --force if it is",
+        + "first, or add --skip-key-check if it is",
       isFinal: false)
   }
 

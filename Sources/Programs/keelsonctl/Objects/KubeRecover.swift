@@ -52,9 +52,11 @@ struct KubeRecover: AsyncParsableCommand {
   @Flag(help: "Replace live objects that differ.")
   var overwrite = false
 
-  @Flag(
-    help: "Write even if controllers may then delete objects, or kube-apiserver may lack the key.")
+  @Flag(help: "Write even if controllers may then delete these objects, or others.")
   var force = false
+
+  @Flag(help: "With the etcd API: assume that kube-apiserver has the first encryption key.")
+  var skipKeyCheck = false
 
   @Flag(help: "Also show the contents of the objects that are created.")
   var diff = false
@@ -105,7 +107,7 @@ struct KubeRecover: AsyncParsableCommand {
     }
     var store = try await KeelsonStore(
       global, source.server.encryption.keys(), for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
-    store.mayHaveRetiredKeys = !force
+    store.mayHaveRetiredKeys = !skipKeyCheck
     if let mirror = try await store.mirrorState() {
       throw Failure(
         .error,
