@@ -27,29 +27,36 @@ struct ControllerManagerCheck {
   private static let renewalWait = Duration.seconds(5)
 
   /// Returns whether the current manager may have seen the deletion of one of these keys.
-  func remembersDeletion(of keys: Set<Bytes>) async throws -> Bool {
-    guard !keys.isEmpty, let lease = try await store.record(Self.leaseKey, revision: .zero),
+  /// - Parameter owners: keys that count only if the history shows their deletion.
+  func remembersDeletion(of keys: Set<Bytes>, orOf owners: Set<Bytes>) async throws -> Bool {
+    let all = keys.union(owners)
+    guard !all.isEmpty, let lease = try await store.record(Self.leaseKey, revision: .zero),
       try await isHeld(lease)
     else { return false }
-    guard let holder = Self.holder(of: lease) else { return true }
+    guard let holder = Self.holder(of: lease) else { return !keys.isEmpty }
 
     var acquired: Revision?
-    try await history.forEachVersion(of: [Self.leaseKey]) {
+    let compacted = try await history.forEachVersion(of: [Self.leaseKey]) {
       if acquired == nil, Self.holder(of: $0.record) == holder { acquired = $0.record.modRevision }
     }
+    guard let acquired else { return true }
     // If the revision before is compacted, the manager is older than the history.
-    guard let acquired,
-      try await history.revision(at: .revision(Revision(max(1, acquired.rawValue - 1)))) != nil
-    else { return true }
+    if !keys.isEmpty,
+      try await history.revision(at: .revision(Revision(max(1, acquired.rawValue - 1)))) == nil
+    {
+      return true
+    }
 
+    let first = max(acquired, compacted.next)
     let last = try await store.records(
       prefix: Self.leaseKey, from: Self.leaseKey, limit: 1, revision: .zero
     ).revision
+    if last < first { return false }
     var hasSeenDeletion = false
     try await history.forEachChange(
-      below: Bytes(ResourceType.root.utf8), in: acquired...max(acquired, last)
+      below: Bytes(ResourceType.root.utf8), in: first...last
     ) {
-      if $0.value.isEmpty, keys.contains($0.key) { hasSeenDeletion = true }
+      if $0.value.isEmpty, all.contains($0.key) { hasSeenDeletion = true }
     }
     return hasSeenDeletion
   }

@@ -75,20 +75,11 @@ package struct StoreRecovery {
     let time = findings.moment.map { ", written by \($0.time.text)" } ?? ""
     let source = findings.source + (revisions.last.map { "\(span)\($0)" } ?? "") + time
     let losses = try await plan.losses(after: search, in: history).joined(separator: ", ")
-    var refusal: ByteString?
-    if request.isForced {
-      if !losses.isEmpty { findings.warnings.append("warning: controllers may delete \(losses)") }
-    } else if !losses.isEmpty {
-      refusal =
-        "nothing was written, because replacing a live object could delete \(losses). "
-        + "Save or detach what you need, and add --force"
-    } else if let reason = await plan.budgetRefusal(in: store) {
-      refusal = "nothing was written: \(reason)"
-    } else if try await ControllerManagerCheck(store: store, history: history)
-      .remembersDeletion(of: plan.revivedOwnership)
-    {
-      refusal = ByteString(ControllerManagerCheck.advice)
+    if !losses.isEmpty {
+      findings.warnings.append("warning: replacing a live object could delete \(losses)")
     }
+    var refusal =
+      request.isForced ? nil : try await obstacle(to: plan, search, hasLosses: !losses.isEmpty)
     if refusal == nil, let expected = request.expectedPlan, expected != plan.digest {
       refusal = "nothing was written, because the objects have changed since the preview; try again"
     }
@@ -96,6 +87,21 @@ package struct StoreRecovery {
       source: ByteString(source), objects: objects(of: plan), omissions: plan.omissions,
       notes: plan.notes, warnings: findings.warnings, refusal: refusal, digest: plan.digest)
     return Preparation(plan: plan, report: report)
+  }
+
+  /// Returns why nothing may be written. Losses come last, because their remedy skips all checks.
+  private func obstacle(to plan: RecoveryPlan, _ search: RecoverySearch, hasLosses: Bool)
+    async throws -> ByteString?
+  {
+    let manager = ControllerManagerCheck(store: store, history: history)
+    let owners = plan.ownerKeys(after: search)
+    if try await manager.remembersDeletion(of: plan.revivedOwnership, orOf: owners) {
+      return ByteString(ControllerManagerCheck.advice)
+    }
+    if let reason = await plan.budgetRefusal(in: store) { return "nothing was written: \(reason)" }
+    guard hasLosses else { return nil }
+    return
+      "nothing was written, because other objects could be deleted: save or detach them, and add --force"
   }
 
   /// Writes the objects, checks that they stay, and returns the outcome for each.

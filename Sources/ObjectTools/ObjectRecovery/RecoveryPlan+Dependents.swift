@@ -37,10 +37,20 @@ extension RecoveryPlan {
       if !volume.isEmpty { losses.append("persistentvolume/\(volume) with its data") }
     }
     losses.sort()
-    if records.contains(where: \.isEncrypted), replaced.contains(where: { $0.metadata != nil }) {
+    if records.contains(where: \.isEncrypted) {
       losses.append("encrypted objects, which only --encryption-provider-config can rule out")
     }
     return losses
+  }
+
+  /// Returns the keys of the created objects' owners, which an earlier command may have recovered.
+  package func ownerKeys(after search: RecoverySearch) -> Set<Bytes> {
+    let keys = items.filter { $0.action == .create }.flatMap { item in
+      (item.past.metadata?.owners ?? []).compactMap {
+        Self.key(of: $0, in: item.namespace, search.table)
+      }
+    }
+    return Set(keys)
   }
 
   private static func orphans(of replaced: [PastObject], among candidates: [PastObject])

@@ -227,8 +227,10 @@ class Reports(Case):
         self.control(*recover, keys, "--force", "--dry-run")
         # Without the keys, the Secret may be a dependent, which a second command would recover.
         self.assertIn("kube-controller-manager remembers", self.control(*recover, code=1))
+        self.control(*recover, "--force", code=1)
+        self.assertIn("kube-controller-manager remembers", self.control(*recover, keys, code=1))
         member.must("PATCH", LEASES + "/kube-controller-manager", {"spec": {"holderIdentity": "second"}})
-        self.assertIn("2 objects recovered", self.control(*recover, keys))
+        self.assertIn("1 object recovered", self.control(*recover, keys))
 
         member.create(SECRETS, named("parent"))
         member.must("DELETE", SECRETS + "/parent")
@@ -356,7 +358,7 @@ class Reports(Case):
         recover = ["kube", "recover", "configmap/prices", "--overwrite", "--yes"]
         self.assertIn("could delete secret/generated in default", self.control(*recover, code=1))
         self.assertEqual(member.get(MAPS + "/prices")["data"], {"tea": "second"})
-        self.assertIn("may delete secret/generated in default", self.control(*recover, "--force"))
+        self.assertIn("could delete secret/generated in default", self.control(*recover, "--force"))
         self.assertIn("0 objects recovered", self.control(*recover))
         self.assertEqual(member.get(MAPS + "/prices")["data"], {"tea": "first"})
 
