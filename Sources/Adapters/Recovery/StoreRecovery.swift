@@ -30,7 +30,7 @@ package struct StoreRecovery {
     var warnings: [ByteString] = []
   }
 
-  let request: RecoveryRequest
+  package var request: RecoveryRequest
   let keys: EncryptionKeys
   private let store: any WritableObjectStore
   let history: DecryptedHistory

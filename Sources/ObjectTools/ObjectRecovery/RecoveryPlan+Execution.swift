@@ -103,10 +103,13 @@ extension RecoveryPlan {
   {
     let records = try await store.records(at: batch.map { items[$0].past.record.key })
     for index in batch where items[index].isWritten {
+      let plannedUID = items[index].liveUID
       items[index].live = records.first { $0.key == items[index].past.record.key }
       if items[index].action == .create, items[index].live != nil {
         items[index].action = .conflict(
           "another object with its name was just created; --overwrite replaces it")
+      } else if items[index].liveUID != plannedUID {
+        items[index].action = .conflict("it was just deleted or replaced; try again")
       } else if givesUp {
         items[index].action = .conflict(
           "others changed it \(Self.attemptsMax) times meanwhile; try again")

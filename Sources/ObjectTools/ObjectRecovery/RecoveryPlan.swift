@@ -33,6 +33,11 @@ public struct RecoveryPlan: Sendable {
     package var revision: Revision { past.record.modRevision }
     /// Whether its transaction has been committed.
     package internal(set) var isCommitted = false
+    var liveUID: ByteString? { live.flatMap { ObjectMetadata($0.value)?.uid } }
+    /// Whether it brings back an object that has been deleted.
+    var isRevived: Bool {
+      action == .create || action == .overwrite && liveUID != past.metadata?.uid
+    }
     public var isWritten: Bool { action == .create || action == .overwrite }
 
     /// The changes from the live object to the past one as a unified diff, with Secret data masked.
@@ -114,7 +119,7 @@ public struct RecoveryPlan: Sendable {
   /// A checksum of which versions are written, and how.
   package var digest: ByteString {
     let checksum = items.filter(\.isWritten).reduce(0 as UInt32) {
-      let write: ByteString = " \($1.revision) \($1.action == .create)\n"
+      let write: ByteString = " \($1.revision) \($1.action == .create)\($1.liveUID ?? "")\n"
       return CRC32C.checksum($1.past.record.key + write.utf8, continuing: $0)
     }
     return ByteString(checksum, radix: 16)

@@ -134,7 +134,15 @@ struct KubeRecover: AsyncParsableCommand {
       }
     }
     var preparation = try await recovery.prepare(from: origin)
-    try await confirm(preparation.report) { try await recovery.execute(&preparation) }
+    try await confirm(preparation.report) {
+      // The store may have changed while the question waited.
+      if !yes {
+        recovery.request.expectedPlan = preparation.report.digest
+        preparation = try await recovery.prepare(from: origin)
+        if preparation.report.refusal != nil { return preparation.report }
+      }
+      return try await recovery.execute(&preparation)
+    }
   }
 
   /// For a snapshot of a mirror's copy: refuses a state of a comparison, and warns of lost changes.
@@ -192,6 +200,9 @@ struct KubeRecover: AsyncParsableCommand {
     guard count > 0, !dryRun else { return try finish(plan) }
     if !yes { try Confirmation.ask("Recover \(counted(count, "object"))?") }
     let outcome = try await execute()
+    for warning in outcome.warnings where !plan.warnings.contains(warning) {
+      Output.writeError(TerminalText.printable(warning) + "\n")
+    }
     if let refusal = outcome.refusal { throw Failure(.error, refusal) }
     let planned = Set(plan.objects.map(line))
     for text in outcome.objects.map(line) where !planned.contains(text) { Output.write(text) }

@@ -389,6 +389,20 @@ class Reports(Case):
         self.assertIn("encrypted objects, which only", self.control(*recover, "--overwrite", code=1))
         self.assertEqual(member.get(f"{team}/persistentvolumeclaims/data")["spec"]["volumeName"], "new")
 
+    def test_recovery_checks_again_after_its_question(self) -> None:
+        member = self.start_member()
+        team = "/api/v1/namespaces/team"
+        member.create("/api/v1/namespaces", named("team"))
+        member.create(f"{team}/secrets", named("password"))
+        member.must("DELETE", f"{team}/secrets/password")
+        words = [PROGRAMS / "keelsonctl", "--endpoints", member.endpoint, "kube", "recover", "secret/password", "-n", "team"]
+        with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as command:
+            self.assertTrue(any("+ secret/password" in line for line in command.stdout))
+            member.must("DELETE", team)
+            until(lambda: member.status(team) == 404, "the deletion")
+            self.assertIn("changed since the preview", command.communicate("y\n")[1])
+        self.assertEqual(member.status(f"{team}/secrets/password"), 404)
+
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
         target = f"--target=file://{self.folder}/target"
