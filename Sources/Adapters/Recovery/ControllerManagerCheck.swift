@@ -21,6 +21,11 @@ struct ControllerManagerCheck {
     kube-system/kube-controller-manager has a new holder, and repeat the command. --force skips this check
     """
 
+  static let warning: ByteString = """
+    warning: restart kube-controller-manager, unless you know that these objects had no owners or \
+    dependents when they were deleted. It remembers deleted owners as absent, and deletes their dependents
+    """
+
   private static let leaseKey = ResourceType.builtIn("leases").key(
     namespace: "kube-system", name: "kube-controller-manager")
   /// A holder renews its Lease every two seconds.

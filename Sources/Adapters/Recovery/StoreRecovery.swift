@@ -80,6 +80,12 @@ package struct StoreRecovery {
     }
     var refusal =
       request.isForced ? nil : try await obstacle(to: plan, search, hasLosses: !losses.isEmpty)
+    if refusal == nil, !request.isForced,
+      try await ControllerManagerCheck(store: store, history: history)
+        .remembersDeletion(of: plan.keysOfUnknownOwnership(after: search), orOf: [])
+    {
+      findings.warnings.append(ControllerManagerCheck.warning)
+    }
     if refusal == nil, let expected = request.expectedPlan, expected != plan.digest {
       refusal = "nothing was written, because the objects have changed since the preview; try again"
     }

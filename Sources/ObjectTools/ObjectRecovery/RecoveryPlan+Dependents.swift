@@ -24,7 +24,8 @@ extension RecoveryPlan {
       .map { ResourceType.secrets.prefix(namespace: $0.namespace) }
     let records = try await history.records(at: related.scope, revision: nil) { record in
       if writtenKeys.contains(record.key) { return false }
-      return related.isCandidate(record) || tokenPrefixes.contains { record.key.starts(with: $0) }
+      return record.isEncrypted || related.isCandidate(record)
+        || tokenPrefixes.contains { record.key.starts(with: $0) }
     }
     let candidates = records.compactMap { record in
       search.table.type(ofKey: record.key).map { PastObject(record, of: $0) }
@@ -43,14 +44,22 @@ extension RecoveryPlan {
     return losses
   }
 
-  /// Returns the keys of the created objects' owners, which an earlier command may have recovered.
+  /// Returns the keys of the revived objects' owners, which an earlier command may have recovered.
   package func ownerKeys(after search: RecoverySearch) -> Set<Bytes> {
-    let keys = items.filter { $0.action == .create }.flatMap { item in
+    let keys = items.filter(\.isRevived).flatMap { item in
       (item.past.metadata?.owners ?? []).compactMap {
         Self.key(of: $0, in: item.namespace, search.table)
       }
     }
     return Set(keys)
+  }
+
+  /// Returns the keys of the revived objects whose owners and last dependents are unknown.
+  package func keysOfUnknownOwnership(after search: RecoverySearch) -> Set<Bytes> {
+    let unknown = items.filter {
+      $0.isRevived && (search.hasEarlierStates || $0.past.metadata == nil)
+    }
+    return Set(unknown.map(\.past.record.key))
   }
 
   private static func orphans(of replaced: [PastObject], among candidates: [PastObject])

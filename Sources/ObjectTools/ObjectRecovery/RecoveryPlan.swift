@@ -127,10 +127,7 @@ public struct RecoveryPlan: Sendable {
 
   /// The keys of the owners that return with their UIDs, and of their dependents.
   package var revivedOwnership: Set<Bytes> {
-    let revived = items.filter { item in
-      let live = item.live.flatMap { ObjectMetadata($0.value) }
-      return item.isWritten && live?.uid != item.past.metadata?.uid
-    }
+    let revived = items.filter { $0.isRevived && $0.past.metadata != nil }
     // A later command that recovers such a dependent could not tell that its owner had been deleted.
     if hasUnknownDependents { return Set(revived.map(\.past.record.key)) }
 

@@ -55,6 +55,8 @@ public struct RecoverySearch {
   package private(set) var undecided: Set<Bytes> = []
   /// Whether the store's history has a later state of an object that was taken from a backup.
   package private(set) var isBehindHistory = false
+  /// Whether some objects are not from the moment before their deletion.
+  private(set) var hasEarlierStates = false
   /// Who began the last deletion of each selected object, if that is recorded.
   private(set) var deleters: [Bytes: ChangeAuthor] = [:]
   /// The versions of the apply sets among the objects, by the keys of their parents.
@@ -81,6 +83,7 @@ public struct RecoverySearch {
   {
     let records = try await source.records(at: missing.map(\.key), revision: revision) { _ in true }
     let roots = records.compactMap { selected($0) }.filter { $0.metadata?.isDeleted != true }
+    hasEarlierStates = true
     try await add(roots.map { ($0, revision) }, in: source)
     updateMissing()
   }
@@ -114,6 +117,7 @@ public struct RecoverySearch {
         continue
       }
       lost.append(object)
+      hasEarlierStates = true
       if let last = present.deleted[record.key], last.record.value != record.value {
         isBehindHistory = true
       }

@@ -212,7 +212,8 @@ class Reports(Case):
     def test_recovery(self) -> None:
         keys = encryption(self.folder / "keys", ["secrets"], "a")
         member = self.start_member(keys)
-        member.create(SECRETS, owned("db", member.create(MAPS, named("owner"))))
+        owner = member.create(MAPS, named("owner"))
+        member.create(SECRETS, owned("db", owner))
         self.control("snapshot", "save", self.folder / "old.db")
         lease = {"holderIdentity": "first", "leaseDurationSeconds": 3600, "renewTime": "2200-01-01T00:00:00.000000Z"}
         member.create(LEASES, named("kube-controller-manager", spec=lease))
@@ -225,6 +226,8 @@ class Reports(Case):
         self.assertIn("kube-controller-manager remembers", self.control(*recover, keys, code=1))
         self.assertEqual(member.status(MAPS + "/owner"), 404)
         self.control(*recover, keys, "--force", "--dry-run")
+        earlier = self.control(*recover, keys, "--dry-run", "--revision", owner["metadata"]["resourceVersion"])
+        self.assertIn("warning: restart kube-controller-manager", earlier)
         # Without the keys, the Secret may be a dependent, which a second command would recover.
         self.assertIn("kube-controller-manager remembers", self.control(*recover, code=1))
         self.control(*recover, "--force", code=1)
