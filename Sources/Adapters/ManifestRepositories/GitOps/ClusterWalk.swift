@@ -192,7 +192,7 @@ final class ClusterWalk {
 
     let name = Paths.relative(folder, to: reader.checkout.root)
     let prefersHelm = sync.spec["helm"] != nil || reader.index.kustomization(in: folder) == nil
-    let isChart = prefersHelm && Paths.isFile(folder + "/Chart.yaml")
+    let isChart = prefersHelm && !sync.isDirectory && Paths.isFile(folder + "/Chart.yaml")
     if !sync.isFlux, isChart || sync.spec["plugin"] != nil {
       let omission = Omission(isChart ? .chart : .generator, ByteString(name))
       if step.isSelected { reader.result.skip(sync.object.origin, omission) }
@@ -209,6 +209,13 @@ final class ClusterWalk {
 
     let isSelected = step.isSelected || visibleSources(for: step).hasSelectedVariables(of: sync)
     let root = reader.index.kustomization(for: sync, in: folder)
+    if sync.isDirectory, let ignored = reader.index.kustomization(in: folder) {
+      // Rendering it too would check the same files again, without their cluster.
+      let taken = Set(reader.index.parts(of: root).all + [ignored.path])
+      if taken.isSuperset(of: reader.index.parts(of: ignored).all) {
+        reader.consumed.insert(ignored.path)
+      }
+    }
     noteSources(of: step, root)
     return try reader.render(
       root, isSelected: isSelected && !reader.isExcluded(folder), isForFlux: sync.isFlux)

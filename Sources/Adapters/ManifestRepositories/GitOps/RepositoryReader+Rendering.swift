@@ -63,7 +63,11 @@ extension RepositoryReader {
     // Input that consists of plain manifests can be checked without kustomize.
     if KustomizeBuild.installedCommand == nil, selected.isDisjoint(with: parts.settings) {
       let subject = "\(result.name(of: root.path)), which needs kustomize or kubectl in PATH"
-      if !affected.isEmpty { result.skip(root.path, Omission(.generator, ByteString(subject))) }
+      if !affected.isEmpty {
+        result.skip(root.path, Omission(.generator, ByteString(subject)))
+      } else if !isExcluded(root.path) {
+        result.noteUnread(root.path, "it needs kustomize or kubectl in PATH")
+      }
       return unrendered()
     }
 
@@ -93,7 +97,8 @@ extension RepositoryReader {
     case .failure(let problem) where problem.lacksTarget && !build.omissions.isEmpty:
       // A patch fails without the object that was left out, so all objects lose their changes.
       if affected.isEmpty, !isExcluded(root.path) {
-        result.noteUnread(root.path, "it patches a remote or generated object")
+        result.noteUnread(
+          root.path, "it patches an object of a chart or a plugin, or needs --fetch-remote-bases")
       }
       return unrendered()
     case .failure(let problem):

@@ -564,6 +564,13 @@ class Following(Repository):
         self.write({"cluster/a.yaml": [application("shop", "shop", directory={"recurse": True})], "shop/a.yaml": policy("false"),
                     "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/b.yaml": [pod("b", "default")]})
         self.assert_errors(["-R", "."], {"shop/b.yaml": "denied request"})
+        self.assertEqual(self.report("shop/a.yaml")["warnings"], [])
+
+    def test_rules_that_need_a_missing_kustomize(self):
+        self.write({"cluster/a.yaml": [application("shop", "shop"), namespace("shop", "baseline")], "shop/a.yaml": [pod("a")],
+                    "cluster/kustomization.yaml": {"resources": ["a.yaml"], "commonAnnotations": {"a": "b"}}})
+        output = control("validate", "--fail-on-unchecked", "shop/a.yaml", code=1, cwd=self.root, env={"PATH": str(self.folder)})
+        self.assertIn("needs kustomize or kubectl", output)
 
     def test_a_link_that_is_not_read_in_its_folder_is_reported(self):
         self.write({"one/a.yaml": [flux("shop", "shop")], "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")],
