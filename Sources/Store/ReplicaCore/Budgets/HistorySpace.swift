@@ -17,10 +17,12 @@ package struct HistorySpace: Sendable {
   ) {
     let live = store.liveBytes
     bytes = Self.bytes(quota: quota, live: live, countsTowardsQuota: countsTowardsQuota)
+    used = store.logicalBytes - live
     // A large deletion fills the space, which must not stop small groups. The room for it is not
     // lent to large ones, because their history would displace the deletion when that room shrinks.
-    negligibleBytes = deletionAllowance > bytes / 2 ? bytes / 8 : 0
-    used = store.logicalBytes - live
+    let deleted = deletionAllowance / 2
+    let isMostlyDeleted = deleted > bytes / 4 && used - deleted < bytes / 2
+    negligibleBytes = isMostlyDeleted ? bytes / 8 : 0
     self.retentionSeconds = max(1, retentionSeconds)
   }
 
@@ -40,7 +42,7 @@ package struct HistorySpace: Sendable {
   /// Returns the rate for a group whose history has outgrown the free space, or nil if that history
   /// is too small to be the cause.
   func rate(forHistory history: Int64, budget: Int64, free: Int64) -> HistoryThrottle.Rate? {
-    // A group that deletes all of its data must be able to recover it at full speed.
+    // A group that deletes all of its data can recover it, unless that is a large part of the space.
     let guaranteed = min(max(budget, bytes / 64), bytes / 4)
     guard history > max(guaranteed, negligibleBytes) else { return nil }
     // The rate falls as the history grows, so a quarter stays free even if nothing compacts.

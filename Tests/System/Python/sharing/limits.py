@@ -342,6 +342,8 @@ class History(Limits):
         cluster.ctl("kube", "recover", "configmap/ledger", "-n", "bank", "--yes")
 
         cluster.restart()
+        recovery = cluster.attempt("kube", "recover", "configmap/state", "-n", "shop", "--yes", "--force")
+        self.assertIn("Do not compact", recovery.stderr)
         report = json.loads(cluster.ctl("usage", "--by", "history", "-o", "json"))
         self.assertEqual(report["groups"][0]["name"], "namespace shop")
         self.assertEqual(cluster.status(MAPS, "POST", config_map("state", 100_000)), 429)
