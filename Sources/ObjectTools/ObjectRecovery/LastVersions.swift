@@ -1,4 +1,3 @@
-internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
@@ -33,11 +32,8 @@ struct LastVersions {
   /// Whether a write puts a newer object in the place of another, as an atomic apply does, or a
   /// mirror that has missed the deletion. A recovery puts an older one there.
   private func isSuccessor(_ new: StoredRecord, of old: StoredRecord) -> Bool {
-    func creation(_ record: StoredRecord) -> ByteString? {
-      StoredValue(record.value).object?.string("metadata", "creationTimestamp")
-    }
-    guard !Self.isSame(old, as: new), !hasDeletion(of: new), let before = creation(old),
-      let after = creation(new)
+    guard !Self.isSame(old, as: new), !hasDeletion(of: new), let before = old.creation,
+      let after = new.creation
     else { return false }
     return before <= after
   }

@@ -16,9 +16,11 @@ extension RecoveryPlan {
     where item.isWritten && item.past.type.isA(.customResourceDefinitions) {
       guard let past = StoredValue(item.past.record.value).object else { continue }
       let current = item.live.flatMap { StoredValue($0.value).object } ?? .emptyObject
-      if let version = Self.storedVersions(of: current).first(where: { !Self.has($0, past) }) {
+      if let version = Self.storedVersions(of: current).first(where: {
+        !Self.storedVersions(of: past).contains($0)
+      }) {
         items[index].action = .conflict(
-          "it lacks the version \(version), in which objects are stored")
+          "its status lacks the version \(version), in which objects are stored")
       } else if item.live != nil, Self.shape(of: current) != Self.shape(of: past) {
         items[index].action = .conflict(
           "the live CRD has another kind or scope, which its objects need")

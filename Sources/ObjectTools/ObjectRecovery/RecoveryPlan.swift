@@ -94,6 +94,7 @@ public struct RecoveryPlan: Sendable {
     await planVersions(search, in: store, overwrites: overwrites)
     try await checkEncryption(search, in: store, membersDecrypt)
     checkAPIVersions(live)
+    if !overwrites { checkBindings(live) }
     checkContainers(live)
     if items.contains(where: { $0.isWritten && $0.past.type.isA(.services) }),
       var allocator = try await store.allocator()
@@ -203,11 +204,6 @@ public struct RecoveryPlan: Sendable {
   /// Rejects objects whose namespace or CRD is missing or being deleted.
   private mutating func checkContainers(_ live: [Bytes: StoredRecord]) {
     let created = Set(items.filter(\.isWritten).map(\.past.record.key))
-    let reused = Set(
-      items.filter { item in
-        item.past.isContainer
-          && item.live.flatMap { ObjectMetadata($0.value) }?.uid != item.past.metadata?.uid
-      }.map(\.past.record.key))
     let absent = Set(items.filter { !$0.isWritten && $0.live == nil }.map(\.past.record.key))
     for (index, item) in items.enumerated() where item.isWritten {
       let crd = Self.crdKey(of: item).flatMap { live[$0] }
@@ -222,13 +218,26 @@ public struct RecoveryPlan: Sendable {
       if let record = live[key] {
         if ObjectMetadata(record.value)?.isDeleted == true {
           items[index].action = .conflict("its namespace is being deleted")
-        } else if reused.contains(key), item.past.type.isA(.roleBindings), !item.past.isNamed {
-          items[index].action = .conflict(
-            "it would grant rights in another namespace of that name; name it to recover it")
         }
       } else {
         items[index].action = .conflict(
           "its namespace is gone; recover namespace/\(item.namespace ?? "")")
+      }
+    }
+  }
+
+  /// Rejects RoleBindings whose namespace has been created again, perhaps for another team.
+  private mutating func checkBindings(_ live: [Bytes: StoredRecord]) {
+    let reused = Set(
+      items.filter { $0.past.isContainer && $0.liveUID != $0.past.metadata?.uid }.map(
+        \.past.record.key))
+    for (index, item) in items.enumerated()
+    where item.isWritten && item.past.type.isA(.roleBindings) && !item.past.isNamed {
+      guard let key = Self.namespaceKey(of: item), let namespace = live[key] else { continue }
+      let isNewer = item.past.record.creation.map { $0 < namespace.creation ?? "" } == true
+      if isNewer || reused.contains(key) {
+        items[index].action = .conflict(
+          "it would grant rights in another namespace of that name; name it to recover it")
       }
     }
   }

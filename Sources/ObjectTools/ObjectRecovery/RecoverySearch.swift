@@ -25,6 +25,11 @@ public struct PastObject: Sendable {
 
 extension StoredRecord {
   var isEncrypted: Bool { value.starts(with: "k8s:enc:".utf8) }
+
+  /// The `creationTimestamp`, whose text sorts by time.
+  var creation: ByteString? {
+    StoredValue(value).object?[path: "metadata", "creationTimestamp"]?.string
+  }
 }
 
 /// Finds the objects to recover: those that a user selects, with their dependents and contents.
