@@ -21,6 +21,8 @@ package struct StoreRecovery {
   package struct Preparation {
     package fileprivate(set) var plan: RecoveryPlan
     package let report: RecoveryReport
+    fileprivate let search: RecoverySearch
+    fileprivate let findings: Findings
   }
 
   /// The name of what was searched and, for a backup target, the newest state that objects came from.
@@ -30,7 +32,7 @@ package struct StoreRecovery {
     var warnings: [ByteString] = []
   }
 
-  package var request: RecoveryRequest
+  let request: RecoveryRequest
   let keys: EncryptionKeys
   private let store: any WritableObjectStore
   let history: DecryptedHistory
@@ -67,6 +69,27 @@ package struct StoreRecovery {
       let lines = [notFound(lost, in: findings.source, origin)] + findings.warnings.map(String.init)
       throw SourceFailure(lines.joined(separator: "\n"))
     }
+    return try await prepare(search, findings, expecting: request.expectedPlan)
+  }
+
+  /// Compares the same objects with the store again. Their history may be compacted by now.
+  package func prepare(again earlier: Preparation) async throws -> Preparation {
+    let table = try await store.table()
+    let written = earlier.plan.items.filter(\.isWritten).map(\.reference)
+    let crds = Set(written.filter { $0.type.isA(.customResourceDefinitions) }.map(\.name))
+    for object in written
+    where table.type(ofKey: object.key) == nil && !crds.contains(object.type.qualifiedName) {
+      throw SourceFailure(
+        "nothing was written, because the CRD of \(object.title) has been deleted")
+    }
+    return try await prepare(earlier.search, earlier.findings, expecting: earlier.report.digest)
+  }
+
+  private func prepare(
+    _ search: RecoverySearch, _ findings: Findings, expecting expected: ByteString?
+  )
+    async throws -> Preparation
+  {
     let plan = try await RecoveryPlan(
       search, in: store, overwrites: request.overwrites, membersDecrypt: membersDecrypt)
 
@@ -74,25 +97,30 @@ package struct StoreRecovery {
     let span = revisions.count > 1 ? " at revisions \(revisions[0]) to " : " at revision "
     let time = findings.moment.map { ", written by \($0.time.text)" } ?? ""
     let source = findings.source + (revisions.last.map { "\(span)\($0)" } ?? "") + time
+
+    var warnings = findings.warnings
+    var digest = plan.digest
     let losses = try await plan.losses(after: search, in: history).joined(separator: ", ")
     if !losses.isEmpty {
-      findings.warnings.append("warning: replacing a live object could delete \(losses)")
+      warnings.append("warning: replacing a live object could delete \(losses)")
+      digest += ByteString(CRC32C.checksum(Bytes(losses.utf8), continuing: 0), radix: 16)
     }
     var refusal =
       request.isForced ? nil : try await obstacle(to: plan, search, hasLosses: !losses.isEmpty)
-    if refusal == nil, !request.isForced,
+    if !request.isForced, refusal != ByteString(ControllerManagerCheck.advice),
       try await ControllerManagerCheck(store: store, history: history)
         .remembersDeletion(of: plan.keysOfUnknownOwnership(after: search), orOf: [])
     {
-      findings.warnings.append(ControllerManagerCheck.warning)
+      warnings.append(ControllerManagerCheck.warning)
     }
-    if refusal == nil, let expected = request.expectedPlan, expected != plan.digest {
+    if refusal == nil, let expected, expected != digest {
       refusal = "nothing was written, because the objects have changed since the preview; try again"
     }
+
     let report = RecoveryReport(
       source: ByteString(source), objects: objects(of: plan), omissions: plan.omissions,
-      notes: plan.notes, warnings: findings.warnings, refusal: refusal, digest: plan.digest)
-    return Preparation(plan: plan, report: report)
+      notes: plan.notes, warnings: warnings, refusal: refusal, digest: digest)
+    return Preparation(plan: plan, report: report, search: search, findings: findings)
   }
 
   /// Returns why nothing may be written. Losses come last, because their remedy skips all checks.

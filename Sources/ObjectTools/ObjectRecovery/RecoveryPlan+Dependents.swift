@@ -57,7 +57,7 @@ extension RecoveryPlan {
   /// Returns the keys of the revived objects whose owners and last dependents are unknown.
   package func keysOfUnknownOwnership(after search: RecoverySearch) -> Set<Bytes> {
     let unknown = items.filter {
-      $0.isRevived && (search.hasEarlierStates || $0.past.metadata == nil)
+      $0.past.metadata == nil ? $0.isWritten : $0.isRevived && search.hasEarlierStates
     }
     return Set(unknown.map(\.past.record.key))
   }

@@ -105,9 +105,8 @@ struct KubeRecover: AsyncParsableCommand {
       throw Failure.badArguments(
         "--from-backups needs --kubeconfig; with the etcd API, give --target")
     }
-    var store = try await KeelsonStore(
+    let store = try await KeelsonStore(
       global, source.server.encryption.keys(), for: dryRun ? nil : yes ? .confirmed : .unconfirmed)
-    store.mayHaveRetiredKeys = !skipKeyCheck
     if let mirror = try await store.mirrorState() {
       throw Failure(
         .error,
@@ -115,9 +114,7 @@ struct KubeRecover: AsyncParsableCommand {
           + " --endpoints \(TerminalText.printable(mirror.source)) with its credentials,"
           + " and --target with the copy's backup target")
     }
-    var recovery = StoreRecovery(
-      try await selecting(request, in: StoreSource(store)), in: store, history: EtcdHistory(store),
-      keys: store.keys, olderStates: "--target or --snapshot")
+    let selection = try await selecting(request, in: StoreSource(store))
     var origin = StoreRecovery.Origin.history
     if let path = source.snapshot {
       try checkUnseenPeriods(inSnapshot: path)
@@ -125,24 +122,39 @@ struct KubeRecover: AsyncParsableCommand {
     } else if source.archive.target != nil {
       origin = try await .archive(
         source.archive.open().caching, own: ArchiveOptions.timeline(of: store.client))
-    } else if store.keys.prefix.isStandard,
-      let keysSince = (try? await store.client.get(EncryptionRecord.key))?.modRevision
+    }
+
+    var recovery = await makeRecovery(selection, from: origin, store.client, store.keys)
+    var preparation = try await recovery.prepare(from: origin)
+    try await confirm(preparation.report) {
+      // The store and its keys may have changed while the question waited.
+      if !yes {
+        recovery = await makeRecovery(selection, from: origin, store.client, store.keys)
+        preparation = try await recovery.prepare(again: preparation)
+        if preparation.report.refusal != nil { return preparation.report }
+      }
+      return try await recovery.execute(&preparation)
+    }
+  }
+
+  private func makeRecovery(
+    _ request: RecoveryRequest, from origin: StoreRecovery.Origin, _ client: StoreClient,
+    _ keys: EncryptionKeys
+  ) async -> StoreRecovery {
+    var store = KeelsonStore(client, keys)
+    store.mayHaveRetiredKeys = !skipKeyCheck
+    var recovery = StoreRecovery(
+      request, in: store, history: EtcdHistory(store), keys: keys,
+      olderStates: "--target or --snapshot")
+    if case .history = origin, keys.prefix.isStandard,
+      let keysSince = (try? await client.get(EncryptionRecord.key))?.modRevision
     {
       // The members have a local key that they wrote with, unless their keys have changed since.
       recovery.membersDecrypt = {
         keysSince < $0.modRevision && !EncryptionKeys.keyName(of: $0.value).hasPrefix("kms:")
       }
     }
-    var preparation = try await recovery.prepare(from: origin)
-    try await confirm(preparation.report) {
-      // The store may have changed while the question waited.
-      if !yes {
-        recovery.request.expectedPlan = preparation.report.digest
-        preparation = try await recovery.prepare(from: origin)
-        if preparation.report.refusal != nil { return preparation.report }
-      }
-      return try await recovery.execute(&preparation)
-    }
+    return recovery
   }
 
   /// For a snapshot of a mirror's copy: refuses a state of a comparison, and warns of lost changes.
@@ -206,6 +218,9 @@ struct KubeRecover: AsyncParsableCommand {
     if let refusal = outcome.refusal { throw Failure(.error, refusal) }
     let planned = Set(plan.objects.map(line))
     for text in outcome.objects.map(line) where !planned.contains(text) { Output.write(text) }
+    for omission in outcome.omissions where !plan.omissions.contains(omission) {
+      Output.write("! \(TerminalText.printable(omission))\n")
+    }
     for note in outcome.notes where !plan.notes.contains(note) {
       Output.write("note: \(TerminalText.printable(note))\n")
     }

@@ -407,6 +407,7 @@ class Reports(Case):
             self.assertTrue(any("+ secret/password" in line for line in command.stdout))
             member.must("DELETE", team)
             until(lambda: member.status(team) == 404, "the deletion")
+            self.control("compaction", member.get(MAPS)["metadata"]["resourceVersion"])
             self.assertIn("changed since the preview", command.communicate("y\n")[1])
         self.assertEqual(member.status(f"{team}/secrets/password"), 404)
 
