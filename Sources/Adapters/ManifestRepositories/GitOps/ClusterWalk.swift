@@ -195,7 +195,13 @@ final class ClusterWalk {
     let isChart = prefersHelm && !sync.isDirectory && Paths.isFile(folder + "/Chart.yaml")
     if !sync.isFlux, isChart || sync.spec["plugin"] != nil {
       let omission = Omission(isChart ? .chart : .generator, ByteString(name))
-      if step.isSelected { reader.result.skip(sync.object.origin, omission) }
+      if step.isSelected
+        || !isChart && reader.selected.contains(where: { Paths.isWithin($0, folder) })
+      {
+        reader.result.skip(sync.object.origin, omission)
+      } else if !isChart, !reader.isExcluded(folder) {
+        reader.result.noteUnread(sync.object.origin, "\(sync.title) needs a plugin")
+      }
       return []
     }
 

@@ -572,6 +572,12 @@ class Following(Repository):
         output = control("validate", "--fail-on-unchecked", "shop/a.yaml", code=1, cwd=self.root, env={"PATH": str(self.folder)})
         self.assertIn("needs kustomize or kubectl", output)
 
+    def test_a_plugin_outside_the_input(self):
+        self.write({"cluster/a.yaml": [application("shop", "shop"), application("vault", "vault", plugin={"name": "p"})],
+                    "shop/a.yaml": [pod("a")], "vault/a.yaml": [pod("b")]})
+        for name in ["shop/a.yaml", "vault/a.yaml"]:
+            self.assertIn("plugin", self.command("validate", "--fail-on-unchecked", name, code=1))
+
     def test_a_link_that_is_not_read_in_its_folder_is_reported(self):
         self.write({"one/a.yaml": [flux("shop", "shop")], "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")],
                     "two/b.yaml": [pod("b")], "copy/a.yaml": [pod("c")]})
