@@ -10,8 +10,6 @@ extension RecoveryPlan {
   private static let batchBytes = 1 << 20
   private static let predictedBytesMax = 8 << 20
   private static let attemptsMax = 16
-  private static let throttlingAdvice =
-    "Do not compact, which discards what is to be recovered: remove the budget, and repeat the command"
   private static let tooManyOperations = "etcdserver: too many operations in txn request"
 
   /// Writes the stored bytes of the past objects back, as new revisions. Admission does not run.
@@ -54,9 +52,6 @@ extension RecoveryPlan {
         transaction.writes.append(transaction.writes.removeFirst())
         let outcome: WriteOutcome
         do throws(StoreFailure) { outcome = try await store.commit(oversized: transaction) } catch {
-          if error.message.contains("until that is compacted") {
-            throw StoreFailure("\(error.message). \(Self.throttlingAdvice)", isFinal: error.isFinal)
-          }
           guard error.message == Self.tooManyOperations, batch.count > 1 else { throw error }
           // The server has a lower `--max-txn-ops`. The half with the owners goes first.
           let half = batch.count / 2

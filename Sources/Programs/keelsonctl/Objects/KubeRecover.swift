@@ -211,7 +211,15 @@ struct KubeRecover: AsyncParsableCommand {
     let count = plan.objects.count(where: \.isWritten)
     guard count > 0, !dryRun else { return try finish(plan) }
     if !yes { try Confirmation.ask("Recover \(counted(count, "object"))?") }
-    let outcome = try await execute()
+    let outcome: RecoveryReport
+    do {
+      outcome = try await execute()
+    } catch  where String(describing: error).contains("until that is compacted") {
+      Output.writeError(
+        "Do not compact, which discards what is to be recovered. Remove the budget, repeat the "
+          + "command, and set the budget again.\n")
+      throw error
+    }
     for warning in outcome.warnings where !plan.warnings.contains(warning) {
       Output.writeError(TerminalText.printable(warning) + "\n")
     }

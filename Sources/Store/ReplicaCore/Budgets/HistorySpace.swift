@@ -21,7 +21,7 @@ package struct HistorySpace: Sendable {
     // A large deletion fills the space, which must not stop small groups. The room for it is not
     // lent to large ones, because their history would displace the deletion when that room shrinks.
     let deleted = deletionAllowance / 2
-    let isMostlyDeleted = deleted > bytes / 4 && used - deleted < bytes / 2
+    let isMostlyDeleted = deleted > bytes / 4 && used - deleted < bytes / 4 * 3
     negligibleBytes = isMostlyDeleted ? bytes / 8 : 0
     self.retentionSeconds = max(1, retentionSeconds)
   }
