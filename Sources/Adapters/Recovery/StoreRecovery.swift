@@ -82,7 +82,10 @@ package struct StoreRecovery {
       throw SourceFailure(
         "nothing was written, because the CRD of \(object.title) has been deleted")
     }
-    return try await prepare(earlier.search, earlier.findings, expecting: earlier.report.digest)
+
+    var search = earlier.search
+    search.addKinds(of: table)
+    return try await prepare(search, earlier.findings, expecting: earlier.report.digest)
   }
 
   private func prepare(

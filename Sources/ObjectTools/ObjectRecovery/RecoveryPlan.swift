@@ -226,19 +226,20 @@ public struct RecoveryPlan: Sendable {
     }
   }
 
-  /// Rejects RoleBindings whose namespace has been created again, perhaps for another team.
+  /// Rejects RoleBindings that would return into another Namespace of the same name.
   private mutating func checkBindings(_ live: [Bytes: StoredRecord]) {
-    let reused = Set(
-      items.filter { $0.past.isContainer && $0.liveUID != $0.past.metadata?.uid }.map(
-        \.past.record.key))
+    var namespaces = live
+    for item in items where item.isWritten && item.past.type.isA(.namespaces) {
+      namespaces[item.past.record.key] = item.past.record
+    }
+
     for (index, item) in items.enumerated()
     where item.isWritten && item.past.type.isA(.roleBindings) && !item.past.isNamed {
-      guard let key = Self.namespaceKey(of: item), let namespace = live[key] else { continue }
-      let isNewer = item.past.record.creation.map { $0 < namespace.creation ?? "" } == true
-      if isNewer || reused.contains(key) {
-        items[index].action = .conflict(
-          "it would grant rights in another namespace of that name; name it to recover it")
-      }
+      guard let key = Self.namespaceKey(of: item), let namespace = namespaces[key],
+        let uid = item.past.namespaceUID, ObjectMetadata(namespace.value)?.uid != uid
+      else { continue }
+      items[index].action = .conflict(
+        "it would grant rights in another namespace of that name; name it to recover it")
     }
   }
 

@@ -13,6 +13,8 @@ public struct PastObject: Sendable {
   let metadata: ObjectMetadata?
   /// Whether the user named it, and not its owner, its namespace or a selector.
   var isNamed = false
+  /// The UID that its Namespace had then, if that is known.
+  var namespaceUID: ByteString?
 
   init(_ record: StoredRecord, of type: ResourceType) {
     (self.type, self.record, metadata) = (type, record, ObjectMetadata(record.value))
@@ -135,6 +137,14 @@ public struct RecoverySearch {
     updateMissing()
   }
 
+  /// Adds the kinds that have been defined since the search.
+  package mutating func addKinds(of current: ResourceTable) {
+    for type in current.types where type.isCustom && table.type(ofKey: type.prefix()) == nil {
+      _ = table.define(type)
+      _ = pastTable.define(type)
+    }
+  }
+
   /// Whether a missing object may have been deleted after a revision.
   package func mayHaveDeletion(after revision: Revision) -> Bool {
     missing.contains { selection in
@@ -206,10 +216,14 @@ public struct RecoverySearch {
       Self.define(record, in: &pastTable)
     }
     var state = RelatedObjects(to: roots.map(\.object), in: pastTable)
-    for record in try await source.records(
-      at: state.scope, revision: first.revision, where: state.isCandidate)
-    {
+    var namespaces = PastNamespaces()
+    let scope = PastNamespaces.adding(to: state.scope, for: roots.map(\.object))
+    let initial = try await source.records(at: scope, revision: first.revision) {
+      state.isCandidate($0) || PastNamespaces.isNamespace($0)
+    }
+    for record in initial {
       state.apply(record)
+      namespaces.apply(record)
     }
     var found = roots
     var rest = roots[...]
@@ -220,6 +234,7 @@ public struct RecoverySearch {
           found += state.take(of: rest.removeFirst().object).map { ($0, root.revision) }
         }
         state.apply(change)
+        namespaces.apply(change)
       }
     }
     for root in rest { found += state.take(of: root.object).map { ($0, root.revision) } }
@@ -240,6 +255,8 @@ public struct RecoverySearch {
       if table.type(ofKey: object.record.key) == nil {
         lostCRDs.insert(object.type.qualifiedName)
       } else if keys.insert(object.record.key).inserted {
+        var object = object
+        object.namespaceUID = object.namespace.flatMap { namespaces.uid(of: $0, at: revision) }
         objects.append(object)
         if let set = PastVersions(of: object, at: revision, root: storageRoot) {
           sets.append(set)

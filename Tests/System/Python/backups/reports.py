@@ -7,7 +7,6 @@ import os
 import re
 import shutil
 import subprocess
-import time
 import unittest
 from pathlib import Path
 from typing import Any
@@ -382,8 +381,6 @@ class Reports(Case):
         member.create("/apis/rbac.authorization.k8s.io/v1/namespaces/team/rolebindings", binding)
         member.must("DELETE", team)
         until(lambda: member.status(team) == 404, "the deletion")
-        # Creation times have whole seconds.
-        time.sleep(1)
         install("new")
         self.assertIn("it would grant rights", self.control("kube", "recover", "rolebindings", "--all", "-A", "--yes", code=1))
         metadata = {"name": "token", "annotations": {"kubernetes.io/service-account.name": "robot"}}
