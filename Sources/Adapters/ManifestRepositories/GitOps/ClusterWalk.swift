@@ -192,8 +192,10 @@ final class ClusterWalk {
 
     let name = Paths.relative(folder, to: reader.checkout.root)
     let prefersHelm = sync.spec["helm"] != nil || reader.index.kustomization(in: folder) == nil
-    let isChart = prefersHelm && !sync.isDirectory && Paths.isFile(folder + "/Chart.yaml")
-    if !sync.isFlux, isChart || sync.spec["plugin"] != nil {
+    let hasPlugin = sync.spec["plugin"]?.object != nil
+    let isChart =
+      prefersHelm && !hasPlugin && !sync.isDirectory && Paths.isFile(folder + "/Chart.yaml")
+    if !sync.isFlux, isChart || hasPlugin {
       let omission = Omission(isChart ? .chart : .generator, ByteString(name))
       if step.isSelected
         || !isChart && reader.selected.contains(where: { Paths.isWithin($0, folder) })

@@ -40,6 +40,10 @@ extension RepositoryReader {
     let parts = index.parts(of: root)
     consumed.formUnion(parts.all)
     noteLinks(usedBy: root, parts)
+    // The search of a folder selects only YAML and JSON.
+    for file in parts.resources where file.hasSuffix(".jsonnet") && liesInInput(file) {
+      result.skip(file, Omission(.generator, result.name(of: file)))
+    }
     let touched = isSelected ? Set(parts.all + [root.path]) : affectedFiles(of: root, parts)
     let affected = touched.filter { !isExcluded($0) }
     func unrendered() -> [Item] {
@@ -135,6 +139,10 @@ extension RepositoryReader {
       }
     }
     return affected
+  }
+
+  func liesInInput(_ path: String) -> Bool {
+    selection.folders.contains { Paths.isWithin(path, $0) } && !isExcluded(path)
   }
 
   func isExcluded(_ path: String) -> Bool {
