@@ -74,12 +74,13 @@ package enum Readiness: Hashable, Sendable {
   package static func repairableFailure(of object: Value, _ type: ResourceType) -> ByteString? {
     var object = object
     switch type.qualifiedName {
-    case "jobs.batch": return nil
-    case "pods" where object.string("status", "phase") == "Failed": return nil
+    case "customresourcedefinitions.apiextensions.k8s.io": break
+    case "pods" where object.string("status", "phase") != "Failed": break
     case "deployments.apps":
       // Its controller raises the generation before it clears an exceeded deadline.
       object = object.with(path: ["status", "observedGeneration"], nil)
-    default: break
+    // The status of a custom resource may come from the apply itself.
+    default: return nil
     }
     guard case .failed(let reason) = Readiness(of: object, type) else { return nil }
     return reason
