@@ -65,7 +65,9 @@ struct RelatedObjects {
     else { return nil }
     if let namespace = identity.namespace, namespaces?.contains(namespace) == false {
       guard ObjectMetadata.mayAffectDeletion(record.value),
-        ObjectMetadata(record.value)?.owners.contains(where: { $0.kind == "Namespace" }) == true
+        ObjectMetadata(record.value)?.owners.contains(where: {
+          $0.kind == ResourceType.namespaces.kind
+        }) == true
       else { return nil }
     }
     let own = ["namespace/" + (identity.namespace ?? ""), "crd/" + type.qualifiedName].filter(
