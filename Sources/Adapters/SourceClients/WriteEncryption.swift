@@ -83,7 +83,8 @@ package actor WriteEncryption {
     for prefix in Self.prefixes(of: resource, beside: key) {
       found += try await sampleIfPermitted(of: prefix) ?? []
     }
-    if found.isEmpty, keys.encrypts(keys.prefix.stored(key)) {
+    // The deleted object may have been the only one. Then a single key must be trusted.
+    if found.isEmpty, !keys.oldKeyNames.isEmpty {
       return StoreFailure(
         "no stored \(resource) show which key kube-apiserver has: create one through it, "
           + "or add --skip-key-check if the first key is its present one",

@@ -260,9 +260,9 @@ class Reports(Case):
         apply("old", "a")
         must_run(*control, "del", "/registry/secrets/default/old")
         recover = [*control, "kube", "recover", "secret/old", "--dry-run"]
-        self.assertIn("no stored secrets show which key", run(*recover, keys("a")).stdout)
-        self.assertEqual(run(*recover, keys("a"), "--force").returncode, 1)
-        must_run(*recover, keys("a"), "--skip-key-check")
+        self.assertIn("no stored secrets show which key", run(*recover, keys("a", "b")).stdout)
+        self.assertEqual(run(*recover, keys("a", "b"), "--force").returncode, 1)
+        must_run(*recover, keys("a", "b"), "--skip-key-check")
         apply("new", "b")
         self.assertIn("with aesgcm:v1:b, and may lack the first key", run(*recover, keys("a", "b")).stdout)
         self.assertIn("1 object would be recovered", must_run(*recover, keys("b", "a")))
