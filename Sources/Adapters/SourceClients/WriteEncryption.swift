@@ -84,7 +84,7 @@ package actor WriteEncryption {
       found += try await sampleIfPermitted(of: prefix) ?? []
     }
     // The deleted object may have been the only one. Then a single key must be trusted.
-    if found.isEmpty, !keys.oldKeyNames.isEmpty {
+    if found.isEmpty, keys.encrypts(keys.prefix.stored(key)), !keys.oldKeyNames.isEmpty {
       return StoreFailure(
         "no stored \(resource) show which key kube-apiserver has: create one through it, "
           + "or add --skip-key-check if the first key is its present one",

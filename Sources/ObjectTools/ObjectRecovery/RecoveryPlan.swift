@@ -235,11 +235,15 @@ public struct RecoveryPlan: Sendable {
 
     for (index, item) in items.enumerated()
     where item.isWritten && item.past.type.isA(.roleBindings) && !item.past.isNamed {
-      guard let key = Self.namespaceKey(of: item), let namespace = namespaces[key],
-        let uid = item.past.namespaceUID, ObjectMetadata(namespace.value)?.uid != uid
-      else { continue }
-      items[index].action = .conflict(
-        "it would grant rights in another namespace of that name; name it to recover it")
+      guard let key = Self.namespaceKey(of: item), let namespace = namespaces[key] else { continue }
+      if namespace.isEncrypted, namespace.modRevision > item.revision {
+        items[index].action = .conflict(
+          "its encrypted namespace may be another one of that name; give --encryption-provider-config"
+        )
+      } else if let uid = item.past.namespaceUID, ObjectMetadata(namespace.value)?.uid != uid {
+        items[index].action = .conflict(
+          "it would grant rights in another namespace of that name; name it to recover it")
+      }
     }
   }
 

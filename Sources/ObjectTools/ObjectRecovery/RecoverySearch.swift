@@ -251,7 +251,9 @@ public struct RecoverySearch {
 
     undecided.formUnion(state.encrypted)
     var sets: [PastVersions] = []
-    for (object, revision) in found {
+    // Two roots can bring objects of one name. A named one wins, and otherwise the later one.
+    found.sort { ($0.revision ?? .zero) > ($1.revision ?? .zero) }
+    for (object, revision) in roots.filter(\.object.isNamed) + found {
       if table.type(ofKey: object.record.key) == nil {
         lostCRDs.insert(object.type.qualifiedName)
       } else if keys.insert(object.record.key).inserted {

@@ -408,6 +408,14 @@ class Reports(Case):
             self.assertIn("changed since the preview", command.communicate("y\n")[1])
         self.assertEqual(member.status(f"{team}/secrets/password"), 404)
 
+    def test_recovery_of_two_owners_of_one_name(self) -> None:
+        member = self.start_member()
+        for name in ["first", "second"]:
+            member.create(MAPS, owned("shared", member.create(MAPS, named(name))) | {"data": {"of": name}})
+            member.must("DELETE", f"{MAPS}/{name}")
+            until(lambda: member.status(f"{MAPS}/shared") == 404, "the collector")
+        self.assertIn("of: second", self.control("kube", "recover", "configmaps", "first", "second", "--dry-run", "--diff"))
+
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
         target = f"--target=file://{self.folder}/target"
