@@ -40,10 +40,6 @@ extension RepositoryReader {
     let parts = index.parts(of: root)
     consumed.formUnion(parts.all)
     noteLinks(usedBy: root, parts)
-    // The search of a folder selects only YAML and JSON.
-    for file in parts.resources where file.hasSuffix(".jsonnet") && liesInInput(file) {
-      result.skip(file, Omission(.generator, result.name(of: file)))
-    }
     let touched = isSelected ? Set(parts.all + [root.path]) : affectedFiles(of: root, parts)
     let affected = touched.filter { !isExcluded($0) }
     func unrendered() -> [Item] {
@@ -127,22 +123,28 @@ extension RepositoryReader {
 
   /// Returns the files whose objects are part of the input, or are changed by a part of it.
   private func affectedFiles(of root: Kustomization, _ parts: FileIndex.Parts) -> Set<String> {
-    var affected = Set(parts.all.filter(selected.contains))
+    var affected = Set(parts.all.filter(isInput))
     if affected.isEmpty || affected.count == parts.all.count { return affected }
     if index.copiesFields(parts) { return Set(parts.all) }
     for source in [root] + parts.settings.compactMap(index.kustomization(at:)) {
       let settings = index.references(of: source).filter { $0.role != .resource }.flatMap {
         index.kustomization(in: $0.path).map { index.parts(of: $0).all } ?? [$0.path]
       }
-      if (settings + [source.path]).contains(where: selected.contains) {
+      if (settings + [source.path]).contains(where: isInput) {
         affected.formUnion(index.parts(of: source).all)
       }
     }
     return affected
   }
 
-  func liesInInput(_ path: String) -> Bool {
-    selection.folders.contains { Paths.isWithin(path, $0) } && !isExcluded(path)
+  /// Whether a file that is applied is part of the input. The search of a folder alone leaves out
+  /// hidden files, and all but YAML and JSON.
+  private func isInput(_ path: String) -> Bool {
+    if selected.contains(path) { return true }
+    let isInFolder = selection.folders.contains {
+      result.options.search.isRecursive ? Paths.isWithin(path, $0) : Paths.parent(of: path) == $0
+    }
+    return isInFolder && !isExcluded(path)
   }
 
   func isExcluded(_ path: String) -> Bool {

@@ -582,6 +582,10 @@ class Following(Repository):
         self.write({"cluster/a.yaml": [application("shop", "shop")], "shop/a.yaml": [pod("a")], "shop/b.jsonnet": "{}"})
         self.assertIn("b.jsonnet", self.command("validate", "--fail-on-unchecked", "-R", "shop", code=1))
 
+    def test_a_hidden_file_in_a_named_folder(self):
+        self.write({"cluster/a.yaml": [flux("shop", "shop")], "shop/a.yaml": [pod("a")], "shop/.b.yaml": [pod("b", dnsPolicy="Nope")]})
+        self.assert_errors(["-R", "shop"], {"shop/.b.yaml": "Nope"})
+
     def test_a_link_that_is_not_read_in_its_folder_is_reported(self):
         self.write({"one/a.yaml": [flux("shop", "shop")], "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")],
                     "two/b.yaml": [pod("b")], "copy/a.yaml": [pod("c")]})
