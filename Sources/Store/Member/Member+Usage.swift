@@ -26,7 +26,7 @@ extension Member {
     HistorySpace(
       store, quota: configuration.quotaBytes,
       countsTowardsQuota: configuration.autoCompaction.quotaCountsHistory,
-      deletionAllowance: budgets.deletionAllowance)
+      shrinkage: budgets.shrinkage)
   }
 
   /// Reports the largest groups of keys. Cost: linear in the number of groups; may read budgets

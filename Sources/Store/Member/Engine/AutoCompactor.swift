@@ -52,12 +52,8 @@ struct AutoCompactor {
     }
   }
 
-  /// Returns how much history is kept beyond its budget. Deleted data needs no new space, so it does not
-  /// count. Neither does as much again, for tombstones and for the versions with a deletionTimestamp,
-  /// while the store stays within five quarters of the quota.
-  func deletionAllowance(live: Int64) -> Int64 {
-    let fall = max(largestFall.bytes, (peaks.first?.liveBytes ?? live) - live)
-    return max(0, min(2 * fall, quotaBytes - live))
+  var shrinkage: DataShrinkage {
+    DataShrinkage(peakBytes: peaks.first?.liveBytes ?? 0, largestFall: largestFall.bytes)
   }
 
   private func budget(live: Int64) -> Int64 {
@@ -100,7 +96,7 @@ struct AutoCompactor {
     let live = store.liveBytes
     let sizes = store.statistics
     let history = sizes.logicalBytes - live
-    let exempt = deletionAllowance(live: live)
+    let exempt = shrinkage.deletionAllowance(live: live, quota: quotaBytes)
     let (budget, memoryUsage) = (budget(live: live), memoryUsage(sizes, live: live))
     guard history - exempt > budget || memoryUsage > 1 else { return nil }
 

@@ -107,7 +107,7 @@ final class EngineThread: @unchecked Sendable {
   /// Proposes an automatic compaction if one is due. Only the leader does, because a compaction applies to all members.
   private func proposeCompaction(_ now: MonotonicTime) {
     compactor.observe(shared.store)
-    budgets.deletionAllowance = compactor.deletionAllowance(live: shared.store.liveBytes)
+    budgets.shrinkage = compactor.shrinkage
     guard shared.isServingLeader.load(ordering: .acquiring),
       shared.serves.load(ordering: .acquiring)
     else { return }

@@ -12,7 +12,7 @@ package struct HistorySpace: Sendable {
   package static let defaultRetentionSeconds: Int64 = 600
 
   package init(
-    _ store: Store, quota: Int64, countsTowardsQuota: Bool, deletionAllowance: Int64,
+    _ store: Store, quota: Int64, countsTowardsQuota: Bool, shrinkage: DataShrinkage,
     retentionSeconds: Int64 = defaultRetentionSeconds
   ) {
     let live = store.liveBytes
@@ -20,7 +20,7 @@ package struct HistorySpace: Sendable {
     used = store.logicalBytes - live
     // A large deletion fills the space, which must not stop small groups. The room for it is not
     // lent to large ones, because their history would displace the deletion when that room shrinks.
-    let deleted = deletionAllowance / 2
+    let deleted = shrinkage.deletionAllowance(live: live, quota: quota) / 2
     let isMostlyDeleted = deleted > bytes / 4 && used - deleted < bytes / 4 * 3
     negligibleBytes = isMostlyDeleted ? bytes / 8 : 0
     self.retentionSeconds = max(1, retentionSeconds)

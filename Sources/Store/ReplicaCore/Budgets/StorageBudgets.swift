@@ -30,12 +30,12 @@ public final class StorageBudgets: Sendable {
   private let prefixChanges: ChangeCounter
   private let quotaChanges: ChangeCounter
   private let cache = Mutex(Cache())
-  private let allowance = Atomic<Int64>(0)
+  private let lastShrinkage = Mutex(DataShrinkage())
 
-  /// The space that compaction adds for the history of deleted data.
-  package var deletionAllowance: Int64 {
-    get { allowance.load(ordering: .relaxed) }
-    set { allowance.store(newValue, ordering: .relaxed) }
+  /// Compaction adds space for the history of deleted data, which throttling takes into account.
+  package var shrinkage: DataShrinkage {
+    get { lastShrinkage.withLock { $0 } }
+    set { lastShrinkage.withLock { $0 = newValue } }
   }
 
   public init(_ store: Store, decode: @escaping QuotaDecoder) {

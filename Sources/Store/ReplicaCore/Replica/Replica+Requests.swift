@@ -299,7 +299,7 @@ extension Replica {
       let space = HistorySpace(
         store, quota: configuration.quotaBytes,
         countsTowardsQuota: configuration.quotaCountsHistory,
-        deletionAllowance: budgets.deletionAllowance,
+        shrinkage: budgets.shrinkage,
         retentionSeconds: configuration.retentionSeconds)
       if let delay = groups.delay(of: growth, store, budgets, space, at: now) { return delay }
     }

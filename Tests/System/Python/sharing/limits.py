@@ -409,7 +409,7 @@ class History(Limits):
         cluster.restart()
 
         cluster.must("DELETE", core("configmaps", "bank"))
-        until(lambda: cluster.status(MAPS, "POST", config_map("entry", 10_000)) == 201, "the next sample")
+        cluster.create(MAPS, config_map("entry", 10_000))
         for names in ["ledger-0 ledger-1 ledger-2", "ledger-3"]:
             cluster.ctl("kube", "recover", "configmaps", *names.split(), "-n", "bank", "--yes")
         cluster.create(MAPS, config_map("later"))
