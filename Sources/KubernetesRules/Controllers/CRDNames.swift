@@ -11,6 +11,7 @@ struct CRDNames: Sendable {
 
   /// The accepted names and the creation timestamp, by CRD key.
   private var crds: [Bytes: (names: [Name], creation: ByteString)] = [:]
+  /// The CRDs that have each name, in the order in which they were seen to get it.
   private var holders: [Name: [Bytes]] = [:]
 
   /// The CRDs that wait for each name, and the names that each CRD waits for.
@@ -32,23 +33,27 @@ struct CRDNames: Sendable {
   /// Records a CRD's accepted names. Returns the CRDs that wait for a name which it released, in key order.
   mutating func set(_ names: [Name], since creation: ByteString, of key: Bytes) -> [Bytes] {
     let old = crds[key]?.names ?? []
-    for name in old {
+    let released = Set(old).subtracting(names)
+    for name in old where released.contains(name) {
       holders[name]?.removeAll { $0 == key }
       if holders[name]?.isEmpty ?? false { holders[name] = nil }
     }
-    for name in names { holders[name, default: []].append(key) }
+    for name in names where holders[name]?.contains(key) != true {
+      holders[name, default: []].append(key)
+    }
     crds[key] = names.isEmpty ? nil : (names, creation)
-    return Set(old).subtracting(names).flatMap { waiters[$0] ?? [] }
-      .sorted { isOrdered($0, before: $1) }
+    return released.flatMap { waiters[$0] ?? [] }.sorted { isOrdered($0, before: $1) }
   }
 
   /// Whether another CRD holds the name. If two were granted the same name, the older one keeps it.
   func isTaken(_ name: Name, for key: Bytes) -> Bool {
     let others = (holders[name] ?? []).filter { $0 != key }
     guard let own = crds[key], own.names.contains(name) else { return !others.isEmpty }
+    // Timestamps have whole seconds, so they may not show which CRD came first.
+    let earlier = (holders[name] ?? []).prefix { $0 != key }
     return others.contains { other in
       guard let creation = crds[other]?.creation else { return false }
-      return creation == own.creation ? isOrdered(other, before: key) : creation < own.creation
+      return creation == own.creation ? earlier.contains(other) : creation < own.creation
     }
   }
 }

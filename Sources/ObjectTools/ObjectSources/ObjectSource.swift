@@ -85,6 +85,8 @@ package struct SourceKinds: Sendable {
   package var table = ResourceTable.kubernetes
   /// The API groups whose kinds are unknown, with the reason.
   package var unavailableGroups: [(name: ByteString, reason: ByteString)] = []
+  /// The CRDs whose status has each name as accepted.
+  private(set) var nameHolders: [CRDName: [ByteString]] = [:]
 
   package init() {}
 
@@ -97,6 +99,13 @@ package struct SourceKinds: Sendable {
   /// Adds the kinds of CRDs.
   package mutating func define(_ crds: [StoredObject]) {
     for crd in StoredCRDs.served(crds.map { ($0.key, $0.stored) }) { table.define(crd) }
+    for crd in crds {
+      guard let object = crd.stored.object, StoredCRDs.problem(with: object, at: crd.key) == nil
+      else { continue }
+      for name in CRDName.accepted(for: object) {
+        nameHolders[name, default: []].append(crd.name)
+      }
+    }
     for crd in crds where crd.stored.object == nil {
       let group = ByteString(crd.name.drop { $0 != "." }.dropFirst())
       unavailableGroups.append((group, "\(crd.title) is \(crd.stored.problem)"))

@@ -35,6 +35,7 @@ package struct ReadinessWait {
   }
 
   private let source: any ObjectSource
+  private let nameHolders: [CRDName: [ByteString]]
   package private(set) var pending: [Pending] = []
   /// The objects that were ready at an earlier poll.
   private var settled: [Pending] = []
@@ -45,15 +46,17 @@ package struct ReadinessWait {
   /// Whether all objects that the last poll has returned may have succeeded unseen.
   package private(set) var isUndecided = false
 
+  /// - Parameter kinds: they must have been read after the apply.
   /// - Parameter source: it must not have listed anything, because it would keep that revision.
   package init(
-    for objects: [ApplyResult.Object], since revision: Revision?, kinds: ResourceTable,
+    for objects: [ApplyResult.Object], since revision: Revision?, kinds: SourceKinds,
     in source: any ObjectSource
   ) throws(APIError) {
     self.source = source
+    nameHolders = kinds.nameHolders
     for object in objects where object.action != .pruned {
       let parts = object.title.split(separator: "/", maxSplits: 1).map { ByteString($0) }
-      guard parts.count == 2, let type = kinds.type(named: parts[0]) else {
+      guard parts.count == 2, let type = kinds.table.type(named: parts[0]) else {
         throw .badRequest("cannot wait for \(object.title), because its kind is not served")
       }
       pending.append(
@@ -148,7 +151,29 @@ package struct ReadinessWait {
       entry.wasReady = own == .ready || isTerminating && entry.wasReady
       readiness = isTerminating && !entry.hasFinished ? .inProgress("being deleted") : own
     }
-    return readiness
+
+    guard readiness == .ready, entry.object.type.isA(.customResourceDefinitions),
+      let crd = states.current?.stored.object
+    else { return readiness }
+    return await readinessOfNames(of: crd)
+  }
+
+  /// A CRD is written as established, and its status shows a conflict only once a controller has
+  /// compared it with the others.
+  private func readinessOfNames(of crd: Value) async -> Readiness {
+    for name in CRDName.requested(by: crd) {
+      for holder in nameHolders[name] ?? [] where holder != crd.string("metadata", "name") {
+        // The other CRD may have released the name since the wait began.
+        let other = ObjectReference(.customResourceDefinitions, namespace: nil, name: holder)
+        do {
+          let current = try await source.states(of: other, since: nil).current?.stored.object
+          if let current, CRDName.accepted(for: current).contains(name) {
+            return .inProgress("\"\(name.text)\" is already in use by \(holder)")
+          }
+        } catch { return .inProgress("\(other.title) cannot be read: \(error)") }
+      }
+    }
+    return .ready
   }
 
   private mutating func disappearance(of entry: inout Pending, hasGap: Bool) -> Readiness {

@@ -93,7 +93,7 @@ struct Apply: AsyncParsableCommand {
 
     let objects = applied + result.earlierHooks
     // A source that has listed CRDs stays at that revision.
-    let kinds = try await server.open(global.connection).kinds().table
+    let kinds = try await server.open(global.connection).kinds()
     var wait = try ReadinessWait(for: objects, since: result.revision, kinds: kinds, in: target)
     let repeated = before?.number == result.version ? before : nil
     // The same input gets a new version too, as when a member that it lacks has been deleted.

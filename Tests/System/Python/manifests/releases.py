@@ -472,15 +472,17 @@ class Releases(Case):
         assert "not complete" in control(*words, "--timeout=1ms", stdin=text([resumed]), code=1)
 
     def test_a_crd_whose_names_are_corrected(self):
-        def offers(short_name):
-            names = {"plural": "offers", "kind": "Offer", "shortNames": [short_name]}
-            return manifest("CustomResourceDefinition", "offers.example.test", spec=orders_with({})["spec"] | {"names": names})
+        def crd(name, short_name):
+            names = {"plural": f"{name}s", "kind": name.title(), "shortNames": [short_name]}
+            return manifest("CustomResourceDefinition", f"{name}s.example.test", spec=orders_with({})["spec"] | {"names": names})
 
-        crds = collection("CustomResourceDefinition")
-        self.apply(orders_with({}), offers("first"), query="")
-        self.member.must("PATCH", f"{crds}/offers.example.test", offers("orders"))
-        until(lambda: "ShortNamesConflict" in str(self.member.get(f"{crds}/offers.example.test")), "the conflict")
-        assert "1 object ready" in control("apply", "-f", "-", "--wait", "--atomic", self.api, stdin=text([offers("second")]))
+        words = ["apply", "-f", "-", "--wait", "--atomic", self.api]
+        self.apply(orders_with({}), crd("offer", "of"), query="")
+        # The second CRD is new. It sorts before the holder of the name, and often has the same creation time.
+        for name in "offer", "bid":
+            assert "ShortNamesConflict" in control(*words, stdin=text([crd(name, "orders")]), code=1)
+            assert "1 object ready" in control(*words, stdin=text([crd(name, name[0])]))
+        assert "NotAccepted" not in str(self.member.get(CRD))
 
     def test_the_deadline_of_an_earlier_rollout(self):
         path = "/apis/apps/v1/namespaces/default/deployments/web"

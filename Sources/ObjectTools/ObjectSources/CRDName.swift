@@ -1,0 +1,30 @@
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+
+/// A name that only one CRD of an API group can have.
+struct CRDName: Hashable, Sendable {
+  var group: ByteString
+  var text: ByteString
+  /// Kinds do not conflict with the names of resources.
+  var isKind: Bool
+
+  static func requested(by crd: Value) -> [CRDName] {
+    all(in: crd[path: "spec", "names"], of: crd)
+  }
+
+  static func accepted(for crd: Value) -> [CRDName] {
+    all(in: crd[path: "status", "acceptedNames"], of: crd)
+  }
+
+  private static func all(in names: Value?, of crd: Value) -> [CRDName] {
+    guard let names else { return [] }
+    let group = crd.string("spec", "group")
+    func named(_ texts: [ByteString], isKind: Bool) -> [CRDName] {
+      texts.filter { !$0.isEmpty }.map { CRDName(group: group, text: $0, isKind: isKind) }
+    }
+
+    let shortNames = names.list("shortNames").compactMap(\.string)
+    return named([names.string("plural"), names.string("singular")] + shortNames, isKind: false)
+      + named([names.string("kind"), names.string("listKind")], isKind: true)
+  }
+}
