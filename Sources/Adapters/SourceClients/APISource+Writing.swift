@@ -9,9 +9,6 @@ package import KeelsonRecovery
 internal import KeelsonStoredObjects
 
 extension APISource {
-  /// How often a request is sent while the member's queue is full, once a second.
-  private static let attemptsMax = 10
-
   package func apply(
     _ files: [any ManifestFile], _ query: Query, concurrency: Int, report: (ImportEvent) -> Void
   ) async throws -> ApplyResult {
@@ -43,19 +40,13 @@ extension APISource {
   private func send(
     _ method: String, _ path: ByteString, _ query: Query = [:], type: String? = nil, body: Bytes
   ) async throws -> Value {
-    var attempts = 0
-    while true {
-      let (status, response) = try await client.send(
-        method, String(path), query: query.sorted(by: <).map { ($0, $1) }, contentType: type,
-        body: body)
-      // An apply with errors has another status, and still a result.
-      if status == 200 || response["summary"] != nil { return response }
-      attempts += 1
-      guard status == 429, attempts < Self.attemptsMax else {
-        try await requireKeelson(for: String(path), after: status)
-        throw SourceFailure(String(response.string("message", or: "unexpected response \(status)")))
-      }
-      try await Task.sleep(for: .seconds(1))
-    }
+    let (status, response) = try await client.sendWaitingForCapacity(
+      method, String(path), query: query.sorted(by: <).map { ($0, $1) }, contentType: type,
+      body: body)
+    // An apply with errors has another status, and still a result.
+    if status == 200 || response["summary"] != nil { return response }
+
+    try await requireKeelson(for: String(path), after: status)
+    throw SourceFailure(String(response.string("message", or: "unexpected response \(status)")))
   }
 }

@@ -18,11 +18,20 @@ package actor APIClient {
   private let connections = HTTP1ConnectionPool(countMax: ConnectionSlots.count, idleSeconds: 2)
   private let slots = ConnectionSlots()
   private var login: (authorization: String?, trust: ServerTrust?)?
+  /// It is cleared by its first call, so that a command with several requests explains one wait.
+  private var onThrottled: (@Sendable (ByteString) -> Void)?
 
   private static let responseBytesMax = 256 << 20
   private static let attemptsMax = 10
+  /// The limit for the sum of the pauses in `sendWaitingForCapacity`.
+  package static let throttledSecondsMax = 100
 
-  package init(_ access: KubernetesAccess, timeoutSeconds: Double = 300) {
+  /// - Parameter onThrottled: receives the server's reason when `sendWaitingForCapacity` first waits.
+  package init(
+    _ access: KubernetesAccess, timeoutSeconds: Double = 300,
+    onThrottled: (@Sendable (ByteString) -> Void)? = nil
+  ) {
+    self.onThrottled = onThrottled
     self.access = access
     self.timeoutSeconds = timeoutSeconds
     namespace = access.namespace
@@ -34,12 +43,42 @@ package actor APIClient {
     _ method: String, _ path: String, query: [(String, String)] = [], contentType: String? = nil,
     body: Bytes = [], timeout: Duration? = nil
   ) async throws(ConnectionError) -> (status: Int, body: Value) {
+    try Self.checkSize(of: body)
+    let request = request(method, path, query, contentType, body)
+    return try decoded(await exchangeWithRetries(request, timeout), path)
+  }
+
+  /// Like `send`, but outlasts longer throttling. Each attempt has the full timeout.
+  package func sendWaitingForCapacity(
+    _ method: String, _ path: String, query: [(String, String)], contentType: String?, body: Bytes
+  ) async throws(ConnectionError) -> (status: Int, body: Value) {
+    try Self.checkSize(of: body)
+    let request = request(method, path, query, contentType, body)
+    var waitedSeconds = 0
+    while true {
+      let response = try await exchangeWithRetries(request, nil, attempts: 1)
+      let result = try decoded(response, path)
+      guard result.status == 429 else { return result }
+
+      // A proxy may send no `Retry-After`.
+      let seconds = max(1, Self.retryAfterSeconds(of: response) ?? 1)
+      waitedSeconds += Int(seconds)
+      guard waitedSeconds <= Self.throttledSecondsMax else { return result }
+      onThrottled?(result.body.string("message", or: "too many requests"))
+      onThrottled = nil
+      try? await Task.sleep(for: .seconds(seconds))
+    }
+  }
+
+  private static func retryAfterSeconds(of response: HTTPResponse) -> UInt8? {
+    UInt8(response.headers.first(named: "retry-after") ?? "")
+  }
+
+  private static func checkSize(of body: Bytes) throws(ConnectionError) {
     guard body.count <= BatchLimits.applyBodyBytes else {
       throw ConnectionError(
         .other, "the request has \(body.count) bytes; the limit is \(BatchLimits.applyBodyBytes)")
     }
-    let request = request(method, path, query, contentType, body)
-    return try decoded(await exchangeWithRetries(request, timeout), path)
   }
 
   /// Sends a GET, and returns any response with its `Warning` headers.
@@ -94,10 +133,9 @@ package actor APIClient {
   }
 
   /// Repeats only requests that the server has rejected without executing them.
-  private func exchangeWithRetries(_ request: HTTP1Request, _ timeout: Duration?)
-    async throws(ConnectionError)
-    -> HTTPResponse
-  {
+  private func exchangeWithRetries(
+    _ request: HTTP1Request, _ timeout: Duration?, attempts: Int = APIClient.attemptsMax
+  ) async throws(ConnectionError) -> HTTPResponse {
     // A credential plugin may wait for its user, which must not count.
     let mayHaveExpired = login != nil && access.plugin != nil
     _ = try logIn()
@@ -108,8 +146,8 @@ package actor APIClient {
       login = nil
       response = try await exchange(request, until: deadline)
     }
-    for _ in 1..<Self.attemptsMax where response.status == 429 {
-      guard let seconds = UInt8(response.headers.first(named: "retry-after") ?? "") else { break }
+    for _ in 1..<attempts where response.status == 429 {
+      guard let seconds = Self.retryAfterSeconds(of: response) else { break }
       guard .now + .seconds(seconds) < deadline else { break }
       try? await Task.sleep(for: .seconds(seconds))
       response = try await exchange(request, until: deadline)

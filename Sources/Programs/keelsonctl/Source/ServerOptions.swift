@@ -5,6 +5,7 @@ internal import KeelsonClient
 internal import KeelsonDocuments
 internal import KeelsonEncryption
 internal import KeelsonKubernetesConnection
+internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
@@ -40,7 +41,12 @@ struct KubeconfigOptions: ParsableArguments {
     (selection.path, selection.context) = (kubeconfig, context)
     return APIClient(
       try KubernetesAccess(selection),
-      timeoutSeconds: Plugin.flags?.timeoutSeconds ?? timeoutSeconds)
+      timeoutSeconds: Plugin.flags?.timeoutSeconds ?? timeoutSeconds
+    ) { reason in
+      Output.writeError(
+        "Warning: the request is throttled; retrying for about \(APIClient.throttledSecondsMax)"
+          + " seconds: \(TerminalText.printable(reason))\n")
+    }
   }
 }
 

@@ -2,10 +2,12 @@
 
 import json
 import os
+import threading
 import unittest
+from http.server import BaseHTTPRequestHandler, HTTPServer
 from xml.etree import ElementTree
 
-from harness import MAPS, PEERS, Case, Member, encryption, must_run, run, until
+from harness import MAPS, PEERS, PROGRAMS, Case, Member, encryption, must_run, run, until
 from support import ORDERS, binding, config_map, control, manifest, must_apply, text
 
 
@@ -141,6 +143,35 @@ class Workflow(Case):
         assert "(this user may not list them): all podtemplates" in output, output
         assert (self.folder / "out/default/configmaps/a.yaml").exists()
         control("export", "-o", self.folder / "other", "-n", "kube-system", f"--kubeconfig={config}", code=1)
+
+    def test_a_throttled_apply_says_once_why_it_waits(self):
+        busy = {"message": "too much history"}
+        responses = [(429, {"Retry-After": "1"}, busy), (429, {}, busy), (200, {}, {"summary": {"created": 1}})]
+
+        class Handler(BaseHTTPRequestHandler):
+            def do_POST(self):
+                self.rfile.read(int(self.headers["Content-Length"]))
+                status, headers, content = responses.pop(0)
+                body = json.dumps(content).encode()
+                self.send_response_only(status)
+                for name, value in (headers | {"Content-Length": len(body), "Connection": "close"}).items():
+                    self.send_header(name, value)
+                self.end_headers()
+                self.wfile.write(body)
+
+        server = HTTPServer(("127.0.0.1", 0), Handler)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        config, file = self.folder / "kubeconfig", self.folder / "a.yaml"
+        config.write_text(json.dumps({
+            "current-context": "c", "contexts": [{"name": "c", "context": {"cluster": "c"}}],
+            "clusters": [{"name": "c", "cluster": {"server": f"http://127.0.0.1:{server.server_port}"}}]}))
+        file.write_text(text([config_map("a")]))
+
+        result = run(PROGRAMS / "keelsonctl", "apply", "-f", file, f"--kubeconfig={config}")
+        assert "1 created" in result.stdout, result
+        assert result.stderr.count("too much history") == 1, result
 
     def test_sets_follow_the_convention_of_kubectl(self):
         member = Member(self).start()
