@@ -2,6 +2,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
 internal import KeelsonFieldManager
+internal import KeelsonKinds
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 internal import KeelsonRegistry
@@ -113,6 +114,11 @@ final class ObjectImport: Sendable {
       if let ignored = try IgnoredFields(of: manifest) {
         request.amendMerge = { ignored.restored(in: $0, from: $1) }
       }
+      if membership?.isRollback == true {
+        request.amendMerge = { [amend = request.amendMerge] merged, stored in
+          Self.keepingEquivalentAnnotation(in: amend?(merged, stored) ?? merged, from: stored)
+        }
+      }
       var write = ObjectWrite(request: request, object: reference, body: manifest.object)
       if manifest.applied != nil || manifest.purpose != .input {
         write.confirm = { [manifest, request] plan, current throws(APIError) in
@@ -121,6 +127,27 @@ final class ObjectImport: Sendable {
       }
       return write
     } catch { throw .rejected(error) }
+  }
+
+  /// Keeps the stored last-applied annotation if it differs only in metadata that an apply ignores,
+  /// such as `creationTimestamp: null`. A version does not record that metadata.
+  private static func keepingEquivalentAnnotation(in merged: Value, from stored: Value) -> Value {
+    func configuration(of object: Value) -> Value? {
+      LastApplied.configuration(of: object)?.withMetadata { metadata in
+        for name in ServerFields.names {
+          metadata[name] = nil
+        }
+        // The manifest of a cluster-scoped object may name a namespace.
+        metadata["namespace"] = nil
+      }
+    }
+
+    let name = LastApplied.annotation
+    guard let annotation = stored[path: "metadata", "annotations", name],
+      annotation != merged[path: "metadata", "annotations", name],
+      let restored = configuration(of: merged), restored == configuration(of: stored)
+    else { return merged }
+    return merged.with(path: ["metadata", "annotations", name], annotation)
   }
 
   private func confirm(

@@ -37,6 +37,17 @@ class Versions(Case):
         assert status == 403, response
         assert 'not admitted in full for its author "ann"' in response["message"]
 
+    def test_a_rollback_leaves_objects_with_ignored_metadata_unchanged(self):
+        def generated(name, value):
+            return config_map(name, k=value) | {"metadata": {"name": name, "creationTimestamp": None}}
+
+        for value in "one", "two":
+            self.record("shop", generated("same", "one"), generated("drifted", "one"), generated("changed", value),
+                        manifest("ClusterRole", "wide", "default"), user=None)
+        self.member.must("PATCH", f"{MAPS}/drifted", {"data": {"k": "two"}})
+        written = {item["name"] for item in self.roll_back("shop", 1)[1]["objects"] if item["action"] != "unchanged"}
+        assert written == {"configmap/changed", "configmap/drifted"}, written
+
     def test_rules_hide_no_escalation(self):
         rules = [NEVER_UPDATE, {"kapp.k14s.io/update-strategy": "skip"}, {"keelson.dev/create-once": "true"}, {IGNORE: "roleRef"}]
         for number, rule in enumerate(rules):
