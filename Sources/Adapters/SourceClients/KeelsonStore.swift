@@ -85,6 +85,13 @@ package struct KeelsonStore: WritableObjectStore {
     return records
   }
 
+  package func deniesReading(_ key: Bytes) async -> Bool {
+    do throws(KeelsonError) { _ = try await client.get(stored(key), revision: .zero) } catch {
+      return error.code == .permissionDenied
+    }
+    return false
+  }
+
   /// The etcd API does not tell a server's limit, so a user who has raised it raises the client's too.
   package var transactionBytes: Int { client.configuration.maxRequestBytes }
 

@@ -110,6 +110,8 @@ package final class StagedStore: WritableObjectStore {
     state.withLock { $0.entries[key]?.record }
   }
 
+  package func deniesReading(_ key: Bytes) async -> Bool { await base?.deniesReading(key) ?? false }
+
   /// Reads records without making the commit depend on them.
   package func peek(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord] {
     let unread = state.withLock { state in keys.filter { state.entries[$0] == nil } }

@@ -10,6 +10,9 @@ public protocol WritableObjectStore: ObjectStore {
   /// Returns the latest records at some keys. A key that ends with a slash is a prefix.
   func records(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord]
 
+  /// Whether the store's own access control is known to deny this client the read of a key.
+  func deniesReading(_ key: Bytes) async -> Bool
+
   /// Commits a transaction if its preconditions hold.
   func commit(_ transaction: RecordTransaction) async throws(StoreFailure) -> WriteOutcome
 
@@ -34,6 +37,8 @@ extension WritableObjectStore {
   {
     try await commit(transaction)
   }
+
+  public func deniesReading(_ key: Bytes) async -> Bool { false }
 
   public func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {}
 

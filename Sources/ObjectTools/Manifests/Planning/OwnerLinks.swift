@@ -104,9 +104,8 @@ struct OwnerLinks {
     do throws(WriteFailure) {
       return try await linkedUID(of: owner, for: manifest, objects)
     } catch {
-      guard case .store(let failure) = error, failure.isFinal,
-        failure.message != "etcdserver: permission denied"
-      else { return nil }
+      guard case .store(let failure) = error, failure.isFinal else { return nil }
+      if await objects.store.deniesReading(owner.key) { return nil }
       throw error
     }
   }

@@ -9,7 +9,7 @@ from collections import Counter
 
 from every_feature import ADMISSION, Webhook
 from harness import MAPS, Case, Client, Member, named
-from support import APPLY, RBAC_GROUP, apply, binding, collection, config_map, manifest, must_apply
+from support import APPLY, RBAC_GROUP, apply, binding, collection, config_map, control, manifest, must_apply, text
 
 KINDS = ["ConfigMap", "Secret", "Role", "RoleBinding"]
 NAMESPACES = ["default", "kube-public"]
@@ -21,6 +21,24 @@ def rule(kind, verbs, **fields):
 
 
 class Access(Case):
+    def test_an_etcd_user_names_an_owner_without_the_right_to_read_it(self):
+        member = Member(self, "--bcrypt-cost=4").start()
+        endpoint = f"--endpoints={member.endpoint}"
+        owner = member.must("POST", collection("Secret", "default"), manifest("Secret", "owner"))
+        references = [{"apiVersion": "v1", "kind": "Secret", "name": "owner", "uid": owner["metadata"]["uid"]}]
+        for words in [
+            "user add root:secret", "user add ann:secret", "role add a", "user grant-role ann a",
+            "role grant-permission a readwrite /registry/ /registry/secrets/",
+            "role grant-permission a readwrite /registry/secrets0 /registry0", "auth enable",
+        ]:
+            control(*words.split(), endpoint)
+
+        for name, flags in {"plain": [], "atomic": ["--atomic"], "preview": ["--dry-run"]}.items():
+            with self.subTest(name):
+                dependent = config_map(name) | {"metadata": {"name": name, "ownerReferences": references}}
+                assert "1 created" in control("apply", "-f", "-", endpoint, "--user=ann:secret", *flags, stdin=text([dependent]))
+        assert member.get(f"{MAPS}/plain")["metadata"]["ownerReferences"] == references
+
     def test_no_user_writes_what_would_be_denied_alone(self):
         member, rng = Member(self).start(), random.Random(os.environ["SEED"])
         must_apply(member, [manifest("Role", name, space, rules=[rule("Secret", ["get"])]) for name in NAMES for space in NAMESPACES])
