@@ -197,9 +197,8 @@ final class ClusterWalk {
       prefersHelm && !hasPlugin && !sync.isDirectory && Paths.isFile(folder + "/Chart.yaml")
     if !sync.isFlux, isChart || hasPlugin {
       let omission = Omission(isChart ? .chart : .generator, ByteString(name))
-      if step.isSelected
-        || !isChart && reader.selected.contains(where: { Paths.isWithin($0, folder) })
-      {
+      let holdsInput = !isChart && reader.selected.contains { Paths.isWithin($0, folder) }
+      if holdsInput || step.isSelected && !reader.isExcluded(folder) {
         reader.result.skip(sync.object.origin, omission)
       } else if !isChart, !reader.isExcluded(folder) {
         reader.result.noteUnread(sync.object.origin, "\(sync.title) needs a plugin")

@@ -62,6 +62,7 @@ package final class Repository {
 
       if isFolder {
         selections[index].folders.append(real)
+        selections[index].folderNames[real] = path
       } else {
         selections[index].namedFiles.insert(real)
       }

@@ -150,8 +150,14 @@ extension RepositoryReader {
   func isExcluded(_ path: String) -> Bool {
     let search = result.options.search
     if search.excluded.isEmpty || selected.contains(path) { return false }
-    return Paths.ancestry(of: path, upTo: checkout.root).dropLast().contains {
-      search.excludes(Paths.relative($0, to: checkout.root))
+    return Paths.ancestry(of: path, upTo: checkout.root).dropLast().contains { part in
+      if search.excludes(Paths.relative(part, to: checkout.root)) { return true }
+      // As in the search of a folder, a pattern may begin with the name that the user gave it.
+      return selection.folderNames.contains { folder, name in
+        guard part != folder, Paths.isWithin(part, folder) else { return false }
+        let start = name.hasSuffix("/") ? name : name + "/"
+        return search.excludes(start + Paths.relative(part, to: folder), depth: 0)
+      }
     }
   }
 

@@ -9,6 +9,8 @@ struct Selection {
   /// The targets of the files that are links, by the places of those links.
   var links: [String: String] = [:]
   var folders: [String] = []
+  /// The folders as they were named, by canonical path.
+  var folderNames: [String: String] = [:]
 
   /// Whether the rest of the checkout is read too. Without Git it might be a home directory, so
   /// a named file must then lie below a kustomization or a chart.

@@ -611,6 +611,12 @@ class Following(Repository):
                     "shop/a.yaml": [pod("a", "other", hostPID=True)]})
         self.assert_errors(["-R", "."], {"shop/a.yaml": "hostPID"})
 
+    def test_excluded_folders_that_a_cluster_applies(self):
+        self.write({"cluster/a.yaml": [application("shop", "shop"), application("vault", "vault", plugin={"name": "p"})],
+                    "shop/a.yaml": [pod("a", dnsPolicy="Nope")], "vault/a.yaml": [pod("b")]})
+        for start in "", "../repo/":
+            self.report("-R", "../repo", "--skip=Application", "--fail-on-unchecked", f"--exclude={start}shop", f"--exclude={start}vault")
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
