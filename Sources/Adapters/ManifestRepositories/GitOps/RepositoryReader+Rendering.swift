@@ -139,8 +139,8 @@ extension RepositoryReader {
 
   /// Whether a file that is applied is part of the input. The search of a folder alone leaves out
   /// hidden files, and all but YAML and JSON.
-  private func isInput(_ path: String) -> Bool {
-    if selected.contains(path) { return true }
+  func isInput(_ path: String) -> Bool {
+    if selected.contains(path) || selection.links[path] != nil { return true }
     let isInFolder = selection.folders.contains {
       result.options.search.isRecursive ? Paths.isWithin(path, $0) : Paths.parent(of: path) == $0
     }

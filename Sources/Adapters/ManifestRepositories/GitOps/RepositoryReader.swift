@@ -56,7 +56,7 @@ final class RepositoryReader {
     var joined: Set<String> = []
     for root in unused where !consumed.contains(root.path) {
       let parts = index.parts(of: root).all
-      guard parts.contains(where: selected.contains) else { continue }
+      guard parts.contains(where: isInput) else { continue }
       let files = try render(root).compactMap { file(for: $0, looseVariables) }
       // Named files are checked together, but two overlays of one base are alternatives.
       if parts.contains(where: selection.namedFiles.contains), joined.isDisjoint(with: parts) {

@@ -617,6 +617,17 @@ class Following(Repository):
         for start in "", "../repo/":
             self.report("-R", "../repo", "--skip=Application", "--fail-on-unchecked", f"--exclude={start}shop", f"--exclude={start}vault")
 
+    def test_a_hidden_file_of_a_kustomization_outside_the_input(self):
+        self.write({"kustomization.yaml": {"resources": ["shop/.b.yaml"]},
+                    "shop/a.yaml": [pod("a")], "shop/.b.yaml": [pod("b", dnsPolicy="Nope")]})
+        self.assert_errors(["shop"], {"shop/.b.yaml": "Nope"})
+
+    def test_a_named_link_to_a_kustomization(self):
+        self.write({"cluster/a.yaml": [flux("copy", "copy")], "copy/a.yaml": [pod("a", dnsPolicy="Nope")],
+                    "shop/kustomization.yaml": {"resources": ["a.yaml"]}, "shop/a.yaml": [pod("a")]})
+        (self.root / "copy/kustomization.yaml").symlink_to("../shop/kustomization.yaml")
+        self.assert_errors(["copy/kustomization.yaml"], {"copy/a.yaml": "Nope"})
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
