@@ -148,7 +148,7 @@ final class FileIndex {
   }
 
   /// Whether the objects of these files can change how others are rendered or judged.
-  func affectsOthers(_ parts: Parts) -> Bool {
+  func affectsOthers(_ parts: Parts, isExcluded: (String) -> Bool) -> Bool {
     let kinds: Set<ByteString> = [
       "Application", "ArtifactGenerator", "ConfigMap", "CustomResourceDefinition", "GitRepository",
       "Kustomization", "LimitRange", "Namespace", "PriorityClass", "RuntimeClass", "Secret",
@@ -158,7 +158,11 @@ final class FileIndex {
     }
     if generates || hasParameters || !policyFiles.isDisjoint(with: parts.resources) { return true }
     return parts.resources.contains { file in
-      PathFile(path: file).objects.contains { kinds.contains($0["kind"]?.string ?? "") }
+      PathFile(path: file).objects.contains { object in
+        let kind = object["kind"]?.string ?? ""
+        // `policyFiles` lacks the files that the search skips, such as hidden ones.
+        return kinds.contains(kind) || kind.contains("AdmissionPolicy") && !isExcluded(file)
+      }
     }
   }
 

@@ -47,7 +47,9 @@ extension RepositoryReader {
     }
 
     // A commit hook names a few files, and each run of kustomize takes tenths of a second.
-    if affected.isEmpty, !result.options.fetchesRemoteBases, !index.affectsOthers(parts) {
+    if affected.isEmpty, !result.options.fetchesRemoteBases,
+      !index.affectsOthers(parts, isExcluded: isExcluded)
+    {
       return []
     }
     // A mere list of files needs no kustomize, unless that would turn annotations into strings.

@@ -628,6 +628,11 @@ class Following(Repository):
         (self.root / "copy/kustomization.yaml").symlink_to("../shop/kustomization.yaml")
         self.assert_errors(["copy/kustomization.yaml"], {"copy/a.yaml": "Nope"})
 
+    def test_a_hidden_policy_outside_the_input(self):
+        self.write({"cluster/a.yaml": [flux("rules", "rules"), flux("shop", "shop")],
+                    "rules/.a.yaml": policy("false"), "shop/a.yaml": [pod("a")]})
+        self.assert_errors(["shop/a.yaml"], {"shop/a.yaml": "denied"})
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
