@@ -136,6 +136,9 @@ package final class Repository {
     ByteString(names[path] ?? Paths.relative(path, to: workingFolder))
   }
 
+  /// Whether a file is selected in any checkout. One checkout may lie within another.
+  func isSelected(_ path: String) -> Bool { names[path] != nil }
+
   func add(_ cluster: ClusterManifests) { clusters.append(cluster) }
 
   func warn(about cluster: ClusterManifests, _ message: ByteString) {

@@ -202,7 +202,7 @@ final class RepositoryReader {
       (loose + filesOfNoCluster).contains(where: selection.namedFiles.contains)
       && loose.contains(where: index.policyFiles.contains)
 
-    for path in loose where selected.contains(path) || needsAll {
+    for path in loose where selected.contains(path) || needsAll && !result.isSelected(path) {
       let isSelected = selected.contains(path)
       let isNamed = selection.namedFiles.contains(path)
       // A file that is named outside any repository is meant to be a manifest.
@@ -217,7 +217,7 @@ final class RepositoryReader {
       consumed.insert(path)
     }
 
-    let crds = index.crdFiles.subtracting(consumed).subtracting(selected).sorted()
+    let crds = index.crdFiles.subtracting(consumed).filter { !result.isSelected($0) }.sorted()
     if !selection.namedFiles.isEmpty, !crds.isEmpty {
       result.add(ClusterManifests(crds.map { result.file(at: $0, isSelected: false) }))
     }

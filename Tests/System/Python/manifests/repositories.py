@@ -633,6 +633,10 @@ class Following(Repository):
                     "rules/.a.yaml": policy("false"), "shop/a.yaml": [pod("a")]})
         self.assert_errors(["shop/a.yaml"], {"shop/a.yaml": "denied"})
 
+    def test_a_named_file_in_a_submodule(self):
+        self.write({"rules.yaml": policy("true"), "a.yaml": [pod("a")], "sub/.git": "", "sub/b.yaml": [pod("b", dnsPolicy="Nope")]})
+        self.assert_errors(["a.yaml", "sub/b.yaml"], {"sub/b.yaml": "Nope"})
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
