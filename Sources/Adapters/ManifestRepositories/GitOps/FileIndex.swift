@@ -30,6 +30,8 @@ final class FileIndex {
   private(set) var namespaceFiles: Set<String> = []
   /// The files with `${`.
   private(set) var templates: Set<String> = []
+  /// The files that an Application leaves out because of a directive in them.
+  private(set) var skippedByArgo: Set<String> = []
   private(set) var usesPostBuild = false
   /// Whether a policy may have parameters, which can be objects of any kind.
   private var hasParameters = false
@@ -181,6 +183,8 @@ final class FileIndex {
         guard sync.takes(entry, isFolder: isFolder) else { continue }
         if isFolder, !sync.isFlux || kustomization(in: path) == nil {
           if Paths.canonical(path) == path { pending.append(entry + "/") }
+        } else if !sync.isFlux, Self.hasSkipDirective(path) {
+          skippedByArgo.insert(path)
         } else if isFolder || entry.hasSuffix(".jsonnet") || omission(of: path) == nil {
           let file = isFolder ? kustomization(in: path)?.path ?? path : path
           if ignored?.contains(file) != true { resources.append(.string(ByteString(entry))) }
@@ -192,6 +196,11 @@ final class FileIndex {
   }
 
   // MARK: Other tools
+
+  private static func hasSkipDirective(_ path: String) -> Bool {
+    guard Paths.isFile(path), let bytes = PathFile(path: path).contents else { return false }
+    return ByteString(decoding: bytes).contains("+argocd:skip-file-rendering")
+  }
 
   /// Returns the folder of the Helm chart that a file is a template or a setting of.
   private func chart(of file: String) -> String? {

@@ -209,6 +209,8 @@ final class RepositoryReader {
       let mayBeOther = hasSurroundings || !isNamed
       if mayBeOther, let omission = index.omission(of: path, isNamed: isNamed) {
         if isSelected { result.skip(path, omission) }
+      } else if index.skippedByArgo.contains(path) {
+        if isSelected { result.skip(path, Omission(.otherTool, result.name(of: path))) }
       } else if hasVariables, index.templates.contains(path) {
         result.looseFiles += objects(in: path).compactMap { file(for: $0, looseVariables) }
       } else {

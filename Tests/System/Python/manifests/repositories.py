@@ -637,6 +637,13 @@ class Following(Repository):
         self.write({"rules.yaml": policy("true"), "a.yaml": [pod("a")], "sub/.git": "", "sub/b.yaml": [pod("b", dnsPolicy="Nope")]})
         self.assert_errors(["a.yaml", "sub/b.yaml"], {"sub/b.yaml": "Nope"})
 
+    def test_a_file_that_argo_cd_does_not_render(self):
+        self.write({"cluster/a.yaml": [application("shop", "shop")],
+                    "shop/a.yaml": "# +argocd:skip-file-rendering\n" + text([pod("a", dnsPolicy="Nope")])})
+        self.assertIn("shop/a.yaml", str(self.report("-R", ".")["unchecked"]))
+        self.write({"cluster/a.yaml": [flux("shop", "shop")]})
+        self.assert_errors(["-R", "."], {"shop/a.yaml": "Nope"})
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
