@@ -4,7 +4,7 @@ package import KeelsonPrimitives
 
 /// A repository does not always tell which of its parts go to the same cluster.
 extension Repository {
-  private static let levelPath: [ByteString] = [
+  static let levelPath: [ByteString] = [
     "metadata", "labels", "pod-security.kubernetes.io/enforce",
   ]
 

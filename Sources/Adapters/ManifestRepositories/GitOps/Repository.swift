@@ -158,6 +158,9 @@ package final class Repository {
       unknownVariables.formUnion(markers.names(in: ByteString(decoding: file.bytes)))
     } else {
       contextFiles.insert(file.name)
+      // The pods of the input are checked without a level that is unknown.
+      let level = object.value.value(at: Self.levelPath)?.string ?? ""
+      unknownVariables.formUnion(markers.names(in: level))
     }
     return file
   }

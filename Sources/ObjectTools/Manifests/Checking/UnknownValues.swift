@@ -146,6 +146,9 @@ package struct UnknownValues: Hashable, Sendable {
     case .any, .either: return nil
     // An empty JSON object is valid in every type of Secret.
     case .string where path.first == "stringData": return .scalar("{}")
+    // An invalid level would enforce `restricted`, and an invalid version rejects the Namespace.
+    case .string where path.last?.hasPrefix("pod-security.kubernetes.io/") == true:
+      return .scalar(path.last?.hasSuffix("-version") == true ? "latest" : "privileged")
     case .string:
       let samples = [
         "cidr": "192.0.2.\(number % 256)/32", "ipv4": "192.0.2.\(number % 256)",

@@ -644,6 +644,16 @@ class Following(Repository):
         self.write({"cluster/a.yaml": [flux("shop", "shop")]})
         self.assert_errors(["-R", "."], {"shop/a.yaml": "Nope"})
 
+    def test_unknown_variables_in_pod_security_labels(self):
+        versioned = namespace("safe", "baseline")
+        versioned["metadata"]["labels"]["pod-security.kubernetes.io/enforce-version"] = "${VERSION}"
+        self.write({"cluster/a.yaml": [flux("shop", "shop", postBuild={"substituteFrom": [{"kind": "Secret", "name": "absent"}]})],
+                    "shop/namespaces.yaml": [versioned, namespace("open", "${LEVEL}")],
+                    "shop/a.yaml": [pod("a", "open")], "shop/b.yaml": [pod("b", "safe", hostPID=True)]})
+        for name in ".", "shop/b.yaml":
+            self.assert_errors(["-R", name], {"shop/b.yaml": "hostPID"})
+        self.assertEqual(self.report("shop/a.yaml")["unknownVariables"], ["LEVEL"])
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
