@@ -44,6 +44,8 @@ package struct ManifestImport {
   private var withdrawals: [Bytes: Manifest] = [:]
   private var owners = OwnerLinks()
   var summary = ImportSummary()
+  /// The first error of each invalid object in `ImportOptions.contextFiles`, by file.
+  private(set) var contextErrors: [ByteString: [ManifestError]] = [:]
   private var hasLoadedCRDs = false
   private var hasImportedCRDs = false
   private var bytesRead = 0
@@ -420,7 +422,10 @@ package struct ManifestImport {
   }
 
   mutating func fail(_ errors: [ManifestError], _ report: Report) {
-    if let file = errors.first?.file, options.contextFiles.contains(file) { return }
+    if let first = errors.first, options.contextFiles.contains(first.file) {
+      if first.omission == nil { contextErrors[first.file, default: []].append(first) }
+      return
+    }
     summary.failed += 1
     for error in errors { report(.failed(error)) }
   }

@@ -149,6 +149,24 @@ package struct ManifestValidation {
     return findings
   }
 
+  /// Returns warnings for the errors in those objects that set rules for others.
+  private static func warnings(aboutRulesIn file: any ManifestFile, _ errors: [ManifestError])
+    -> [ManifestError]
+  {
+    let ruleKinds: Set<ByteString> = ["CustomResourceDefinition", "LimitRange", "Namespace"]
+    var objects: [(start: Position, kind: ByteString)] = []
+    file.forEachObject { objects.append(($0.position, $0["kind"]?.string ?? "")) }
+
+    return errors.compactMap { error in
+      let position = error.position ?? .start
+      let kind = objects.last { $0.start <= position }?.kind ?? ""
+      guard ruleKinds.contains(kind) || kind.contains("AdmissionPolicy") else { return nil }
+      var warning = error
+      warning.message = "the input was checked without this invalid \(kind): \(error.message)"
+      return warning
+    }
+  }
+
   private static func expressions(in value: Value) -> ByteString {
     let parts = value.elements ?? value.object?.members.map(\.value) ?? []
     return value.string("expression") + " " + parts.map(expressions).joined()
@@ -180,6 +198,10 @@ package struct ManifestValidation {
     findings.valid.removeAll { options.contextFiles.contains($0.file) }
     findings.warnings.removeAll { options.contextFiles.contains($0.file) }
     findings.skipped.removeAll { options.contextFiles.contains($0.file) }
+    for file in files {
+      guard let errors = planner.contextErrors[file.name] else { continue }
+      findings.warnings += Self.warnings(aboutRulesIn: file, errors)
+    }
     findings.summary.created = findings.valid.count
     findings.summary.skipped = findings.skipped.count
     findings.summary.failed = summary.failed

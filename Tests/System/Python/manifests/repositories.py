@@ -654,6 +654,12 @@ class Following(Repository):
             self.assert_errors(["-R", name], {"shop/b.yaml": "hostPID"})
         self.assertEqual(self.report("shop/a.yaml")["unknownVariables"], ["LEVEL"])
 
+    def test_invalid_rules_outside_the_input_are_reported(self):
+        self.write({"cluster/a.yaml": [flux("shop", "shop")], "shop/a.yaml": [pod("a")],
+                    "shop/rules.yaml": policy("1 +"), "shop/unrelated.yaml": [config_map("A")]})
+        warnings = self.report("shop/a.yaml", "--fail-on-unchecked")["warnings"]
+        self.assertEqual([warning["file"] for warning in warnings], ["shop/rules.yaml"])
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
