@@ -128,6 +128,9 @@ struct ClusterReader {
       result.skip(sync.object.origin, Omission(.otherSource, "further changes to \(sync.title)"))
     }
     reader.unresolved.add(walk)
+    for step in walk.unresolved where !step.isSelected && walk.isDeclared {
+      reader.noteUnfollowed(step.sync.object.origin)
+    }
 
     var items = walk.items
     // Orders that all point to other repositories say nothing about the files around them.

@@ -111,9 +111,9 @@ final class ClusterWalk {
           let cycle = (ancestors[start...] + [sync]).map(\.title).joined(separator: ", ")
           fail(step, "these apply each other in a cycle: \(cycle)")
         } else if let followed = seen[step.identity] {
-          guard step.isSelected, followed.sync.effectiveSpec != sync.effectiveSpec else { continue }
+          guard followed.sync.effectiveSpec != sync.effectiveSpec else { continue }
           let omission = Omission(.otherSource, "a second form of \(sync.title)")
-          reader.result.skip(sync.object.origin, omission)
+          reader.skip(sync.object.origin, omission, isSelected: step.isSelected)
         } else {
           seen[step.identity] = step
           pending.append(step)
@@ -202,6 +202,8 @@ final class ClusterWalk {
         reader.result.skip(sync.object.origin, omission)
       } else if !isChart, !reader.isExcluded(folder) {
         reader.result.noteUnread(sync.object.origin, "\(sync.title) needs a plugin")
+      } else if !reader.isExcluded(folder) {
+        reader.noteUnfollowed(sync.object.origin)
       }
       return []
     }
@@ -210,8 +212,9 @@ final class ClusterWalk {
     if visibleSources(for: step).includesOtherRepository(at: sync) {
       ignored.append("the included repositories")
     }
-    for setting in ignored where step.isSelected {
-      reader.result.skip(sync.object.origin, Omission(.otherSource, "\(setting) of \(sync.title)"))
+    for setting in ignored {
+      let omission = Omission(.otherSource, "\(setting) of \(sync.title)")
+      reader.skip(sync.object.origin, omission, isSelected: step.isSelected)
     }
 
     let isSelected = step.isSelected || visibleSources(for: step).hasSelectedVariables(of: sync)

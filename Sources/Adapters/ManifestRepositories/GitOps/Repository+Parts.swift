@@ -52,6 +52,19 @@ extension Repository {
     warn(about: part, message)
   }
 
+  /// Most such sources hold no rules, so they get one warning together, and fail nothing.
+  func warnOfUnfollowedSources() {
+    guard let first = unfollowed.min(),
+      let cluster = clusters.first(where: { $0.isDeclared && !input(of: $0).isEmpty })
+    else { return }
+    let others: ByteString = unfollowed.count > 1 ? " and \(unfollowed.count - 1) more" : ""
+    let message: ByteString = """
+      some sources or settings of \(name(of: first))\(others) were not followed, so any rules in \
+      them were not applied; a check of the whole repository lists them
+      """
+    warn(about: cluster, message)
+  }
+
   /// Returns a warning for each namespace that a part uses, and that only another part restricts.
   func unappliedPodSecurity() -> [ManifestError] {
     let outside = outsideRules.map { ClusterManifests([PathFile(path: $0)], name: name(of: $0)) }

@@ -33,6 +33,8 @@ package final class Repository {
   var looseFiles: [any ManifestFile] = []
   /// The files around the input that may hold rules, but were checked with no part of it.
   var outsideRules: [String] = []
+  /// The files around the input whose sources or settings were not followed.
+  var unfollowed: Set<String> = []
   /// The paths as the user knows them, by canonical path.
   private var names: [String: String] = [:]
   /// The objects that are not files on the disk, by the names of their files in `clusters`.
@@ -94,6 +96,7 @@ package final class Repository {
       clusters.insert(ClusterManifests(looseFiles, name: name), at: 0)
     }
     warnOfOutsidePolicies()
+    warnOfUnfollowedSources()
   }
 
   /// A user who names a policy and a workload expects the policy to apply to that workload.

@@ -20,7 +20,7 @@ extension RepositoryReader {
     var items: [Item] = []
     consumed.insert(path)
     if path.hasSuffix(".jsonnet") {
-      if isSelected { result.skip(path, Omission(.generator, result.name(of: path))) }
+      skip(path, Omission(.generator, result.name(of: path)), isSelected: isSelected)
       return []
     }
     let error = PathFile(path: path).forEachObject {
@@ -50,6 +50,10 @@ extension RepositoryReader {
     if affected.isEmpty, !result.options.fetchesRemoteBases,
       !index.affectsOthers(parts, isExcluded: isExcluded)
     {
+      for file in parts.all {
+        let hasExternalParts = index.kustomization(at: file)?.hasExternalParts == true
+        if hasExternalParts || file.hasSuffix(".jsonnet") { noteUnfollowed(file) }
+      }
       return []
     }
     // A mere list of files needs no kustomize, unless that would turn annotations into strings.
@@ -82,8 +86,8 @@ extension RepositoryReader {
       outcome = Result { () throws(KustomizeBuild.Problem) in try build.objects(of: root) }
     }
     // A part that was left out may change any object of the build.
-    for (file, omission) in build.omissions where !affected.isEmpty {
-      result.skip(file, omission)
+    for (file, omission) in build.omissions {
+      skip(file, omission, isSelected: !affected.isEmpty)
     }
 
     switch outcome {
@@ -111,6 +115,19 @@ extension RepositoryReader {
       }
       return []
     }
+  }
+
+  /// Lists an omission in the summary, or notes it for a warning if it is outside the input.
+  func skip(_ path: String, _ omission: Omission, isSelected: Bool) {
+    if isSelected {
+      result.skip(path, omission)
+    } else {
+      noteUnfollowed(path)
+    }
+  }
+
+  func noteUnfollowed(_ path: String) {
+    if !isExcluded(path) { result.unfollowed.insert(path) }
   }
 
   private func noteLinks(usedBy root: Kustomization, _ parts: FileIndex.Parts) {

@@ -38,6 +38,13 @@ struct Kustomization {
 
   var isComponent: Bool { content["kind"] == "Component" }
 
+  /// Whether it takes objects from a remote base or a chart.
+  var hasExternalParts: Bool {
+    let entries = content.list("resources") + content.list("bases") + content.list("components")
+    let hasRemote = entries.compactMap(\.string).contains { Self.isRemote(String($0)) }
+    return hasRemote || !content.list("helmCharts").isEmpty
+  }
+
   /// Returns nil if the folder has no kustomization.
   static func read(in folder: String) -> Kustomization? {
     let paths = ManifestSearch.kustomizations.map { "\(folder)/\($0)" }.filter(Paths.isFile)

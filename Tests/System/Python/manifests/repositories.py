@@ -660,6 +660,13 @@ class Following(Repository):
         warnings = self.report("shop/a.yaml", "--fail-on-unchecked")["warnings"]
         self.assertEqual([warning["file"] for warning in warnings], ["shop/rules.yaml"])
 
+    def test_unfollowed_sources_outside_the_input_are_reported(self):
+        self.write({"shop/a.yaml": [pod("a")], "jsonnet/a.jsonnet": "{}",
+                    "remote/kustomization.yaml": {"resources": ["https://example.test/team/other//rules"]}})
+        for path in "remote", "jsonnet", "missing":
+            self.write({"cluster/a.yaml": [application("shop", "shop"), application("rules", path)]})
+            self.assertIn("were not followed", str(self.report("shop/a.yaml", "--fail-on-unchecked")["warnings"]))
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
