@@ -26,6 +26,8 @@ package struct ManifestSearch: Sendable {
   package var excluded: [String] = []
   /// Whether broken links and folders that cannot be read are skipped. Otherwise they are errors.
   var skipsUnreadable = false
+  /// Whether the links to folders that are not followed are returned among the files.
+  var listsFolderLinks = false
   var allowsNoFiles = false
   var foldersMax = Int.max
 
@@ -91,6 +93,8 @@ package struct ManifestSearch: Sendable {
         files.append(PathFile(path: path))
       case S_IFDIR where isRecursive && (followsLinks || !Self.isLink(path)):
         files += try list(path, depth: depth + 1, &visited)
+      case S_IFDIR where isRecursive && listsFolderLinks:
+        files.append(PathFile(path: path))
       default: break
       }
     }

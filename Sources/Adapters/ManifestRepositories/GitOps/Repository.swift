@@ -35,6 +35,8 @@ package final class Repository {
   var outsideRules: [String] = []
   /// The files around the input whose sources or settings were not followed.
   var unfollowed: Set<String> = []
+  /// The files that have a part in the objects of the input, or are listed as skipped.
+  var accounted: Set<String> = []
   /// The paths as the user knows them, by canonical path.
   private var names: [String: String] = [:]
   /// The objects that are not files on the disk, by the names of their files in `clusters`.
@@ -53,6 +55,7 @@ package final class Repository {
     self.options = options
     var search = options.search
     search.takesKustomizations = true
+    search.listsFolderLinks = true
 
     var selections: [Selection] = []
     for path in paths {
@@ -70,6 +73,10 @@ package final class Repository {
       }
       for name in isFolder ? try search.files(in: path).map({ String($0.name) }) : [path] {
         guard let file = Paths.canonical(name) else { throw .init(reading: name) }
+        if Paths.isFolder(file) {
+          selections[index].folderLinks[Paths.place(of: name) ?? file] = file
+          continue
+        }
         if checkout.isGit, !checkout.contains(file) {
           let message: ByteString = "the link leads out of the repository"
           errors.append(ManifestError(file: ByteString(name), position: .start, message: message))
@@ -148,8 +155,16 @@ package final class Repository {
     warnings.append(ManifestError(file: cluster.name, position: nil, message: message))
   }
 
+  func warn(aboutFile path: String, _ message: ByteString) {
+    warnings.append(ManifestError(file: name(of: path), position: nil, message: message))
+  }
+
   func file(at path: String, isSelected: Bool) -> any ManifestFile {
-    if !isSelected { contextFiles.insert(name(of: path)) }
+    if isSelected {
+      accounted.insert(path)
+    } else {
+      contextFiles.insert(name(of: path))
+    }
     return PathFile(path: String(name(of: path)))
   }
 
@@ -158,6 +173,7 @@ package final class Repository {
       name: "\(object.origin) (object \(rendered.count))", bytes: object.value.json)
     rendered[file.name] = object
     if isSelected {
+      accounted.insert(object.origin)
       unknownVariables.formUnion(markers.names(in: ByteString(decoding: file.bytes)))
     } else {
       contextFiles.insert(file.name)
@@ -185,6 +201,7 @@ package final class Repository {
   }
 
   func skip(_ path: String, _ omission: Omission) {
+    accounted.insert(path)
     let subject = revealed(omission.subject)
     var notice = ManifestError(
       file: name(of: path), position: nil, message: "skipped: \(omission.cause.title): \(subject)")

@@ -42,6 +42,7 @@ extension RepositoryReader {
     noteLinks(usedBy: root, parts)
     let touched = isSelected ? Set(parts.all + [root.path]) : affectedFiles(of: root, parts)
     let affected = touched.filter { !isExcluded($0) }
+    result.accounted.formUnion(affected.intersection(parts.settings))
     func unrendered() -> [Item] {
       parts.resources.flatMap { objects(in: $0, isSelected: affected.contains($0)) }
     }
@@ -92,6 +93,10 @@ extension RepositoryReader {
 
     switch outcome {
     case .success(let objects):
+      // An object without an origin may come from any file.
+      if objects.contains(where: { $0.origin == root.path }) {
+        result.accounted.formUnion(affected)
+      }
       return objects.map { object in
         var object = object
         object.renderer = root.path

@@ -69,6 +69,7 @@ final class RepositoryReader {
     consumed.subtract(filesOfNoCluster.subtracting(selected))
     readLooseFiles()
     reportUnusedLinks()
+    reportUnaccountedInput()
     result.outsideRules += index.policyFiles.subtracting(consumed).subtracting(selected).sorted()
       .filter { index.omission(of: $0) == nil }
   }
@@ -190,6 +191,24 @@ final class RepositoryReader {
       let isOrder = index.syncs[target] != nil && !Paths.isWithin(target, Paths.parent(of: link))
       guard isOrder || index.kustomization(at: link) != nil else { continue }
       result.noteUnread(link, "it is a link, and was read only in the folder of its target")
+    }
+  }
+
+  /// Reports the input that was neither checked nor skipped, whatever has dropped it.
+  private func reportUnaccountedInput() {
+    for (link, target) in selection.folderLinks.sorted(by: { $0.key < $1.key }) {
+      if isInput(target) { continue }
+      if result.accounted.contains(where: { Paths.isWithin($0, target) }) { continue }
+      result.skip(link, Omission(.otherSource, "the linked folder \(result.name(of: link))"))
+    }
+
+    // A build that fails drops all its files, and has an error already.
+    guard result.errors.isEmpty else { return }
+    for path in selection.files where !result.accounted.contains(path) {
+      guard index.kustomization(at: path) == nil, index.omission(of: path) == nil,
+        !PathFile(path: path).objects.isEmpty
+      else { continue }
+      result.warn(aboutFile: path, "none of its objects was checked, because no build outputs them")
     }
   }
 

@@ -8,6 +8,8 @@ struct Selection {
   var namedFiles: Set<String> = []
   /// The targets of the files that are links, by the places of those links.
   var links: [String: String] = [:]
+  /// The same for links to folders, which the search does not follow.
+  var folderLinks: [String: String] = [:]
   var folders: [String] = []
   /// The folders as they were named, by canonical path.
   var folderNames: [String: String] = [:]

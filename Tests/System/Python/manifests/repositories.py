@@ -667,6 +667,16 @@ class Following(Repository):
             self.write({"cluster/a.yaml": [application("shop", "shop"), application("rules", path)]})
             self.assertIn("were not followed", str(self.report("shop/a.yaml", "--fail-on-unchecked")["warnings"]))
 
+    def test_input_that_nothing_reads_is_reported(self):
+        deletion = {"patch": json.dumps(manifest("Pod", "a") | {"$patch": "delete"})}
+        self.write({"shop/kustomization.yaml": {"resources": ["a.yaml", "b.yaml"], "patches": [deletion]},
+                    "shop/a.yaml": [pod("a", dnsPolicy="Nope")], "shop/b.yaml": [pod("b")], "other/c.yaml": [pod("c")]})
+        (self.root / "shop/more").symlink_to("../other")
+        report = self.report("-R", "shop", "--fail-on-unchecked")
+        self.assertEqual([warning["file"] for warning in report["warnings"]], ["shop/a.yaml"])
+        self.assertIn("shop/more", str(report["unchecked"]))
+        self.assertEqual(self.report("-R", ".")["unchecked"], [])
+
     def test_settings_that_are_ignored_are_reported(self):
         self.write({"one/all.yaml": [flux("shop", "shop", patchesStrategicMerge=[pod("a")])], "two/all.yaml": [application("a", "shop")],
                     "set.yaml": [manifest("ResourceSet", "apps", apiVersion="fluxcd.controlplane.io/v1", spec={})],
