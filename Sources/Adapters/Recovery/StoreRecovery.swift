@@ -63,6 +63,7 @@ package struct StoreRecovery {
         "warning: the store's history has a later state than the backup; to take that, leave out \(olderStates)"
       )
     }
+    if let note = search.reusedNamesNote { findings.warnings.append(note) }
     if let lost = search.missing.first(where: { $0.name != nil })
       ?? (search.objects.isEmpty && search.undecided.isEmpty ? search.missing.first : nil)
     {

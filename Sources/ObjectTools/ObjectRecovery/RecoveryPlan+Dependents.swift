@@ -86,11 +86,6 @@ extension RecoveryPlan {
 }
 
 extension PastObject {
-  fileprivate var fullTitle: ByteString {
-    let title = type.title(of: name)
-    return namespace.map { "\(title) in \($0)" } ?? title
-  }
-
   /// Whether a controller deletes it once no object has one of these UIDs.
   fileprivate func isDeleted(with uids: Set<ByteString>) -> Bool {
     let owners = metadata?.owners ?? []

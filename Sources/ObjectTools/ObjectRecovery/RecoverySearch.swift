@@ -23,6 +23,11 @@ public struct PastObject: Sendable {
   var isContainer: Bool { type.isA(.namespaces) || type.isA(.customResourceDefinitions) }
   var name: ByteString { type.identity(ofKey: record.key)?.name ?? "" }
   var namespace: ByteString? { type.identity(ofKey: record.key)?.namespace }
+
+  var fullTitle: ByteString {
+    let title = type.title(of: name)
+    return namespace.map { "\(title) in \($0)" } ?? title
+  }
 }
 
 extension StoredRecord {
@@ -74,7 +79,10 @@ public struct RecoverySearch {
   /// The same, with the kinds whose CRDs have been deleted since the objects existed.
   private(set) var pastTable: ResourceTable
   private let filter: ((Value) -> Bool)?
-  private var keys: Set<Bytes> = []
+  /// The index in `objects` for each key.
+  private var indexes: [Bytes: Int] = [:]
+  /// The titles of deleted objects that are left out, because another object has their name.
+  private var displaced: Set<ByteString> = []
   /// Named objects in the last state of a backup that the store still has. They are taken only if
   /// no deletion turns up, because they may be replacements for the deleted objects.
   private var undeleted: [Bytes: PastObject] = [:]
@@ -137,6 +145,17 @@ public struct RecoverySearch {
     updateMissing()
   }
 
+  /// Names the first objects that are left out because their names were used again.
+  package var reusedNamesNote: ByteString? {
+    if displaced.isEmpty { return nil }
+    let shown = Array(displaced.sorted().prefix(10))
+    let rest: ByteString =
+      displaced.count > shown.count ? " and \(displaced.count - shown.count) more" : ""
+    return "note: several objects have had these names, and not all of them return: "
+      + shown.joined(separator: ", ") + rest
+      + ". To choose one, give its name, with --at if necessary"
+  }
+
   /// Adds the kinds that have been defined since the search.
   package mutating func addKinds(of current: ResourceTable) {
     for type in current.types where type.isCustom && table.type(ofKey: type.prefix()) == nil {
@@ -173,9 +192,11 @@ public struct RecoverySearch {
     var roots: [(object: PastObject, revision: Revision?)] = []
     for deletion in versions.deleted.values.sorted(by: { $0.lastRevision < $1.lastRevision }) {
       let key = deletion.record.key
-      guard !superseded.contains(key), let object = selected(deletion.record),
-        object.isNamed || versions.alive[key] == nil
-      else { continue }
+      guard !superseded.contains(key), let object = selected(deletion.record) else { continue }
+      guard object.isNamed || versions.alive[key] == nil else {
+        if !versions.has(deletion.record) { displaced.insert(object.fullTitle) }
+        continue
+      }
       roots.append((object, deletion.lastRevision))
       deleters[key] = deleters[key] ?? deletion.author
     }
@@ -196,9 +217,28 @@ public struct RecoverySearch {
 
   private mutating func updateMissing() {
     missing.removeAll { selection in
-      selection.name == nil
-        ? keys.contains { $0.starts(with: selection.key) } : keys.contains(selection.key)
+      if selection.name == nil { return indexes.keys.contains { $0.starts(with: selection.key) } }
+      guard let index = indexes[selection.key] else { return false }
+      // A dependent that still exists may be the replacement of the named object.
+      return objects[index].isNamed || undeleted[selection.key] == nil
     }
+  }
+
+  /// Returns whether the object is taken. Of two with one name, a named one wins, or else the later one.
+  private mutating func insert(_ object: PastObject) -> Bool {
+    guard let index = indexes[object.record.key] else {
+      indexes[object.record.key] = objects.count
+      objects.append(object)
+      return true
+    }
+
+    let other = objects[index]
+    if other.metadata?.uid != object.metadata?.uid { displaced.insert(object.fullTitle) }
+    guard !other.isNamed, object.isNamed || object.record.modRevision > other.record.modRevision
+    else { return false }
+    objects[index] = object
+    versions[object.record.key] = nil
+    return true
   }
 
   /// Adds objects, each with what it contained and owned at its own revision. It reads the state at the first revision
@@ -231,18 +271,19 @@ public struct RecoverySearch {
       try await source.forEachChange(below: Bytes("/registry/".utf8), in: start.next...end) {
         change in
         while let root = rest.first, root.revision ?? end < change.modRevision {
-          found += state.take(of: rest.removeFirst().object).map { ($0, root.revision) }
+          found += state.family(of: rest.removeFirst().object).map { ($0, root.revision) }
         }
         state.apply(change)
         namespaces.apply(change)
       }
     }
-    for root in rest { found += state.take(of: root.object).map { ($0, root.revision) } }
+    for root in rest { found += state.family(of: root.object).map { ($0, root.revision) } }
 
     // An owned Namespace or CRD has taken its contents along, and only those of roots were read.
-    let rootKeys = Set(roots.map(\.object.record.key))
+    let rootRevisions = Dictionary(grouping: roots, by: \.object.record.key)
+      .mapValues { $0.map(\.revision) }
     let further = found.filter {
-      !state.covers($0.object) && !rootKeys.contains($0.object.record.key)
+      !state.covers($0.object) && rootRevisions[$0.object.record.key]?.contains($0.revision) != true
     }
     guard further.isEmpty else {
       let all = (roots + further).sorted { ($0.revision ?? .zero) < ($1.revision ?? .zero) }
@@ -251,18 +292,15 @@ public struct RecoverySearch {
 
     undecided.formUnion(state.encrypted)
     var sets: [PastVersions] = []
-    // Two roots can bring objects of one name. A named one wins, and otherwise the later one.
+    // The winner for each name comes first, so that only its versions are read.
     found.sort { ($0.revision ?? .zero) > ($1.revision ?? .zero) }
-    for (object, revision) in roots.filter(\.object.isNamed) + found {
+    for (var object, revision) in roots.filter(\.object.isNamed) + found {
+      object.namespaceUID = object.namespace.flatMap { namespaces.uid(of: $0, at: revision) }
       if table.type(ofKey: object.record.key) == nil {
         lostCRDs.insert(object.type.qualifiedName)
-      } else if keys.insert(object.record.key).inserted {
-        var object = object
-        object.namespaceUID = object.namespace.flatMap { namespaces.uid(of: $0, at: revision) }
-        objects.append(object)
-        if let set = PastVersions(of: object, at: revision, root: storageRoot) {
-          sets.append(set)
-        }
+      } else if insert(object), let set = PastVersions(of: object, at: revision, root: storageRoot)
+      {
+        sets.append(set)
       }
     }
     for set in await PastVersions.read(sets, from: source) {

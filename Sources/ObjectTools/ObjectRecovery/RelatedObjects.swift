@@ -95,20 +95,21 @@ struct RelatedObjects {
     }
   }
 
-  /// Removes and returns the contents of a root, and everything that it or those contents own.
-  mutating func take(of root: PastObject) -> [PastObject] {
-    var found = (Self.container(root).flatMap { members[$0] } ?? []).compactMap {
-      objects.removeValue(forKey: $0)
-    }
+  /// Returns the contents of a root, and everything that it or those contents own.
+  func family(of root: PastObject) -> [PastObject] {
+    var found = (Self.container(root).flatMap { members[$0] } ?? []).compactMap { objects[$0] }
     var owners = [root] + found
+    var visited = Set(owners.map(\.record.key))
     while let owner = owners.popLast() {
       guard let uid = owner.metadata?.uid else { continue }
-      let owned = (members[uid] ?? []).filter {
-        objects[$0]?.metadata?.owners.contains { $0.uid == uid } == true
+      for key in members[uid] ?? [] {
+        guard let object = objects[key],
+          object.metadata?.owners.contains(where: { $0.uid == uid }) == true,
+          visited.insert(key).inserted
+        else { continue }
+        found.append(object)
+        owners.append(object)
       }
-      .compactMap { objects.removeValue(forKey: $0) }
-      found += owned
-      owners += owned
     }
     return found
   }
