@@ -56,7 +56,7 @@ public struct RecoveryPlan: Sendable {
   /// What the user may have to repair by hand.
   public internal(set) var notes: [ByteString] = []
   /// What is lost or left out, apart from the conflicts.
-  package private(set) var omissions: [ByteString] = []
+  package internal(set) var omissions: [ByteString] = []
   /// The versions that may have to follow their parents, by the parents' indexes in `items`.
   var pendingVersions: [Int: PastVersions] = [:]
   /// Whether an object that is left out, or cannot be read, may be the dependent of an item.
@@ -94,6 +94,7 @@ public struct RecoveryPlan: Sendable {
     await planVersions(search, in: store, overwrites: overwrites)
     try await checkEncryption(search, in: store, membersDecrypt)
     checkAPIVersions(live)
+    checkNamespaceUIDs()
     if !overwrites { checkBindings(live) }
     checkContainers(live)
     if items.contains(where: { $0.isWritten && $0.past.type.isA(.services) }),
@@ -111,6 +112,8 @@ public struct RecoveryPlan: Sendable {
       checkContainers(live)
     } while items.count(where: \.isWritten) < writtenCount
     checkVolumes(live)
+    noteTerminatingOwners(live, search.pastTable)
+    noteReusedNamespaces(live)
     noteLifetimes(search.pastTable)
     omissions += search.lostCRDs.sorted().map {
       "the \($0) are left out, because their CRD is gone; name crd/\($0) too"
@@ -201,70 +204,6 @@ public struct RecoveryPlan: Sendable {
       ? .conflict("it exists and has changed; --overwrite replaces it") : .keep
   }
 
-  /// Rejects objects whose namespace or CRD is missing or being deleted.
-  private mutating func checkContainers(_ live: [Bytes: StoredRecord]) {
-    let created = Set(items.filter(\.isWritten).map(\.past.record.key))
-    let absent = Set(items.filter { !$0.isWritten && $0.live == nil }.map(\.past.record.key))
-    for (index, item) in items.enumerated() where item.isWritten {
-      let crd = Self.crdKey(of: item).flatMap { live[$0] }
-      if item.past.type.isTerminating
-        || crd.flatMap({ ObjectMetadata($0.value) })?.isDeleted == true
-      {
-        items[index].action = .conflict("its CRD is being deleted")
-      } else if let key = Self.crdKey(of: item), absent.contains(key) {
-        items[index].action = .conflict("its CRD cannot be recovered")
-      }
-      guard let key = Self.namespaceKey(of: item), !created.contains(key) else { continue }
-      if let record = live[key] {
-        if ObjectMetadata(record.value)?.isDeleted == true {
-          items[index].action = .conflict("its namespace is being deleted")
-        }
-      } else {
-        items[index].action = .conflict(
-          "its namespace is gone; recover namespace/\(item.namespace ?? "")")
-      }
-    }
-  }
-
-  /// Rejects RoleBindings that would return into another Namespace of the same name.
-  private mutating func checkBindings(_ live: [Bytes: StoredRecord]) {
-    var namespaces = live
-    for item in items where item.isWritten && item.past.type.isA(.namespaces) {
-      namespaces[item.past.record.key] = item.past.record
-    }
-
-    for (index, item) in items.enumerated()
-    where item.isWritten && item.past.type.isA(.roleBindings) && !item.past.isNamed {
-      guard let key = Self.namespaceKey(of: item), let namespace = namespaces[key] else { continue }
-      if namespace.isEncrypted, namespace.modRevision > item.revision {
-        items[index].action = .conflict(
-          "its encrypted namespace may be another one of that name; give --encryption-provider-config"
-        )
-      } else if let uid = item.past.namespaceUID, ObjectMetadata(namespace.value)?.uid != uid {
-        items[index].action = .conflict(
-          "it would grant rights in another namespace of that name; name it to recover it")
-      }
-    }
-  }
-
-  /// Rejects objects that the garbage collector would delete at once.
-  private mutating func checkOwners(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
-    let written = Set(items.filter(\.isWritten).compactMap(\.past.metadata?.uid))
-    for (index, item) in items.enumerated() where item.isWritten {
-      guard let owners = item.past.metadata?.owners, let first = owners.first else { continue }
-      let hasOwner = owners.contains { owner in
-        guard !written.contains(owner.uid),
-          let key = Self.key(of: owner, in: item.namespace, table)
-        else { return true }
-        return live[key].map { ObjectMetadata($0.value).map { $0.uid == owner.uid } ?? true }
-          ?? false
-      }
-      if hasOwner { continue }
-      items[index].action = .conflict(
-        "its owner \(first.kind.lowercased())/\(first.name) is gone, so it would be collected")
-    }
-  }
-
   /// Notes the objects that may go sooner, or stay longer, than a user expects.
   private mutating func noteLifetimes(_ table: ResourceTable) {
     for item in items where item.isWritten {
@@ -301,10 +240,6 @@ public struct RecoveryPlan: Sendable {
         notes.append("\(volume) is \(phase); check that it is bound again")
       }
     }
-  }
-
-  private static func namespaceKey(of item: Item) -> Bytes? {
-    item.namespace.map { ResourceType.namespaces.key(namespace: nil, name: $0) }
   }
 
   private static func volumeKey(of item: Item) -> Bytes? {
