@@ -20,6 +20,12 @@ struct ManifestWorkflowTests {
   @Test("validate and check-access read whole repositories")
   func repositories() async throws { try await runPythonTests("manifests/repositories") }
 
+  @Test(
+    "validate finds a mistake however its file is named", arguments: TestSettings.seeds(1, long: 3))
+  func repositoriesModel(seed: UInt64) async throws {
+    try await runSeeded("repositories_model", seed: seed)
+  }
+
   @Test("members follow a folder")
   func folder() async throws { try await runPythonTests("manifests/folder") }
 
