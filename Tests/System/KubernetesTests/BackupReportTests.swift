@@ -1,4 +1,5 @@
 import KeelsonProcessHarness
+import KeelsonTestSupport
 import Testing
 
 @Suite(
@@ -7,4 +8,12 @@ import Testing
 struct BackupReportTests {
   @Test("report only what they have checked")
   func reports() async throws { try await runPythonTests("backups/reports") }
+
+  @Test("recover what a model of the history selects", arguments: TestSettings.seeds(1, long: 10))
+  func recoveries(seed: UInt64) async throws {
+    try await runPythonTests(
+      "backups/recovery_model",
+      environment: ["SEED": "\(seed)", "ROUNDS": TestSettings.size("4", long: "12")],
+      replay: TestSettings.replay(seed: seed, filter: "BackupReportTests/recoveries"))
+  }
 }

@@ -414,7 +414,12 @@ class Reports(Case):
             member.create(MAPS, owned("shared", member.create(MAPS, named(name))) | {"data": {"of": name}})
             member.must("DELETE", f"{MAPS}/{name}")
             until(lambda: member.status(f"{MAPS}/shared") == 404, "the collector")
-        self.assertIn("of: second", self.control("kube", "recover", "configmaps", "first", "second", "--dry-run", "--diff"))
+        output = self.control("kube", "recover", "configmaps", "first", "second", "--dry-run", "--diff")
+        self.assertIn("of: second", output)
+        self.assertIn("not all of them return: configmap/shared in default.", output)
+
+        member.create(MAPS, named("first"))
+        self.assertIn("them return: configmap/first in default.", self.control("kube", "recover", "configmaps", "--all", "--dry-run"))
 
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
