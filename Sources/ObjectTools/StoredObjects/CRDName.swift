@@ -1,18 +1,18 @@
-internal import KeelsonDocuments
-internal import KeelsonPrimitives
+package import KeelsonDocuments
+package import KeelsonPrimitives
 
 /// A name that only one CRD of an API group can have.
-struct CRDName: Hashable, Sendable {
+package struct CRDName: Hashable, Sendable {
   var group: ByteString
-  var text: ByteString
+  package var text: ByteString
   /// Kinds do not conflict with the names of resources.
   var isKind: Bool
 
-  static func requested(by crd: Value) -> [CRDName] {
+  package static func requested(by crd: Value) -> [CRDName] {
     all(in: crd[path: "spec", "names"], of: crd)
   }
 
-  static func accepted(for crd: Value) -> [CRDName] {
+  package static func accepted(for crd: Value) -> [CRDName] {
     all(in: crd[path: "status", "acceptedNames"], of: crd)
   }
 
