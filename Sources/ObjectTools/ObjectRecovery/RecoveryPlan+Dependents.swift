@@ -16,7 +16,8 @@ extension RecoveryPlan {
       guard let uid = live?.metadata?.uid else { return live }
       return uid == item.past.metadata?.uid ? nil : live
     }
-    if replaced.isEmpty { return [] }
+    let bindings = written.compactMap(\.lostBinding)
+    if replaced.isEmpty { return bindings }
 
     let writtenKeys = Set(written.map(\.past.record.key))
     let related = RelatedObjects(to: replaced, in: search.table)
@@ -37,7 +38,7 @@ extension RecoveryPlan {
       let volume = StoredValue(claim.record.value).object?.string("spec", "volumeName") ?? ""
       if !volume.isEmpty { losses.append("persistentvolume/\(volume) with its data") }
     }
-    losses.sort()
+    losses = (losses + bindings).sorted()
     if records.contains(where: \.isEncrypted) {
       losses.append("encrypted objects, which only --encryption-provider-config can rule out")
     }

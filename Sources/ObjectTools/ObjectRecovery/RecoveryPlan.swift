@@ -19,7 +19,9 @@ public struct RecoveryPlan: Sendable {
   }
 
   public struct Item: Sendable {
-    let past: PastObject
+    var past: PastObject
+    /// The reclaim policy that a volume had, if it is written with `Retain` instead.
+    var formerReclaimPolicy: ByteString?
     package let deletedBy: ChangeAuthor?
     var live: StoredRecord?
     public internal(set) var action = Action.create
@@ -62,8 +64,6 @@ public struct RecoveryPlan: Sendable {
   /// Whether an object that is left out, or cannot be read, may be the dependent of an item.
   private var hasUnknownDependents = false
 
-  private static let volumes = ResourceType.builtIn("persistentvolumes")
-
   /// Compares the objects that a search has found with the store.
   /// - Parameter overwrites: whether live objects that differ are replaced.
   /// - Parameter membersDecrypt: whether the members are known to have the key of a value that is still encrypted.
@@ -89,7 +89,13 @@ public struct RecoveryPlan: Sendable {
     live.merge(try await store.recordsByKey(at: items.map(\.past.record.key))) { $1 }
     for index in items.indices {
       items[index].live = live[items[index].past.record.key]
+      let isHarmless = items[index].retainVolume()
       items[index].action = Self.action(for: items[index], overwrites: overwrites)
+      if !isHarmless, items[index].isWritten {
+        items[index].action = .conflict(
+          "it cannot be decoded, and its reclaim policy could erase its data; give --encryption-provider-config"
+        )
+      }
     }
     await planVersions(search, in: store, overwrites: overwrites)
     try await checkEncryption(search, in: store, membersDecrypt)
@@ -111,7 +117,8 @@ public struct RecoveryPlan: Sendable {
       checkOwners(live, search.pastTable)
       checkContainers(live)
     } while items.count(where: \.isWritten) < writtenCount
-    checkVolumes(live)
+    noteRetainedVolumes()
+    checkClaims(live)
     noteTerminatingOwners(live, search.pastTable)
     noteReusedNamespaces(live)
     noteLifetimes(search.pastTable)
@@ -218,34 +225,6 @@ public struct RecoveryPlan: Sendable {
     if items.contains(where: { $0.isWritten && $0.past.type.isEvent }) {
       notes.append("a kube-apiserver does not let recovered Events expire")
     }
-  }
-
-  private mutating func checkVolumes(_ live: [Bytes: StoredRecord]) {
-    let written = Set(items.filter(\.isWritten).map(\.past.record.key))
-    for item in items where item.isWritten {
-      guard let key = Self.volumeKey(of: item), !written.contains(key) else { continue }
-      let volume =
-        "\(Self.volumes.title(of: Self.volumes.identity(ofKey: key)?.name ?? "")) of \(item.title)"
-      guard let object = live[key].map({ StoredValue($0.value).object ?? .emptyObject }) else {
-        omissions.append("\(volume) has been deleted, and probably its data too")
-        continue
-      }
-      let phase = object.string("status", "phase")
-      if object.string("spec", "claimRef", "uid") != item.past.metadata?.uid {
-        omissions.append("\(volume) is not bound to this claim")
-      } else if phase != "Bound", object.string("spec", "persistentVolumeReclaimPolicy") != "Retain"
-      {
-        omissions.append("\(volume) is \(phase), and its reclaim policy deletes its data")
-      } else if phase != "Bound" {
-        notes.append("\(volume) is \(phase); check that it is bound again")
-      }
-    }
-  }
-
-  private static func volumeKey(of item: Item) -> Bytes? {
-    guard item.past.type.isA(.persistentVolumeClaims) else { return nil }
-    let name = StoredValue(item.past.record.value).object?.string("spec", "volumeName") ?? ""
-    return name.isEmpty || name.hasSuffix("/") ? nil : volumes.key(namespace: nil, name: name)
   }
 
   /// Returns an owner's key, or nil if the garbage collector cannot resolve it either.

@@ -8,7 +8,7 @@ package import KeelsonStoredObjects
 /// An object as it was.
 public struct PastObject: Sendable {
   public let type: ResourceType
-  public let record: StoredRecord
+  public internal(set) var record: StoredRecord
   /// Nil if the value cannot be decoded, for example because it is encrypted.
   let metadata: ObjectMetadata?
   /// Whether the user named it, and not its owner, its namespace or a selector.

@@ -421,6 +421,22 @@ class Reports(Case):
         member.create(MAPS, named("first"))
         self.assertIn("them return: configmap/first in default.", self.control("kube", "recover", "configmaps", "--all", "--dry-run"))
 
+    def test_recovery_of_a_volume(self) -> None:
+        member = self.start_member("--disable-admission-plugins=StorageObjectInUseProtection")
+        volume = "/api/v1/persistentvolumes/disk"
+        spec = {"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/data"},
+                "persistentVolumeReclaimPolicy": "Delete", "claimRef": {"namespace": "default", "name": "old", "uid": "1"}}
+        created = member.create("/api/v1/persistentvolumes", named("disk", spec=spec))
+        member.must("DELETE", volume)
+        self.assertIn("has probably erased its data", self.control("kube", "recover", "pv/disk", "--yes", code=1))
+        self.assertEqual(member.get(volume)["spec"], created["spec"] | {"persistentVolumeReclaimPolicy": "Retain"})
+        self.assertIn("1 already present", self.control("kube", "recover", "pv/disk", "--yes"))
+
+        member.must("PATCH", volume, {"spec": {"claimRef": {"name": "new", "uid": "2"}}})
+        member.must("PATCH", f"{volume}/status", {"status": {"phase": "Bound"}})
+        self.assertIn("binding of persistentvolumeclaim/new", self.control("kube", "recover", "pv/disk", "--overwrite", "--yes", code=1))
+        self.assertEqual(member.get(volume)["spec"]["claimRef"]["name"], "new")
+
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
         target = f"--target=file://{self.folder}/target"

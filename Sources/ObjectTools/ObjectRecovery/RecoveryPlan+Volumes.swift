@@ -1,0 +1,109 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+
+/// The fields of a PersistentVolume that decide what happens to its data.
+private struct Volume {
+  static let type = ResourceType.builtIn("persistentvolumes")
+  static let policyPath: [ByteString] = ["spec", "persistentVolumeReclaimPolicy"]
+
+  let object: Value
+
+  init?(_ record: StoredRecord?) {
+    guard let object = record.flatMap({ StoredValue($0.value).object }) else { return nil }
+    self.object = object
+  }
+
+  var policy: ByteString { object.value(at: Self.policyPath)?.string ?? "Retain" }
+  var isRetained: Bool { policy == "Retain" }
+  var phase: ByteString { object.string("status", "phase") }
+  var isBound: Bool { phase == "Bound" }
+  var claim: Value { object[path: "spec", "claimRef"] ?? .emptyObject }
+  var claimUID: ByteString { claim.string("uid") }
+}
+
+extension RecoveryPlan.Item {
+  private var isVolume: Bool { past.type.isA(Volume.type) }
+
+  /// Gives a volume the policy `Retain`, because controllers erase one whose claim is absent even for
+  /// a moment. Returns false if that is impossible.
+  mutating func retainVolume() -> Bool {
+    guard isVolume, live?.value != past.record.value else { return true }
+    guard let volume = Volume(past.record) else { return false }
+    if volume.isRetained { return true }
+    if let current = Volume(live), current.isBound, current.policy == volume.policy,
+      current.claimUID == volume.claimUID
+    {
+      return true
+    }
+
+    let retained = volume.object.with(path: Volume.policyPath[...], "Retain")
+    guard let encoded = try? ObjectCodec.encodeForStorage(retained, past.type) else { return false }
+    past.record.value = encoded.bytes
+    formerReclaimPolicy = volume.policy
+    return true
+  }
+
+  /// Describes the binding of a live claim that the write would end.
+  var lostBinding: ByteString? {
+    guard isVolume, let current = Volume(live), current.isBound,
+      current.claimUID != Volume(past.record)?.claimUID
+    else { return nil }
+    let claim = current.claim
+    return
+      "the binding of persistentvolumeclaim/\(claim.string("name")) in \(claim.string("namespace"))"
+  }
+}
+
+extension RecoveryPlan {
+  mutating func noteRetainedVolumes() {
+    for item in items where item.isWritten && item.past.type.isA(Volume.type) {
+      if let policy = item.formerReclaimPolicy {
+        notes.append(
+          "\(item.title) gets the reclaim policy Retain; set \(policy) again once it is bound")
+      }
+      let mayBeErased =
+        Volume(item.live).map { !$0.isRetained && !$0.isBound } ?? (item.formerReclaimPolicy != nil)
+      if mayBeErased {
+        omissions.append("the reclaim policy of \(item.title) has probably erased its data")
+      } else if item.isRevived {
+        notes.append(
+          "only the object of \(item.title) is recovered; check that its data still exists")
+      }
+    }
+  }
+
+  /// Reports the claims that do not get their data back.
+  mutating func checkClaims(_ live: [Bytes: StoredRecord]) {
+    var planned = live
+    for item in items where item.isWritten { planned[item.past.record.key] = item.past.record }
+
+    for item in items where item.isWritten {
+      guard let key = Self.volumeKey(of: item) else { continue }
+      let name = Volume.type.identity(ofKey: key)?.name ?? ""
+      let title: ByteString = "\(Volume.type.title(of: name)) of \(item.title)"
+      guard planned[key] != nil else {
+        omissions.append("\(title) has been deleted, and probably its data too")
+        continue
+      }
+      guard let volume = Volume(planned[key]), volume.claimUID == item.past.metadata?.uid else {
+        omissions.append("\(title) is not bound to this claim")
+        continue
+      }
+
+      if volume.isBound { continue }
+      if volume.isRetained {
+        notes.append("\(title) is \(volume.phase); check that it is bound again")
+      } else {
+        omissions.append("\(title) is \(volume.phase), and its reclaim policy deletes its data")
+      }
+    }
+  }
+
+  static func volumeKey(of item: Item) -> Bytes? {
+    guard item.past.type.isA(.persistentVolumeClaims) else { return nil }
+    let name = StoredValue(item.past.record.value).object?.string("spec", "volumeName") ?? ""
+    return name.isEmpty || name.hasSuffix("/") ? nil : Volume.type.key(namespace: nil, name: name)
+  }
+}
