@@ -2,8 +2,32 @@ internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 extension RecoveryPlan {
+  /// Rejects CRDs with a name of another one. The older CRD would win, and the live one not be served.
+  mutating func checkCRDNames(in store: some WritableObjectStore) async throws(StoreFailure) {
+    let written = items.indices.filter {
+      items[$0].isWritten && items[$0].past.type.isA(.customResourceDefinitions)
+    }
+    if written.isEmpty { return }
+    var holders: [CRDName: ByteString] = [:]
+    for crd in try await store.definitions() {
+      for name in CRDName.accepted(for: crd) { holders[name] = crd.string("metadata", "name") }
+    }
+
+    for index in written.sorted(by: { items[$0].revision > items[$1].revision }) {
+      let past = items[index].past
+      let names = CRDName.accepted(for: StoredValue(past.record.value).object ?? .emptyObject)
+      if let taken = names.first(where: { holders[$0, default: past.name] != past.name }) {
+        items[index].action = .conflict(
+          "crd/\(holders[taken] ?? "") has its name \"\(taken.text)\"")
+      } else {
+        for name in names { holders[name] = past.name }
+      }
+    }
+  }
+
   /// Rejects writes that leave a custom resource in a version which its CRD lacks. kube-apiserver
   /// could then neither list its kind nor delete it.
   mutating func checkAPIVersions(_ live: [Bytes: StoredRecord]) {

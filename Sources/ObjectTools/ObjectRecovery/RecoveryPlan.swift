@@ -99,6 +99,7 @@ public struct RecoveryPlan: Sendable {
     }
     await planVersions(search, in: store, overwrites: overwrites)
     try await checkEncryption(search, in: store, membersDecrypt)
+    try await checkCRDNames(in: store)
     checkAPIVersions(live)
     checkNamespaceUIDs()
     if !overwrites { checkBindings(live) }

@@ -330,6 +330,11 @@ public struct RecoverySearch {
   }
 
   private static func define(_ crd: StoredRecord, in table: inout ResourceTable) {
-    _ = StoredCRDs.served(StoredValue(crd.value), at: crd.key).flatMap { table.define($0) }
+    guard let served = StoredCRDs.served(StoredValue(crd.value), at: crd.key),
+      table.define(served) == nil
+    else { return }
+    // Another CRD has taken its kind, but its objects must be found and reported.
+    table.define(
+      served.with(path: ["spec", "names", "kind"], served[path: "spec", "names", "plural"]))
   }
 }

@@ -437,6 +437,18 @@ class Reports(Case):
         self.assertIn("binding of persistentvolumeclaim/new", self.control("kube", "recover", "pv/disk", "--overwrite", "--yes", code=1))
         self.assertEqual(member.get(volume)["spec"]["claimRef"]["name"], "new")
 
+    def test_recovery_of_a_crd_whose_kind_is_taken(self) -> None:
+        member = self.start_member()
+        member.create(member.define("photoes", "Photo"), named("old", apiVersion="example.test/v1", kind="Photo"))
+        member.must("DELETE", f"{CRDS}/photoes.example.test")
+        until(lambda: member.status(f"{CRDS}/photoes.example.test") == 404, "the deletion")
+        photos = member.define("photos", "Photo")
+
+        output = self.control("kube", "recover", "crd/photoes.example.test", "--yes", code=1)
+        self.assertIn("crd/photos.example.test has its name", output)
+        self.assertIn("/old: its CRD cannot be recovered", output)
+        self.assertEqual(member.status(photos), 200)
+
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
         target = f"--target=file://{self.folder}/target"
