@@ -30,11 +30,7 @@ extension RecoveryPlan {
 
   /// Rejects RoleBindings that would return into another Namespace of the same name.
   mutating func checkBindings(_ live: [Bytes: StoredRecord]) {
-    var namespaces = live
-    for item in items where item.isWritten && item.past.type.isA(.namespaces) {
-      namespaces[item.past.record.key] = item.past.record
-    }
-
+    let namespaces = records(afterWritingTo: live)
     for (index, item) in items.enumerated()
     where item.isWritten && item.past.type.isA(.roleBindings) && !item.past.isNamed {
       guard let key = Self.namespaceKey(of: item), let namespace = namespaces[key] else { continue }
@@ -51,14 +47,13 @@ extension RecoveryPlan {
 
   /// Keeps the contents of two past Namespaces of one name apart. They may belong to different teams.
   mutating func checkNamespaceUIDs() {
-    var uids: [ByteString: ByteString] = [:]
+    var accepted: [ByteString: [ByteString?]] = [:]
     for item in items where item.past.type.isA(.namespaces) {
-      uids[item.past.name] = item.past.metadata?.uid
+      accepted[item.past.name] = [item.past.metadata?.uid, item.isWritten ? nil : item.liveUID]
     }
 
     for (index, item) in items.enumerated() where item.isWritten && !item.past.isNamed {
-      guard let own = item.past.namespaceUID, let recovered = uids[item.namespace ?? ""],
-        own != recovered
+      guard let own = item.past.namespaceUID, accepted[item.namespace ?? ""]?.contains(own) == false
       else { continue }
       items[index].action = .conflict(
         "it belonged to another namespace of that name; name it to recover it")
@@ -66,11 +61,11 @@ extension RecoveryPlan {
   }
 
   mutating func noteReusedNamespaces(_ live: [Bytes: StoredRecord]) {
-    let planned = plannedMetadata(live)
+    let planned = records(afterWritingTo: live)
     var names: Set<ByteString> = []
     for item in items where item.isWritten {
       guard let own = item.past.namespaceUID, let key = Self.namespaceKey(of: item),
-        let namespace = planned[key], namespace.uid != own
+        let namespace = planned[key].flatMap({ ObjectMetadata($0.value) }), namespace.uid != own
       else { continue }
       names.insert(item.namespace ?? "")
     }

@@ -131,12 +131,13 @@ extension RecoveryPlan {
     }
     let newNamespaces = Set(
       items.filter { $0.action == .create && $0.past.type.isA(.namespaces) }.map(\.past.name))
-    // These must follow their Namespace, but must not delay their owners' other dependents.
-    func isLate(_ index: Int) -> Bool {
-      let object = items[index].past
-      return (object.type.isA(.roleBindings) || object.type.isA(.resourceQuotas))
-        && newNamespaces.contains(object.namespace ?? "")
-    }
+    // These must follow their Namespace or its contents, but must not delay their owners.
+    var late = Set(
+      written.filter { index in
+        let object = items[index].past
+        return object.type.isA(.resourceQuotas)
+          || object.type.isA(.roleBindings) && newNamespaces.contains(object.namespace ?? "")
+      })
     var group = Array(items.indices)
     func representative(_ start: Int) -> Int {
       var index = start
@@ -151,9 +152,12 @@ extension RecoveryPlan {
         order.append(index)
       } else if visited.insert(index).inserted {
         stack += [(index, true)] + owners(of: index).map { ($0, false) }
-        for owner in owners(of: index) where !isLate(index) || isLate(owner) {
-          group[representative(index)] = representative(owner)
-        }
+      }
+    }
+    for index in order where owners(of: index).contains(where: late.contains) { late.insert(index) }
+    for index in order {
+      for owner in owners(of: index) where !late.contains(index) || late.contains(owner) {
+        group[representative(index)] = representative(owner)
       }
     }
     func rank(_ members: [Int]) -> (Int, Int) {
@@ -161,7 +165,7 @@ extension RecoveryPlan {
       // A storage budget would refuse the rest of a namespace that had exceeded it.
       if has(.resourceQuotas) { return (5, members[0]) }
       // After an interruption, a binding without its Namespace would apply to the next one of that name.
-      if members.contains(where: isLate) { return (4, members[0]) }
+      if members.contains(where: late.contains) { return (4, members[0]) }
       // The token controller deletes a token Secret whose ServiceAccount is missing.
       return (
         has(.namespaces) ? 3 : has(.customResourceDefinitions) ? 0 : has(.serviceAccounts) ? 1 : 2,

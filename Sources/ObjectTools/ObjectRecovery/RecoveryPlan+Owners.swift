@@ -3,50 +3,53 @@ internal import KeelsonPrimitives
 internal import KeelsonSerialization
 
 extension RecoveryPlan {
-  /// Returns the metadata at each key after the writes, for the objects that can be decoded.
-  func plannedMetadata(_ live: [Bytes: StoredRecord]) -> [Bytes: ObjectMetadata] {
-    var planned = live.compactMapValues { ObjectMetadata($0.value) }
-    for item in items where item.isWritten { planned[item.past.record.key] = item.past.metadata }
-    return planned
-  }
-
   /// Rejects objects that the garbage collector would delete at once.
   mutating func checkOwners(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
-    for (index, owner) in itemsWithoutOwner(live, table, countsTerminating: true) {
-      items[index].action = .conflict("its owner \(owner) is gone, so it would be collected")
+    let planned = records(afterWritingTo: live)
+    for (index, item) in items.enumerated() where item.isWritten {
+      guard let owners = item.past.metadata?.owners, let first = owners.first else { continue }
+      let hasOwner = owners.contains { owner in
+        guard let key = Self.key(of: owner, in: item.namespace, table) else { return true }
+        guard let record = planned[key] else { return false }
+        // An encrypted object may be the owner.
+        return ObjectMetadata(record.value)?.uid ?? owner.uid == owner.uid
+      }
+      if hasOwner { continue }
+      items[index].action = .conflict(
+        "its owner \(first.kind.lowercased())/\(first.name) is gone, so it would be collected")
     }
   }
 
-  /// Reports objects that will go with their owners. They are written, because a finalizer may need them.
-  mutating func noteTerminatingOwners(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
-    for (index, owner) in itemsWithoutOwner(live, table, countsTerminating: false) {
+  /// Rejects overwrites that would attach an object to a deletion in progress.
+  mutating func checkPendingDeletions(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
+    guard items.contains(where: { $0.action == .overwrite }) else { return }
+    let before = PendingDeletions(among: live, table).causes
+    let after = PendingDeletions(among: records(afterWritingTo: live), table).causes
+    for (index, item) in items.enumerated() where item.action == .overwrite {
+      guard before[item.past.record.key] == nil, let cause = after[item.past.record.key] else {
+        continue
+      }
+      items[index].action = .conflict(
+        "it would be deleted with \(Self.title(of: cause, table)), whose deletion is pending")
+    }
+  }
+
+  /// Reports objects that a deletion in progress will reach. They are written, because a finalizer may need them.
+  mutating func notePendingDeletions(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
+    let causes = PendingDeletions(among: records(afterWritingTo: live), table).causes
+    let keys = Set(items.map(\.past.record.key))
+    for item in items {
+      // A cause among the items has a line of its own.
+      guard let cause = causes[item.past.record.key], !keys.contains(cause) else { continue }
+      var origin = cause
+      while let next = causes[origin], next != origin { origin = next }
       omissions.append(
-        "\(items[index].past.fullTitle) will be collected again, because its owner \(owner) is being deleted; recover that too"
+        "\(item.past.fullTitle) will be deleted with \(Self.title(of: origin, table)), which is terminating; recover that too, with --overwrite"
       )
     }
   }
 
-  /// Returns the written dependents that have no owner after the writes, each with an owner's title.
-  private func itemsWithoutOwner(
-    _ live: [Bytes: StoredRecord], _ table: ResourceTable, countsTerminating: Bool
-  ) -> [(index: Int, owner: ByteString)] {
-    let planned = plannedMetadata(live)
-    let written = Set(items.filter(\.isWritten).map(\.past.record.key))
-
-    return items.enumerated().compactMap { index, item in
-      guard item.isWritten, let owners = item.past.metadata?.owners, var shown = owners.first
-      else { return nil }
-
-      for owner in owners {
-        guard let key = Self.key(of: owner, in: item.namespace, table) else { return nil }
-        guard live[key] != nil || written.contains(key) else { continue }
-        // An encrypted object may be the owner.
-        guard let metadata = planned[key] else { return nil }
-        guard metadata.uid == owner.uid else { continue }
-        if countsTerminating || !metadata.isDeleted { return nil }
-        shown = owner
-      }
-      return (index, "\(shown.kind.lowercased())/\(shown.name)")
-    }
+  private static func title(of key: Bytes, _ table: ResourceTable) -> ByteString {
+    table.type(ofKey: key).map { $0.title(of: $0.identity(ofKey: key)?.name ?? "") } ?? ""
   }
 }

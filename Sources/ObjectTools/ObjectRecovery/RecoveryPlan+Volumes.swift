@@ -76,9 +76,7 @@ extension RecoveryPlan {
 
   /// Reports the claims that do not get their data back.
   mutating func checkClaims(_ live: [Bytes: StoredRecord]) {
-    var planned = live
-    for item in items where item.isWritten { planned[item.past.record.key] = item.past.record }
-
+    let planned = records(afterWritingTo: live)
     for item in items where item.isWritten {
       guard let key = Self.volumeKey(of: item) else { continue }
       let name = Volume.type.identity(ofKey: key)?.name ?? ""

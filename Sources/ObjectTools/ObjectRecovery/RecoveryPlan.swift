@@ -76,17 +76,7 @@ public struct RecoveryPlan: Sendable {
     items = search.objects.sorted { isOrdered($0.record.key, before: $1.record.key) }.map {
       Item(past: $0, deletedBy: search.deleters[$0.record.key])
     }
-    let required = items.flatMap { item in
-      [Self.namespaceKey(of: item), Self.volumeKey(of: item), Self.crdKey(of: item)]
-        + (item.past.metadata?.owners ?? []).map {
-          Self.key(of: $0, in: item.namespace, search.pastTable)
-        }
-    }
-    var live = try await store.admissionRecords(Array(Set(required.compactMap(\.self))))
-    for item in items where live[item.past.record.key]?.modRevision == .zero {
-      live[item.past.record.key] = nil
-    }
-    live.merge(try await store.recordsByKey(at: items.map(\.past.record.key))) { $1 }
+    let live = try await liveRecords(in: store, search.pastTable)
     for index in items.indices {
       items[index].live = live[items[index].past.record.key]
       let isHarmless = items[index].retainVolume()
@@ -116,16 +106,40 @@ public struct RecoveryPlan: Sendable {
     repeat {
       writtenCount = items.count(where: \.isWritten)
       checkOwners(live, search.pastTable)
+      checkPendingDeletions(live, search.pastTable)
       checkContainers(live)
     } while items.count(where: \.isWritten) < writtenCount
     noteRetainedVolumes()
     checkClaims(live)
-    noteTerminatingOwners(live, search.pastTable)
+    notePendingDeletions(live, search.pastTable)
     noteReusedNamespaces(live)
     noteLifetimes(search.pastTable)
     omissions += search.lostCRDs.sorted().map {
       "the \($0) are left out, because their CRD is gone; name crd/\($0) too"
     }
+  }
+
+  /// Reads the items' keys, their CRDs and volumes, and their Namespaces and owners at any depth.
+  private func liveRecords(in store: some WritableObjectStore, _ table: ResourceTable)
+    async throws(StoreFailure) -> [Bytes: StoredRecord]
+  {
+    let past = items.map(\.past.record)
+    var live = try await store.recordsByKey(at: past.map(\.key))
+    var read = Set(past.map(\.key))
+    var wanted = items.compactMap(Self.volumeKey) + items.compactMap(Self.crdKey)
+    wanted += (past + live.values).flatMap { PendingDeletions.parents(of: $0, table) }
+    while !wanted.isEmpty {
+      let records = try await store.admissionRecords(wanted.filter { read.insert($0).inserted })
+      live.merge(records) { first, _ in first }
+      wanted = records.values.flatMap { PendingDeletions.parents(of: $0, table) }
+    }
+    return live
+  }
+
+  func records(afterWritingTo live: [Bytes: StoredRecord]) -> [Bytes: StoredRecord] {
+    var planned = live
+    for item in items where item.isWritten { planned[item.past.record.key] = item.past.record }
+    return planned
   }
 
   /// A checksum of which versions are written, and how.

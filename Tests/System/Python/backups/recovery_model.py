@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from harness import PROGRAMS, Case, Member, Word, encryption, must_run, named, run, until
-from recovery_oracle import KINDS, History, Key, State, contents, family, is_alive, owners, uid
+from recovery_oracle import KINDS, History, Key, State, contents, family, is_alive, owners, survivors, uid
 
 NAMESPACES = ["red", "blue"]
 FINALIZER = "example.test/hold"
@@ -227,11 +227,13 @@ class RecoveryModel(Case):
         lacks_owner = owners(past[key]) and not owners(past[key]) & {uid(item) for item in planned.values()}
         if is_terminating or lacks_namespace or lacks_owner:
             return "!"
+        if key in survivors(before) - survivors(planned | {key: past[key]}):
+            return "!"
 
         if key.namespace and key not in request.named:
             selected = self.history.states[request.revisions.get(key.container, request.revisions[key])]
-            grants_rights = key.kind == "rolebinding" and uid(past.get(key.container)) != uid(planned[key.container])
-            if uid(past.get(key.container)) != uid(selected.get(key.container)) or grants_rights and not overwrites:
+            own, wanted, present = (uid(state.get(key.container)) for state in [past, selected, planned])
+            if own != present and (own != wanted or key.kind == "rolebinding" and not overwrites):
                 return "!"
         return "~" if live else "+"
 
@@ -242,10 +244,11 @@ class RecoveryModel(Case):
         for key, revision in request.revisions.items():
             self.assertEqual(report.marks.get(key), self.expected_mark(key, request, before, planned), f"{key} of {revision}")
 
-        lasting = {uid(item) for item in planned.values() if is_alive(item)}
-        will_be_collected = any(owners(planned[key]) and not owners(planned[key]) & lasting for key in report.written)
         self.assertEqual(report.is_refused, bool(report.losses) and "--force" not in request.words)
-        fails = not request.revisions or "!" in report.marks.values() or will_be_collected or report.is_refused
+        if not report.losses:
+            self.assertLessEqual(survivors(before), survivors(planned))
+        is_complete = bool(request.revisions) and set(request.revisions) <= survivors(planned)
+        fails = not is_complete or "!" in report.marks.values() or report.is_refused
         self.assertEqual(report.code, int(fails))
         return planned
 
@@ -253,13 +256,15 @@ class RecoveryModel(Case):
         """Nothing may differ, apart from what the command has named as a loss, and what goes with that."""
         titles = re.findall(r"([a-z]+)[a-z0-9.]*/([\w.-]+)(?: in (\w+))?", losses)
         lost = {key for title in titles for key in family(Key(*title), expected)}
+        uids = {uid(item) for item in self.history.now.values()}
         for key in expected.keys() - lost:
             if is_alive(expected[key]):
                 self.assertEqual(contents(self.history.now.get(key)), contents(expected[key]), key)
+                self.assertEqual(owners(self.history.now[key]), owners(expected[key]) & uids, key)
         self.assertLessEqual(set(self.own_objects()), set(expected))
 
     def recover(self, executes: bool) -> bool:
-        """Returns whether the command has planned a write."""
+        """Returns whether the command has written something."""
         request, before = self.request(), self.history.now
         if request is None:
             return False
@@ -267,7 +272,7 @@ class RecoveryModel(Case):
         planned = self.check_plan(request, preview, before)
         self.check_state(before)
         if not executes or not preview.written:
-            return bool(preview.written)
+            return False
 
         report = self.command(request, "--yes")
         self.assertEqual((report.marks, report.code), (preview.marks, preview.code))
@@ -275,21 +280,21 @@ class RecoveryModel(Case):
             self.check_state(before)
         else:
             self.check_state(planned, report.losses)
-        return True
+        return not report.is_refused
 
     def test_recoveries(self) -> None:
         weights = {self.create: 50, self.change: 8, self.delete: 20, self.finalize: 6, self.compact: 1, self.back_up: 1}
-        plan_count = 0
+        recovery_count = 0
         try:
             for _ in range(int(os.environ["ROUNDS"])):
                 for step in self.random.choices(list(weights), list(weights.values()), k=20):
                     step()
                     self.settle()
                 # Most commands are previews, because each execution waits for the controllers.
-                plan_count += sum(self.recover(executes=number >= 4) for number in range(6))
+                recovery_count += sum(self.recover(executes=number >= 4) for number in range(6))
         except AssertionError as error:
             raise AssertionError("\n".join(self.steps)) from error
-        self.assertGreater(plan_count, 0)
+        self.assertGreater(recovery_count, 0)
 
 
 if __name__ == "__main__":

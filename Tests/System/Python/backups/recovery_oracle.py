@@ -74,6 +74,17 @@ def family(root: Key, state: State) -> set[Key]:
         found |= more
 
 
+def survivors(state: State) -> set[Key]:
+    """Returns the objects that remain when all finalizers and controllers have finished."""
+    left = {key for key, item in state.items() if is_alive(item)}
+    while True:
+        uids = {uid(state[key]) for key in left}
+        gone = {key for key in left if key.namespace and key.container not in left or owners(state[key]) and not owners(state[key]) & uids}
+        if not gone:
+            return left
+        left -= gone
+
+
 class History:
     def __init__(self, revision: int) -> None:
         self.states: dict[int, State] = {revision: {}}

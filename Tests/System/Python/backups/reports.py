@@ -327,7 +327,8 @@ class Reports(Case):
         member.create(f"{team}/secrets", named("password"))
         bindings = "/apis/rbac.authorization.k8s.io/v1/namespaces/team/rolebindings"
         member.create(bindings, owned("team", tenant) | {"roleRef": {"kind": "ClusterRole", "name": "edit"}})
-        member.create(f"{team}/resourcequotas", owned("team", tenant))
+        for namespace in ["team", "default"]:
+            member.create(f"/api/v1/namespaces/{namespace}/resourcequotas", owned("team", tenant))
         member.create(SECRETS, owned("indirect", member.create(MAPS, owned("elsewhere", member.get(team)))))
         member.must("DELETE", f"{tenants}/first")
         until(lambda: member.status(f"{SECRETS}/indirect") == 404, "the deletion")

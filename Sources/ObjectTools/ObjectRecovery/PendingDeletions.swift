@@ -1,0 +1,57 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+
+/// The objects of a state that controllers will delete once all finalizers have finished.
+struct PendingDeletions {
+  /// For each of them, the key of its owner or Namespace that goes first, or its own if it is terminating.
+  private(set) var causes: [Bytes: Bytes] = [:]
+
+  /// - Parameter records: they must include the `parents` of each, as far as those exist.
+  init(among records: [Bytes: StoredRecord], _ table: ResourceTable) {
+    let metadata = records.compactMapValues { ObjectMetadata($0.value) }
+    var pending = metadata.filter(\.value.isDeleted).keys.sorted { isOrdered($0, before: $1) }
+    if pending.isEmpty { return }
+    for key in pending { causes[key] = key }
+
+    var children: [Bytes: [Bytes]] = [:]
+    for record in records.values {
+      for parent in Self.parents(of: record, table) {
+        children[parent, default: []].append(record.key)
+      }
+    }
+    while let parent = pending.popLast() {
+      for key in children[parent] ?? [] where causes[key] == nil {
+        let namespace = Self.namespace(of: key, table)
+        let hasLastingOwner = (metadata[key]?.owners ?? []).contains { owner in
+          guard let ownerKey = RecoveryPlan.key(of: owner, in: namespace, table) else {
+            return true
+          }
+          // An encrypted object may be the owner.
+          return records[ownerKey] != nil && causes[ownerKey] == nil
+            && metadata[ownerKey]?.uid ?? owner.uid == owner.uid
+        }
+        if hasLastingOwner, parent != namespace.map(Self.key) { continue }
+        causes[key] = parent
+        pending.append(key)
+      }
+    }
+  }
+
+  /// Returns the keys of an object's Namespace and owners.
+  static func parents(of record: StoredRecord, _ table: ResourceTable) -> [Bytes] {
+    let namespace = namespace(of: record.key, table)
+    let owners = (ObjectMetadata(record.value)?.owners ?? []).map {
+      RecoveryPlan.key(of: $0, in: namespace, table)
+    }
+    return (owners + [namespace.map(key)]).compactMap(\.self)
+  }
+
+  private static func namespace(of key: Bytes, _ table: ResourceTable) -> ByteString? {
+    table.type(ofKey: key)?.identity(ofKey: key)?.namespace
+  }
+
+  private static func key(ofNamespace name: ByteString) -> Bytes {
+    ResourceType.namespaces.key(namespace: nil, name: name)
+  }
+}
