@@ -144,7 +144,9 @@ package struct ReadinessWait {
       var own = Readiness(
         of: state.with(path: ["metadata", "deletionTimestamp"], nil), entry.object.type)
       if case .failed(let reason) = own {
-        guard reason == entry.earlierFailure else { return own }
+        if reason != entry.earlierFailure, await !awaitsReleasedName(state, entry.object.type) {
+          return own
+        }
         own = .inProgress(reason)
       }
       let isTerminating = state[path: "metadata", "deletionTimestamp"] != nil
@@ -155,19 +157,30 @@ package struct ReadinessWait {
     guard readiness == .ready, entry.object.type.isA(.customResourceDefinitions),
       let crd = states.current?.stored.object
     else { return readiness }
-    return await readinessOfNames(of: crd)
+    return await readinessOfNames(of: crd, heldBy: CRDName.accepted)
+  }
+
+  /// Whether it is a CRD whose conflict will end, because the other CRDs are giving up its names.
+  private func awaitsReleasedName(_ object: Value, _ type: ResourceType) async -> Bool {
+    guard type.isA(.customResourceDefinitions), !nameHolders.isEmpty else { return false }
+    let readiness = await readinessOfNames(of: object) {
+      $0[path: "metadata", "deletionTimestamp"] == nil ? CRDName.requested(by: $0) : []
+    }
+    return readiness == .ready
   }
 
   /// A CRD is written as established, and its status shows a conflict only once a controller has
   /// compared it with the others.
-  private func readinessOfNames(of crd: Value) async -> Readiness {
+  private func readinessOfNames(of crd: Value, heldBy names: (Value) -> [CRDName]) async
+    -> Readiness
+  {
     for name in CRDName.requested(by: crd) {
       for holder in nameHolders[name] ?? [] where holder != crd.string("metadata", "name") {
         // The other CRD may have released the name since the wait began.
         let other = ObjectReference(.customResourceDefinitions, namespace: nil, name: holder)
         do {
           let current = try await source.states(of: other, since: nil).current?.stored.object
-          if let current, CRDName.accepted(for: current).contains(name) {
+          if let current, names(current).contains(name) {
             return .inProgress("\"\(name.text)\" is already in use by \(holder)")
           }
         } catch { return .inProgress("\(other.title) cannot be read: \(error)") }

@@ -16,6 +16,22 @@ package struct CRDName: Hashable, Sendable {
     all(in: crd[path: "status", "acceptedNames"], of: crd)
   }
 
+  /// Returns the CRDs that share their kind and creation time with a later one in the list, and that
+  /// one's name. Only the controller can tell which of the two came first.
+  package static func undecidedKinds(among crds: [Value]) -> [ByteString: ByteString] {
+    let claims = Dictionary(grouping: crds) {
+      [
+        $0.string("spec", "group"), $0.string("spec", "names", "kind"),
+        $0.string("metadata", "creationTimestamp"),
+      ]
+    }
+    var rivals: [ByteString: ByteString] = [:]
+    for group in claims.values where group.count > 1 {
+      rivals[group[0].string("metadata", "name")] = group[1].string("metadata", "name")
+    }
+    return rivals
+  }
+
   private static func all(in names: Value?, of crd: Value) -> [CRDName] {
     guard let names else { return [] }
     let group = crd.string("spec", "group")

@@ -48,6 +48,8 @@ package struct ManifestImport {
   private(set) var contextErrors: [ByteString: [ManifestError]] = [:]
   private var hasLoadedCRDs = false
   private var hasImportedCRDs = false
+  /// The CRDs whose kind another one of the same age claims, with the name of that one.
+  private var contestedCRDs: [ByteString: ByteString] = [:]
   private var bytesRead = 0
   /// The budget for parsing all files in the current pass.
   private var parsing = WorkBudget()
@@ -231,7 +233,9 @@ package struct ManifestImport {
   mutating func loadCRDs() async throws(StoreFailure) {
     if hasLoadedCRDs { return }
     hasLoadedCRDs = true
-    for crd in try await store.crds() {
+    let crds = try await store.crds()
+    if !options.isOffline { contestedCRDs = CRDName.undecidedKinds(among: crds) }
+    for crd in crds {
       checker.define(options.isOffline ? crd.with(path: ["spec", "conversion"], nil) : crd)
     }
   }
@@ -335,6 +339,10 @@ package struct ManifestImport {
     while failure == nil, queue.mustWait(manifest) { await advance(&group, report) }
     if failure != nil { return }
     do throws(WriteFailure) {
+      if manifest.type.isCustom, let rival = contestedCRDs[manifest.type.qualifiedName] {
+        throw .rejected(
+          .badRequest("the CRDs \(manifest.type.qualifiedName) and \(rival) both claim its kind"))
+      }
       var write = try objects.write(applying: manifest, checker.table)
       let records = try await admissionRecords(for: &write)
       if options.isOffline {

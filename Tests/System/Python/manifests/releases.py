@@ -6,7 +6,7 @@ import signal
 import subprocess
 import unittest
 
-from harness import MAPS, PROGRAMS, TIMEOUT_SECONDS, Case, Member, until
+from harness import MAPS, PROGRAMS, TIMEOUT_SECONDS, Case, Member, run, until
 from support import (
     APPLY,
     annotated,
@@ -483,6 +483,19 @@ class Releases(Case):
             assert "ShortNamesConflict" in control(*words, stdin=text([crd(name, "orders")]), code=1)
             assert "1 object ready" in control(*words, stdin=text([crd(name, name[0])]))
         assert "NotAccepted" not in str(self.member.get(CRD))
+        assert "2 objects ready" in control(*words, stdin=text([crd("bid", "o"), crd("offer", "f")]))
+
+    def test_two_crds_of_one_kind(self):
+        crds = [manifest("CustomResourceDefinition", f"{plural}.twins.test",
+                         spec=orders_with({})["spec"] | {"group": "twins.test", "names": {"plural": plural, "kind": "Photo"}})
+                for plural in ["photos", "photoes"]]
+        photo = manifest("Photo", "a", apiVersion="twins.test/v1")
+        # The conflict is undecided only if both CRDs get the same second as their creation time.
+        output = run(PROGRAMS / "keelsonctl", "apply", "-f", "-", "--atomic", self.api, stdin=text([*crds, photo]))
+        if output.returncode == 0:
+            assert self.member.get("/apis/twins.test/v1/photos")["items"]
+        else:
+            assert "both claim its kind" in output.stderr
 
     def test_the_deadline_of_an_earlier_rollout(self):
         path = "/apis/apps/v1/namespaces/default/deployments/web"
