@@ -196,9 +196,14 @@ final class RepositoryReader {
 
   /// Reports the input that was neither checked nor skipped, whatever has dropped it.
   private func reportUnaccountedInput() {
+    var search = result.options.search
+    (search.takesKustomizations, search.allowsNoFiles) = (true, true)
     for (link, target) in selection.folderLinks.sorted(by: { $0.key < $1.key }) {
-      if isInput(target) { continue }
-      if result.accounted.contains(where: { Paths.isWithin($0, target) }) { continue }
+      let files = checkout.contains(target) ? try? search.files(in: target) : nil
+      let paths = files?.compactMap { Paths.canonical(String($0.name)) }
+      if paths?.allSatisfy({ selected.contains($0) || result.accounted.contains($0) }) == true {
+        continue
+      }
       result.skip(link, Omission(.otherSource, "the linked folder \(result.name(of: link))"))
     }
 
@@ -228,8 +233,8 @@ final class RepositoryReader {
       let mayBeOther = hasSurroundings || !isNamed
       if mayBeOther, let omission = index.omission(of: path, isNamed: isNamed) {
         if isSelected { result.skip(path, omission) }
-      } else if index.skippedByArgo.contains(path) {
-        if isSelected { result.skip(path, Omission(.otherTool, result.name(of: path))) }
+      } else if index.skippedByArgo.contains(path), !isNamed {
+        if isSelected { result.skip(path, Omission(.otherSource, result.name(of: path))) }
       } else if hasVariables, index.templates.contains(path) {
         result.looseFiles += objects(in: path).compactMap { file(for: $0, looseVariables) }
       } else {

@@ -640,7 +640,8 @@ class Following(Repository):
     def test_a_file_that_argo_cd_does_not_render(self):
         self.write({"cluster/a.yaml": [application("shop", "shop")],
                     "shop/a.yaml": "# +argocd:skip-file-rendering\n" + text([pod("a", dnsPolicy="Nope")])})
-        self.assertIn("shop/a.yaml", str(self.report("-R", ".")["unchecked"]))
+        self.assertRegex(str(self.report("-R", ".")["unchecked"]), "other-source.*shop/a.yaml")
+        self.assert_errors(["shop/a.yaml"], {"shop/a.yaml": "Nope"})
         self.write({"cluster/a.yaml": [flux("shop", "shop")]})
         self.assert_errors(["-R", "."], {"shop/a.yaml": "Nope"})
 
