@@ -4,13 +4,20 @@ internal import KeelsonSerialization
 
 /// The objects of a state that controllers will delete once all finalizers have finished.
 struct PendingDeletions {
-  /// For each of them, the key of its owner or Namespace that goes first, or its own if it is terminating.
+  /// For each of them, the key of its owner or Namespace that goes first, or its own if nothing does.
   private(set) var causes: [Bytes: Bytes] = [:]
 
   /// - Parameter records: they must include the `parents` of each, as far as those exist.
   init(among records: [Bytes: StoredRecord], _ table: ResourceTable) {
     let metadata = records.compactMapValues { ObjectMetadata($0.value) }
-    var pending = metadata.filter(\.value.isDeleted).keys.sorted { isOrdered($0, before: $1) }
+    let origins = metadata.filter { key, object in
+      let hasOnlyReplacedOwners = object.owners.allSatisfy { owner in
+        let ownerKey = RecoveryPlan.key(of: owner, in: Self.namespace(of: key, table), table)
+        return ownerKey.flatMap { metadata[$0]?.uid } ?? owner.uid != owner.uid
+      }
+      return object.isDeleted || !object.owners.isEmpty && hasOnlyReplacedOwners
+    }
+    var pending = origins.keys.sorted { isOrdered($0, before: $1) }
     if pending.isEmpty { return }
     for key in pending { causes[key] = key }
 

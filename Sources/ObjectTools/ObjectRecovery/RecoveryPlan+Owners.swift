@@ -44,7 +44,7 @@ extension RecoveryPlan {
       var origin = cause
       while let next = causes[origin], next != origin { origin = next }
       omissions.append(
-        "\(item.past.fullTitle) will be deleted with \(Self.title(of: origin, table)), which is terminating; recover that too, with --overwrite"
+        "\(item.past.fullTitle) will be deleted with \(Self.title(of: origin, table)), whose deletion is pending; recover that too, with --overwrite"
       )
     }
   }
