@@ -1,10 +1,11 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 
 /// The objects of a state that controllers will delete once all finalizers have finished.
 struct PendingDeletions {
-  /// For each of them, the key of its owner or Namespace that goes first, or its own if nothing does.
+  /// For each of them, the key of its owner or container that goes first, or its own if nothing does.
   private(set) var causes: [Bytes: Bytes] = [:]
 
   /// - Parameter records: they must include the `parents` of each, as far as those exist.
@@ -38,27 +39,44 @@ struct PendingDeletions {
           return records[ownerKey] != nil && causes[ownerKey] == nil
             && metadata[ownerKey]?.uid ?? owner.uid == owner.uid
         }
-        if hasLastingOwner, parent != namespace.map(Self.key) { continue }
+        let containers = records[key].map { Self.containers(of: $0, table) } ?? []
+        if hasLastingOwner, !containers.contains(parent) { continue }
         causes[key] = parent
         pending.append(key)
       }
     }
   }
 
-  /// Returns the keys of an object's Namespace and owners.
+  /// Returns the keys of an object's owners and containers.
   static func parents(of record: StoredRecord, _ table: ResourceTable) -> [Bytes] {
     let namespace = namespace(of: record.key, table)
     let owners = (ObjectMetadata(record.value)?.owners ?? []).map {
       RecoveryPlan.key(of: $0, in: namespace, table)
     }
-    return (owners + [namespace.map(key)]).compactMap(\.self)
+    return owners.compactMap(\.self) + containers(of: record, table)
+  }
+
+  /// Returns what takes an object along whatever its owners: its Namespace, its CRD, and a token's ServiceAccount.
+  private static func containers(of record: StoredRecord, _ table: ResourceTable) -> [Bytes] {
+    guard let type = table.type(ofKey: record.key) else { return [] }
+    let namespace = type.identity(ofKey: record.key)?.namespace
+    var keys = namespace.map { [ResourceType.namespaces.key(namespace: nil, name: $0)] } ?? []
+    if type.isCustom {
+      keys.append(
+        ResourceType.customResourceDefinitions.key(namespace: nil, name: type.qualifiedName))
+    }
+    if type.isA(.secrets), let secret = StoredValue(record.value).object,
+      secret["type"] == "kubernetes.io/service-account-token"
+    {
+      let account = secret.string("metadata", "annotations", "kubernetes.io/service-account.name")
+      if !account.isEmpty, !account.hasSuffix("/") {
+        keys.append(ResourceType.serviceAccounts.key(namespace: namespace, name: account))
+      }
+    }
+    return keys
   }
 
   private static func namespace(of key: Bytes, _ table: ResourceTable) -> ByteString? {
     table.type(ofKey: key)?.identity(ofKey: key)?.namespace
-  }
-
-  private static func key(ofNamespace name: ByteString) -> Bytes {
-    ResourceType.namespaces.key(namespace: nil, name: name)
   }
 }

@@ -60,8 +60,7 @@ extension RecoveryPlan {
     }
   }
 
-  mutating func noteReusedNamespaces(_ live: [Bytes: StoredRecord]) {
-    let planned = records(afterWritingTo: live)
+  mutating func noteReusedNamespaces(_ planned: [Bytes: StoredRecord]) {
     var names: Set<ByteString> = []
     for item in items where item.isWritten {
       guard let own = item.past.namespaceUID, let key = Self.namespaceKey(of: item),

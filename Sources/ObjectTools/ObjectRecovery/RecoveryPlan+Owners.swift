@@ -35,8 +35,8 @@ extension RecoveryPlan {
   }
 
   /// Reports objects that a deletion in progress will reach. They are written, because a finalizer may need them.
-  mutating func notePendingDeletions(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
-    let causes = PendingDeletions(among: records(afterWritingTo: live), table).causes
+  mutating func note(_ pending: PendingDeletions, _ table: ResourceTable) {
+    let causes = pending.causes
     let keys = Set(items.map(\.past.record.key))
     for item in items {
       // A cause among the items has a line of its own.

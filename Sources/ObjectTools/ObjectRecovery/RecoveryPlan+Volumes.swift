@@ -57,16 +57,24 @@ extension RecoveryPlan.Item {
 }
 
 extension RecoveryPlan {
-  mutating func noteRetainedVolumes() {
+  mutating func noteRetainedVolumes(_ planned: [Bytes: StoredRecord], _ pending: PendingDeletions) {
     for item in items where item.isWritten && item.past.type.isA(Volume.type) {
       if let policy = item.formerReclaimPolicy {
-        notes.append(
-          "\(item.title) gets the reclaim policy Retain; set \(policy) again once it is bound")
+        // The recovered status may say `Bound` although the claim is gone.
+        let claim = Self.claimKey(of: item).flatMap {
+          pending.causes[$0] == nil ? planned[$0] : nil
+        }
+        let hasClaim =
+          claim.flatMap { ObjectMetadata($0.value)?.uid } == Volume(item.past.record)?.claimUID
+        let advice: ByteString =
+          hasClaim
+          ? "set \(policy) again once a pod uses it" : "keep that, because it has no lasting claim"
+        notes.append("\(item.title) gets the reclaim policy Retain; \(advice)")
       }
       let mayBeErased =
         Volume(item.live).map { !$0.isRetained && !$0.isBound } ?? (item.formerReclaimPolicy != nil)
       if mayBeErased {
-        omissions.append("the reclaim policy of \(item.title) has probably erased its data")
+        omissions.append("the reclaim policy of \(item.title) may have erased its data")
       } else if item.isRevived {
         notes.append(
           "only the object of \(item.title) is recovered; check that its data still exists")
@@ -75,8 +83,7 @@ extension RecoveryPlan {
   }
 
   /// Reports the claims that do not get their data back.
-  mutating func checkClaims(_ live: [Bytes: StoredRecord]) {
-    let planned = records(afterWritingTo: live)
+  mutating func checkClaims(_ planned: [Bytes: StoredRecord], _ pending: PendingDeletions) {
     for item in items where item.isWritten {
       guard let key = Self.volumeKey(of: item) else { continue }
       let name = Volume.type.identity(ofKey: key)?.name ?? ""
@@ -85,7 +92,15 @@ extension RecoveryPlan {
         omissions.append("\(title) has been deleted, and probably its data too")
         continue
       }
-      guard let volume = Volume(planned[key]), volume.claimUID == item.past.metadata?.uid else {
+      guard let volume = Volume(planned[key]) else {
+        omissions.append("\(title) cannot be checked without --encryption-provider-config")
+        continue
+      }
+      guard pending.causes[key] == nil else {
+        omissions.append("\(title) is being deleted; recover that too, with --overwrite")
+        continue
+      }
+      guard volume.claimUID == item.past.metadata?.uid else {
         omissions.append("\(title) is not bound to this claim")
         continue
       }
@@ -97,6 +112,15 @@ extension RecoveryPlan {
         omissions.append("\(title) is \(volume.phase), and its reclaim policy deletes its data")
       }
     }
+  }
+
+  static func claimKey(of item: Item) -> Bytes? {
+    guard item.past.type.isA(Volume.type), let claim = Volume(item.past.record)?.claim else {
+      return nil
+    }
+    let name = claim.string("name")
+    if name.isEmpty || name.hasSuffix("/") { return nil }
+    return ResourceType.persistentVolumeClaims.key(namespace: claim.string("namespace"), name: name)
   }
 
   static func volumeKey(of item: Item) -> Bytes? {

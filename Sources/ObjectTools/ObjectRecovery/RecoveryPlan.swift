@@ -109,24 +109,27 @@ public struct RecoveryPlan: Sendable {
       checkPendingDeletions(live, search.pastTable)
       checkContainers(live)
     } while items.count(where: \.isWritten) < writtenCount
-    noteRetainedVolumes()
-    checkClaims(live)
-    notePendingDeletions(live, search.pastTable)
-    noteReusedNamespaces(live)
+
+    let planned = records(afterWritingTo: live)
+    let pending = PendingDeletions(among: planned, search.pastTable)
+    noteRetainedVolumes(planned, pending)
+    checkClaims(planned, pending)
+    note(pending, search.pastTable)
+    noteReusedNamespaces(planned)
     noteLifetimes(search.pastTable)
     omissions += search.lostCRDs.sorted().map {
       "the \($0) are left out, because their CRD is gone; name crd/\($0) too"
     }
   }
 
-  /// Reads the items' keys, their CRDs and volumes, and their Namespaces and owners at any depth.
+  /// Reads the items' keys, their volumes and claims, and their owners and containers at any depth.
   private func liveRecords(in store: some WritableObjectStore, _ table: ResourceTable)
     async throws(StoreFailure) -> [Bytes: StoredRecord]
   {
     let past = items.map(\.past.record)
     var live = try await store.recordsByKey(at: past.map(\.key))
     var read = Set(past.map(\.key))
-    var wanted = items.compactMap(Self.volumeKey) + items.compactMap(Self.crdKey)
+    var wanted = items.compactMap(Self.volumeKey) + items.compactMap(Self.claimKey)
     wanted += (past + live.values).flatMap { PendingDeletions.parents(of: $0, table) }
     while !wanted.isEmpty {
       let records = try await store.admissionRecords(wanted.filter { read.insert($0).inserted })

@@ -429,7 +429,9 @@ class Reports(Case):
                 "persistentVolumeReclaimPolicy": "Delete", "claimRef": {"namespace": "default", "name": "old", "uid": "1"}}
         created = member.create("/api/v1/persistentvolumes", named("disk", spec=spec))
         member.must("DELETE", volume)
-        self.assertIn("has probably erased its data", self.control("kube", "recover", "pv/disk", "--yes", code=1))
+        output = self.control("kube", "recover", "pv/disk", "--yes", code=1)
+        self.assertIn("may have erased its data", output)
+        self.assertIn("keep that, because it has no lasting claim", output)
         self.assertEqual(member.get(volume)["spec"], created["spec"] | {"persistentVolumeReclaimPolicy": "Retain"})
         self.assertIn("1 already present", self.control("kube", "recover", "pv/disk", "--yes"))
 
@@ -449,6 +451,23 @@ class Reports(Case):
         self.assertIn("crd/photos.example.test has its name", output)
         self.assertIn("/old: its CRD cannot be recovered", output)
         self.assertEqual(member.status(photos), 200)
+
+    def test_recovery_during_the_deletion_of_a_container(self) -> None:
+        member = self.start_member()
+        held = {"metadata": {"name": "held", "finalizers": ["example.test/hold"]}}
+        accounts, roles = "/api/v1/namespaces/default/serviceaccounts", "/apis/rbac.authorization.k8s.io/v1/clusterroles"
+        member.create(accounts, held)
+        metadata = {"name": "token", "annotations": {"kubernetes.io/service-account.name": "held"}}
+        member.create(SECRETS, {"metadata": metadata, "type": "kubernetes.io/service-account-token"})
+        photos = member.define("photos", "Photo")
+        member.must("PATCH", f"{CRDS}/photos.example.test", owned("photos.example.test", member.create(roles, held)))
+        member.create(photos, named("old", apiVersion="example.test/v1", kind="Photo"))
+        for path in [f"{SECRETS}/token", f"{photos}/old", f"{accounts}/held", f"{roles}/held"]:
+            member.must("DELETE", path)
+
+        output = self.control("kube", "recover", "secret/token", "photo/old", "--dry-run", code=1)
+        self.assertIn("token in default will be deleted with serviceaccount/held", output)
+        self.assertIn("old will be deleted with clusterrole", output)
 
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
