@@ -121,7 +121,7 @@ package struct Findings {
     }
     return SARIF.log(
       results, rules: Finding.Check.allCases.map { .object(["id": .string($0.rawValue)]) },
-      unread: isIncomplete ? unseen : [])
+      unseen: unseen, isIncomplete: isIncomplete)
   }
 }
 

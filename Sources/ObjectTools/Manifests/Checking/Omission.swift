@@ -8,6 +8,7 @@ package struct Omission: Hashable, Sendable {
   package enum Cause: ByteString, CaseIterable, Sendable {
     case missingSchema = "missing-schema"
     case unlistedField = "unlisted-field"
+    case unusableConstraint = "unusable-constraint"
     case unknownValue = "unknown-value"
     case encrypted
     case requested
@@ -25,14 +26,17 @@ package struct Omission: Hashable, Sendable {
 
     /// Whether the repository has unchecked objects because of it, and the user did not ask for that.
     package var leavesGap: Bool {
-      [.missingSchema, .unlistedField, .unknownValue, .encrypted, .remoteBase, .generator].contains(
-        self)
+      [
+        .missingSchema, .unlistedField, .unusableConstraint, .unknownValue, .encrypted, .remoteBase,
+        .generator,
+      ].contains(self)
     }
 
     package var title: ByteString {
       switch self {
       case .missingSchema: "Objects without a schema"
       case .unlistedField: "Fields that the schema of a catalog lacks"
+      case .unusableConstraint: "Constraints of a catalog that cannot be evaluated"
       case .unknownValue: "Objects whose result depends on an unknown variable"
       case .encrypted: "Objects in which SOPS has encrypted more than the values of a Secret"
       case .requested: "Objects that --skip names"
@@ -48,7 +52,7 @@ package struct Omission: Hashable, Sendable {
     var remedy: ByteString {
       switch self {
       case .missingSchema: "give --schema-location, --with or --with-cluster"
-      case .unlistedField: "give their CRD with --with or --with-cluster"
+      case .unlistedField, .unusableConstraint: "give their CRD with --with or --with-cluster"
       case .unknownValue: "give --var NAME=VALUE"
       case .encrypted: "pipe the output of sops decrypt into validate -f -"
       case .requested: "leave out that flag"
@@ -78,10 +82,12 @@ package struct Omission: Hashable, Sendable {
 }
 
 extension ResourceTable {
-  /// Whether a kind is unknown in all versions, and could be a custom one.
+  /// Whether a kind is unknown in all versions and in any case, and could be a custom one.
   func lacksCRD(for kind: GroupVersionKind) -> Bool {
     let group = Self.groupAndVersion(kind.apiVersion).group
     return group.contains(".")
-      && types(inGroup: group).allSatisfy { $0.isCustom && $0.kind != kind.kind }
+      && types(inGroup: group).allSatisfy {
+        $0.isCustom && $0.kind.lowercased() != kind.kind.lowercased()
+      }
   }
 }

@@ -65,9 +65,11 @@ package struct Coverage {
     return lines.map { TerminalText.printable($0) }
   }
 
-  /// One warning for each gap, at its first place. An unlisted field has its own warning.
+  /// One warning for each gap, at its first place. Fields and constraints have their own.
   var warnings: [ManifestError] {
-    let gaps = byCause.filter { $0.cause.leavesGap && $0.cause != .unlistedField }
+    let gaps = byCause.filter {
+      $0.cause.leavesGap && ![.unlistedField, .unusableConstraint].contains($0.cause)
+    }
     return gaps.flatMap(\.groups).map { group in
       let cause = group.omission.cause
       var warning = group.notices[0]
@@ -76,6 +78,13 @@ package struct Coverage {
         + "\(group.notices.count) \(group.omission.subject)"
       return warning
     }
+  }
+
+  /// What was left out without a warning, except for the files of other tools.
+  var notes: [ByteString] {
+    let omissions = groups.map(\.omission).filter { !$0.cause.leavesGap && $0.cause != .otherTool }
+    let notes: [ByteString] = omissions.map { "\($0.cause.title): \($0.subject)" }
+    return notes + variables.map { "the value of \($0)" }
   }
 
   var value: Value {

@@ -30,8 +30,10 @@ package enum SARIF {
     return .object(["text": .string(ValidationFormat.escaped(TerminalText.lines(text), escapes))])
   }
 
-  /// - Parameter unread: what the tool could not read. A scanner closes the alerts that a successful run lacks.
-  package static func log(_ results: [Value], rules: [Value], unread: [ByteString] = []) -> Value {
+  /// - Parameter isIncomplete: whether the run counts as failed. A scanner closes the alerts that a successful run lacks.
+  package static func log(
+    _ results: [Value], rules: [Value], unseen: [ByteString], isIncomplete: Bool = false
+  ) -> Value {
     let driver: Value.Object = [
       "name": "keelsonctl", "rules": .array(rules), "version": .string(ByteString(Version.keelson)),
     ]
@@ -39,10 +41,11 @@ package enum SARIF {
       "columnKind": "unicodeCodePoints", "tool": .object(["driver": .object(driver)]),
       "results": .array(results),
     ]
-    if !unread.isEmpty {
-      let notifications = unread.map { Value.object(["message": message("Not seen: \($0)")]) }
+    if !unseen.isEmpty {
+      let notifications = unseen.map { Value.object(["message": message("Not seen: \($0)")]) }
       let invocation: Value.Object = [
-        "executionSuccessful": false, "toolExecutionNotifications": .array(notifications),
+        "executionSuccessful": .bool(!isIncomplete),
+        "toolExecutionNotifications": .array(notifications),
       ]
       run["invocations"] = .array([.object(invocation)])
     }

@@ -16,7 +16,7 @@ package enum ValidationFormat: ByteString, CaseIterable, Sendable {
       case .text: Self.messages(findings) + coverage.lines + [totals]
       case .json: [ByteString(decoding: Self.json(findings, coverage).json)]
       case .junit: Self.junit(findings)
-      case .sarif: [ByteString(decoding: Self.sarif(findings.errors, warnings).json)]
+      case .sarif: [ByteString(decoding: Self.sarif(findings.errors, warnings, coverage).json)]
       case .github:
         warnings.map { Self.workflowCommand("warning", $0) }
           + findings.errors.map { Self.workflowCommand("error", $0) }
@@ -75,7 +75,9 @@ package enum ValidationFormat: ByteString, CaseIterable, Sendable {
     ] + cases + ["  </testsuite>", "</testsuites>"]
   }
 
-  private static func sarif(_ errors: [ManifestError], _ warnings: [ManifestError]) -> Value {
+  private static func sarif(
+    _ errors: [ManifestError], _ warnings: [ManifestError], _ coverage: Coverage
+  ) -> Value {
     func result(_ error: ManifestError, _ level: Value) -> Value {
       SARIF.result("manifest", level, error.message, in: error.file, at: error.position ?? .start)
     }
@@ -83,7 +85,7 @@ package enum ValidationFormat: ByteString, CaseIterable, Sendable {
       "id": "manifest", "shortDescription": .object(["text": "Problem in a Kubernetes manifest"]),
     ]
     let results = errors.map { result($0, "error") } + warnings.map { result($0, "warning") }
-    return SARIF.log(results, rules: [.object(rule)])
+    return SARIF.log(results, rules: [.object(rule)], unseen: coverage.notes)
   }
 
   /// An annotation for GitHub Actions. A line break in the text would start another command.
