@@ -308,9 +308,9 @@ let package = Package(
     module(
       "ObjectTools/Manifests",
       [
-        "APIMachinery", "Admission", "Authorization", "Certificates", "Documents", "FieldManager",
-        "Kinds", "StoredObjects", "ObjectPrinting", "Primitives", "Registry", "Requests",
-        "Serialization",
+        "APIMachinery", "Admission", "Authorization", "CEL", "Certificates", "Documents",
+        "FieldManager", "Kinds", "StoredObjects", "ObjectPrinting", "Primitives", "Registry",
+        "Requests", "Serialization",
       ]),
     module(
       "ObjectTools/ObjectSources",

@@ -1,5 +1,5 @@
 package import KeelsonAPIMachinery
-internal import KeelsonDocuments
+package import KeelsonDocuments
 internal import KeelsonPrimitives
 package import KeelsonSerialization
 
@@ -7,7 +7,11 @@ extension ObjectSource {
   /// Reads what a cluster judges manifests by: CRDs, Namespaces, LimitRanges, and admission policies
   /// with their parameters. Throws unless all of it can be read.
   /// - Parameter used: the custom kinds of the manifests. Other CRDs are left out.
-  package func validationRecords(for used: Set<GroupVersionKind>) async throws -> [StoredRecord] {
+  /// - Parameter rules: the CRDs, policies and bindings among the manifests.
+  /// - Parameter unreadable: called instead of throwing, for parameters that only `rules` name.
+  package func validationRecords(
+    for used: Set<GroupVersionKind>, rules: [Value], unreadable: (ResourceType, any Error) -> Void
+  ) async throws -> [StoredRecord] {
     let table = try await kinds().table
     var objects: [Bytes: Value] = [:]
     @discardableResult
@@ -32,29 +36,42 @@ extension ObjectSource {
     let policies = try await read(.validatingAdmissionPolicies) + read(.mutatingAdmissionPolicies)
     let bindings =
       try await read(.validatingAdmissionPolicyBindings) + read(.mutatingAdmissionPolicyBindings)
-    let references = Dictionary(grouping: bindings) { $0.string("spec", "policyName") }
 
-    // An empty name stands for a selector.
-    var parameters: [GroupVersionKind: Set<ByteString>] = [:]
-    for policy in policies {
-      guard let kind = policy[path: "spec", "paramKind"],
-        let own = references[policy.string("metadata", "name")]
-      else { continue }
-      let key = GroupVersionKind(apiVersion: kind.string("apiVersion"), kind: kind.string("kind"))
-      parameters[key, default: []].formUnion(own.map { $0.string("spec", "paramRef", "name") })
-    }
+    let required = parameterNames(in: policies + bindings)
+    let parameters = parameterNames(in: policies + bindings + rules)
     for (kind, names) in parameters {
       guard let type = table.type(apiVersion: kind.apiVersion, kind: kind.kind) else { continue }
-      try await read(type) { names.contains("") || names.contains($0.string("metadata", "name")) }
+      do {
+        try await read(type) { names.contains("") || names.contains($0.string("metadata", "name")) }
+      } catch {
+        if required[kind] != nil { throw error }
+        unreadable(type, error)
+      }
     }
 
-    let needed = Set(used.union(parameters.keys).map(\.kind))
+    let needed = Set(used.union(parameters.keys).map { $0.kind.lowercased() })
+    let updated = Set(rules.map { $0.string("metadata", "name") })
     try await read(.customResourceDefinitions) {
-      needed.contains($0.string("spec", "names", "kind"))
+      needed.contains($0.string("spec", "names", "kind").lowercased())
+        || updated.contains($0.string("metadata", "name"))
     }
     // Caches tell records apart by their revisions.
     return objects.enumerated().map { index, entry in
       StoredRecord(key: entry.key, value: entry.value.json, modRevision: Revision(Int64(index + 1)))
     }
   }
+}
+
+/// Returns the parameters that policies and their bindings name. An empty name stands for a selector.
+private func parameterNames(in rules: [Value]) -> [GroupVersionKind: Set<ByteString>] {
+  let references = Dictionary(grouping: rules) { $0.string("spec", "policyName") }
+  var parameters: [GroupVersionKind: Set<ByteString>] = [:]
+  for policy in rules {
+    guard let kind = policy[path: "spec", "paramKind"],
+      let own = references[policy.string("metadata", "name")]
+    else { continue }
+    let key = GroupVersionKind(apiVersion: kind.string("apiVersion"), kind: kind.string("kind"))
+    parameters[key, default: []].formUnion(own.map { $0.string("spec", "paramRef", "name") })
+  }
+  return parameters
 }

@@ -78,6 +78,8 @@ package struct DirectAdmission: WriteAdmission {
   package let serviceRanges: ServiceRanges.Flags? = nil
   /// Where to look for the parameters of policies that the store lacks.
   package var parameters: (any WritableObjectStore)?
+  /// The keys at which `parameters` wins over the store.
+  package var changedParameters: Set<Bytes> = []
   package var release = KubernetesRelease.newest
   /// The feature level of the store.
   package var level = FeatureLevel.newest
@@ -93,7 +95,9 @@ package struct DirectAdmission: WriteAdmission {
     request.settings.restrict(to: level)
     do throws(StoreFailure) {
       for record in try await parameters?.records(at: request.requiredKeys) ?? []
-      where records.others[record.key] == nil { records.others[record.key] = record }
+      where records.others[record.key] == nil || changedParameters.contains(record.key) {
+        records.others[record.key] = record
+      }
     } catch { throw .internalError(error.message) }
   }
 

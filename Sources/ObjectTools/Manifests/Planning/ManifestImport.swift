@@ -235,9 +235,19 @@ package struct ManifestImport {
     hasLoadedCRDs = true
     let crds = try await store.crds()
     if !options.isOffline { contestedCRDs = CRDName.undecidedKinds(among: crds) }
-    for crd in crds {
+    for crd in crds where !isSuperseded(crd) {
       checker.define(options.isOffline ? crd.with(path: ["spec", "conversion"], nil) : crd)
     }
+  }
+
+  /// Whether a validation knows the kind already, perhaps from a newer CRD elsewhere in its input.
+  private func isSuperseded(_ crd: Value) -> Bool {
+    guard options.isOffline else { return false }
+    let known = options.kinds.type(
+      group: crd.string("spec", "group"), plural: crd.string("spec", "names", "plural"))
+    let key = ResourceType.customResourceDefinitions.key(
+      namespace: nil, name: crd.string("metadata", "name"))
+    return known != nil && !applied.contains(key)
   }
 
   private mutating func take(

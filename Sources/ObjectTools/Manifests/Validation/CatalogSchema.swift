@@ -5,6 +5,7 @@ internal import KeelsonPrimitives
 /// The OpenAPI schema of a custom kind, recovered from the JSON Schema that a catalog made of it.
 package struct CatalogSchema: Sendable {
   private var openAPI = Value.emptyObject
+  private var unusable: UnusableConstraints?
   /// Whether the catalog marks the maps that allow no further fields. The others then allow them.
   private let marksClosedMaps: Bool
 
@@ -18,6 +19,27 @@ package struct CatalogSchema: Sendable {
     // Catalogs leave the top level open, where a server rejects unknown fields too.
     let isClosed = document["properties"] != nil && document["additionalProperties"] == nil
     openAPI = try converted(isClosed ? document.with("additionalProperties", false) : document)
+    unusable = UnusableConstraints(in: openAPI, isRoot: true)
+  }
+
+  /// Returns a kind in the schema's case, if it tells that. The names of its files are in lowercase.
+  func spelling(of kind: ByteString) -> ByteString {
+    let listed = openAPI[path: "properties", "kind", "enum"]?.elements ?? []
+    let names =
+      openAPI.list("x-kubernetes-group-version-kind").map { $0.string("kind") }
+      + listed.compactMap(\.string)
+    return names.contains(kind)
+      ? kind : names.first { $0.lowercased() == kind.lowercased() } ?? kind
+  }
+
+  /// Returns a warning for each constraint on the manifest's fields that was not evaluated.
+  func gaps(in manifest: Manifest) -> [ManifestError] {
+    let kind: ByteString = "\(manifest.object.string("apiVersion"))/\(manifest.type.kind)"
+    return Set(unusable?.descriptions(for: manifest.object) ?? []).sorted().map { constraint in
+      var warning = manifest.errorMessage("the schema's \(constraint) cannot be evaluated")
+      warning.omission = Omission(.unusableConstraint, "\(constraint) in \(kind)")
+      return warning
+    }
   }
 
   /// Returns the type that has these schemas. A schema tells neither the plural nor the scope.
@@ -55,12 +77,19 @@ package struct CatalogSchema: Sendable {
     if result["$ref"] != nil { throw SourceError("it has a $ref; use a standalone schema") }
     result["description"] = nil
     Self.restoreType(of: &result)
+    Self.translateKeywords(of: &result)
 
     if var properties = result["properties"]?.object {
       for member in properties.members {
         // Converters take a map with a field named `properties` for a schema, and close it.
         properties[member.name] =
           member.value == false ? nil : try converted(member.value, isConstraint: isConstraint)
+        // Catalogs allow null for every optional field, so it tells something only for the others.
+        if member.value.list("type").contains("null"), member.value["default"] == nil,
+          schema.list("required").contains(.string(member.name))
+        {
+          properties[member.name] = properties[member.name]?.with("nullable", true)
+        }
       }
       result["properties"] = .object(properties)
     }
@@ -86,12 +115,40 @@ package struct CatalogSchema: Sendable {
     return .object(result)
   }
 
+  /// Adds keywords, and keeps those of the same names in force.
+  private static func constrain(_ schema: inout Value.Object, by keywords: Value.Object) {
+    if keywords.members.contains(where: { schema[$0.name] != nil }) {
+      schema["allOf"] = .array((schema["allOf"]?.elements ?? []) + [.object(keywords)])
+    } else {
+      for member in keywords.members { schema[member.name] = member.value }
+    }
+  }
+
+  /// Replaces the keywords that OpenAPI spells differently.
+  private static func translateKeywords(of schema: inout Value.Object) {
+    if let only = schema["const"], !only.isNull {
+      schema["const"] = nil
+      constrain(&schema, by: ["enum": .array([only])])
+    }
+    for (flag, name) in [("exclusiveMinimum", "minimum"), ("exclusiveMaximum", "maximum")] {
+      guard let bound = schema[flag], bound.boolValue == nil else { continue }
+      schema[flag] = nil
+      constrain(&schema, by: [flag: true, name: bound])
+    }
+    // The patterns are not evaluated, so any further field may match one.
+    if schema["patternProperties"] != nil { schema["additionalProperties"] = true }
+  }
+
   /// Replaces the lists of types that JSON Schema has in place of Kubernetes' extensions.
   private static func restoreType(of schema: inout Value.Object) {
     if let types = schema["type"]?.elements {
       // Catalogs allow null for every optional field, because a server drops it.
       let others = types.filter { $0 != "null" }
       schema["type"] = others.count == 1 ? others[0] : nil
+      if others.count > 1, schema["x-kubernetes-int-or-string"] == nil {
+        let choice = Value.array(others.map { .object(["type": $0]) })
+        constrain(&schema, by: ["anyOf": choice])
+      }
     }
     for name in ["oneOf", "anyOf"] {
       guard let parts = schema[name]?.elements, parts.allSatisfy({ $0.object?.count == 1 }),

@@ -4,28 +4,35 @@ internal import KeelsonPrimitives
 /// The types that were built from catalogs. Each schema is read once, for all clusters.
 struct CatalogTypes {
   private struct Entry {
-    var requested: Set<ByteString> = []
     var versions: [ByteString: CatalogSchema] = [:]
     var type: ResourceType?
   }
 
   private let lookUp: ManifestValidation.SchemaLookup
+  private var schemas: [GroupVersionKind: CatalogSchema?] = [:]
   private var entries: [ByteString: Entry] = [:]
 
   init(_ lookUp: @escaping ManifestValidation.SchemaLookup) { self.lookUp = lookUp }
 
-  /// Adds those of the kinds that have a schema.
-  mutating func define(_ kinds: Set<GroupVersionKind>, in table: inout ResourceTable) async throws {
-    for kind in kinds.sorted(by: { ($0.apiVersion, $0.kind) < ($1.apiVersion, $1.kind) }) {
+  /// Adds those of the kinds that have a schema, in the schema's spelling.
+  mutating func define(_ kinds: Set<GroupVersionKind>, in options: inout ImportOptions) async throws
+  {
+    for written in kinds.sorted(by: { ($0.apiVersion, $0.kind) < ($1.apiVersion, $1.kind) }) {
+      if !schemas.keys.contains(written) { schemas[written] = .some(try await lookUp(written)) }
+      let schema = schemas[written] ?? nil
+      let kind = GroupVersionKind(
+        apiVersion: written.apiVersion, kind: schema?.spelling(of: written.kind) ?? written.kind)
+      options.kindsWithoutCRD.insert(kind)
+      options.catalogSchemas[kind] = schema
+
       let (group, version) = ResourceTable.groupAndVersion(kind.apiVersion)
       let key = "\(group)/\(kind.kind)"
       var entry = entries[key] ?? Entry()
-      if entry.requested.insert(version).inserted, let schema = try await lookUp(kind) {
-        entry.versions[version] = schema
+      if let schema, entry.versions.updateValue(schema, forKey: version) == nil {
         entry.type = CatalogSchema.type(group: group, kind: kind.kind, versions: entry.versions)
       }
       entries[key] = entry
-      if let type = entry.type { _ = table.define(type) }
+      if let type = entry.type { _ = options.kinds.define(type) }
     }
   }
 }

@@ -1,5 +1,5 @@
 package import KeelsonAPIMachinery
-internal import KeelsonDocuments
+package import KeelsonDocuments
 package import KeelsonPrimitives
 
 /// The manifests that go to one cluster.
@@ -13,6 +13,20 @@ package struct ClusterManifests: Sendable {
     self.name = name
     self.files = files
     self.isDeclared = isDeclared
+  }
+
+  /// Returns the CRDs, admission policies and bindings, as they are written.
+  package func rules() -> [Value] {
+    var rules: [Value] = []
+    for file in files {
+      file.forEachObject(mentioning: ["CustomResourceDefinition", "AdmissionPolicy"]) { object in
+        let kind = object["kind"]?.string ?? ""
+        if kind == "CustomResourceDefinition" || kind.contains("AdmissionPolicy") {
+          rules.append(object.value)
+        }
+      }
+    }
+    return rules
   }
 
   /// Reads all files, and returns the kinds of their objects that are not built in.

@@ -24,6 +24,17 @@ package struct ManifestValidation {
     package var unknownVariables: [ByteString] = []
   }
 
+  private struct KnownKinds {
+    var table: ResourceTable
+    /// The kinds of the CRDs that serve no version, in lowercase, by group.
+    var unserved: [ByteString: Set<ByteString>] = [:]
+
+    func lacksCRD(for kind: GroupVersionKind) -> Bool {
+      let group = ResourceTable.groupAndVersion(kind.apiVersion).group
+      return table.lacksCRD(for: kind) && unserved[group]?.contains(kind.kind.lowercased()) != true
+    }
+  }
+
   /// Returns the schema of a kind that has no CRD, or nil if there is none.
   package typealias SchemaLookup = (GroupVersionKind) async throws -> CatalogSchema?
 
@@ -50,9 +61,11 @@ package struct ManifestValidation {
   }
 
   /// Adds objects that the cluster has, such as CRDs and policies, and returns their errors.
-  package func assume(_ files: [any ManifestFile]) async throws(StoreFailure) -> [ManifestError] {
+  package func assume(_ files: [any ManifestFile], in namespace: ByteString = "default")
+    async throws(StoreFailure) -> [ManifestError]
+  {
     var options = options
-    options.defaultNamespace = options.namespace ?? "default"
+    options.defaultNamespace = options.namespace ?? namespace
     options.namespace = nil
     options.contextFiles = []
     // An object without a CRD has no effect on the others.
@@ -65,11 +78,11 @@ package struct ManifestValidation {
   package func validate(_ clusters: [ClusterManifests], schemas: SchemaLookup? = nil) async throws
     -> Findings
   {
-    var shared = options.kinds
-    var everywhere = options.kinds
+    var shared = KnownKinds(table: options.kinds)
+    var everywhere = shared
     let undeclared = clusters.filter { !$0.isDeclared }
     if clusters.count > 1, !undeclared.isEmpty {
-      shared = try await kinds(options.kinds, withCRDsOf: undeclared)
+      shared = try await kinds(shared, withCRDsOf: undeclared)
       everywhere = try await kinds(shared, withCRDsOf: clusters.filter(\.isDeclared))
     }
 
@@ -78,11 +91,11 @@ package struct ManifestValidation {
     let reported = clusters.filter { $0.files.contains { !options.contextFiles.contains($0.name) } }
     for cluster in reported {
       var options = options
-      options.kinds = cluster.isDeclared ? shared : everywhere
+      let known = cluster.isDeclared ? shared : everywhere
+      options.kinds = known.table
       if catalog != nil {
-        let defined = try await kinds(options.kinds, withCRDsOf: [cluster])
-        options.kindsWithoutCRD = cluster.customKinds().filter(defined.lacksCRD)
-        try await catalog?.define(options.kindsWithoutCRD, in: &options.kinds)
+        let defined = try await kinds(known, withCRDsOf: [cluster])
+        try await catalog?.define(cluster.customKinds().filter(defined.lacksCRD), in: &options)
       }
 
       let isAlone = cluster.isDeclared || reported.count == 1
@@ -99,16 +112,26 @@ package struct ManifestValidation {
     return all
   }
 
-  private func kinds(_ known: ResourceTable, withCRDsOf clusters: [ClusterManifests])
-    async throws(StoreFailure) -> ResourceTable
+  private func kinds(_ known: KnownKinds, withCRDsOf clusters: [ClusterManifests])
+    async throws(StoreFailure) -> KnownKinds
   {
     var options = options
-    options.kinds = known
+    options.kinds = known.table
     var crds = ManifestImport(
       into: StagedStore(over: context), options: options, now: now, random: random)
     try await crds.run(.namespacesAndCRDs, over: clusters.flatMap(\.files)) { _ in }
     try await crds.loadCRDs()
-    return crds.table
+
+    var result = KnownKinds(table: crds.table, unserved: known.unserved)
+    let type = ResourceType.customResourceDefinitions
+    let served = Set(crds.table.types.map { type.key(namespace: nil, name: $0.qualifiedName) })
+    for record in try await crds.store.records(at: [type.prefix()])
+    where !served.contains(record.key) {
+      guard let spec = StoredValue(record.value).object?["spec"] else { continue }
+      result.unserved[spec.string("group"), default: []]
+        .insert(spec.string("names", "kind").lowercased())
+    }
+    return result
   }
 
   /// - Parameter mayBePart: whether other parts of the input may go to the same cluster.
@@ -126,13 +149,20 @@ package struct ManifestValidation {
     let policies = AdmissionPolicies().updated(records)
     if !policies.isEmpty {
       var options = options
+      var parameterKinds: Set<ByteString> = []
       for case let policy? in records.map({ StoredValue($0.value).object }) {
         options.policySources[policy.string("metadata", "name"), default: ""] +=
           Self.expressions(in: policy["spec"] ?? .null)
+        parameterKinds.insert(policy.string("spec", "paramKind", "kind"))
       }
+      // Other objects, such as Namespaces, count as the mutating policies leave them.
+      let changed = all.versions(below: []).filter { $0.isWritten && $0.old != nil }.map(\.key)
+        .filter { key in
+          ResourceTable.kubernetes.type(ofKey: key).map { parameterKinds.contains($0.kind) } ?? true
+        }
       findings = try await run(
         files, into: StagedStore(over: context), options, policies,
-        parameters: policies.haveParameters ? all : nil)
+        parameters: policies.haveParameters ? all : nil, changedParameters: Set(changed))
     }
 
     if mayBePart, try await context.records(at: prefixes).count < records.count {
@@ -143,7 +173,7 @@ package struct ManifestValidation {
     }
     for type in Self.webhookTypes + [.resourceQuotas]
     where try await !all.records(at: [type.prefix()]).isEmpty {
-      let text = "they take effect only in a cluster, so nothing was checked against them"
+      let text = "\(type.kind)s take effect only in a cluster, so nothing was checked against them"
       findings.warnings.append(ManifestError(file: type.plural, position: nil, message: text))
     }
     return findings
@@ -174,11 +204,13 @@ package struct ManifestValidation {
 
   private func run(
     _ files: [any ManifestFile], into store: StagedStore, _ options: ImportOptions,
-    _ policies: AdmissionPolicies, parameters: StagedStore? = nil
+    _ policies: AdmissionPolicies, parameters: StagedStore? = nil,
+    changedParameters: Set<Bytes> = []
   ) async throws(StoreFailure) -> Findings {
     var admission = DirectAdmission()
     admission.policies = policies
     admission.parameters = parameters
+    admission.changedParameters = changedParameters
     admission.release = options.release
     var planner = ManifestImport(
       into: store, options: options, admission: admission, now: now, random: random)
@@ -188,6 +220,9 @@ package struct ManifestValidation {
       case .imported(let manifest, _, _):
         findings.valid.append(
           ValidObject(file: manifest.file, position: manifest.position, title: manifest.title))
+        let kind = GroupVersionKind(
+          apiVersion: manifest.object.string("apiVersion"), kind: manifest.type.kind)
+        findings.warnings += options.catalogSchemas[kind]?.gaps(in: manifest) ?? []
       case .failed(let error): findings.errors.append(error)
       case .warned(let warning): findings.warnings.append(warning)
       case .skipped(let notice): findings.skipped.append(notice)

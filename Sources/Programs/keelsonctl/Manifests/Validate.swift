@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonKinds
+internal import KeelsonKubernetesConnection
 internal import KeelsonManifestRepositories
 internal import KeelsonManifests
 internal import KeelsonObjectPrinting
@@ -137,18 +138,27 @@ struct Validate: AsyncParsableCommand {
   {
     let given = try reading.read(with, isRecursive: true, excluding: input.exclude)
     var stored: [StoredRecord] = []
+    var namespace: ByteString = "default"
     if withCluster {
-      let kinds = Set((repository.clusters + given.clusters).flatMap { $0.customKinds() })
-      stored = try await APISource(kube.connect()).validationRecords(for: kinds)
+      let client = try kube.connect()
+      namespace = ByteString(client.namespace ?? "default")
+      let clusters = repository.clusters + given.clusters
+      stored = try await APISource(client).validationRecords(
+        for: Set(clusters.flatMap { $0.customKinds() }), rules: clusters.flatMap { $0.rules() }
+      ) { type, error in
+        let reason = TerminalText.printable(ByteString(Failure(error).message))
+        Output.writeError("Warning: policies do not see the cluster's \(type.plural): \(reason)\n")
+      }
     }
 
     var options = options
+    if input.namespace == nil { options.defaultNamespace = namespace }
     options.hasUnknownValues = repository.hasUnknownValues || given.hasUnknownValues
     options.contextFiles = repository.contextFiles
     let validation = ManifestValidation(
       options, stored: stored, now: { WallClock.seconds },
       random: { SystemRandomNumberGenerator.number })
-    let invalid = try await validation.assume(given.clusters.flatMap(given.input))
+    let invalid = try await validation.assume(given.clusters.flatMap(given.input), in: namespace)
     let problems = given.errors + invalid.map(given.traced)
     guard problems.isEmpty else {
       throw Failure(problems, heading: "the manifests of --with are invalid:\n")

@@ -755,6 +755,60 @@ class Schemas(Repository):
         self.assertIn("trusted CA", control(*words, stdin=order, code=2, env=environment))
         self.assertIn("too large", control(*words, stdin=order, code=1, env=environment | {"SSL_CERT_FILE": str(certificate)}))
 
+    def test_the_input_wins_over_what_the_cluster_has(self):
+        rules = policy("object.metadata.name != params.data.denied", "names")
+        self.write({"../old.yaml": [orders_with({"size": {"type": "integer"}}), config_map("names", denied="a"), *rules],
+                    "crds/crd.yaml": [orders_with({"size": {"type": "string"}})], "pod.yaml": [pod("b"), config_map("names", denied="b")],
+                    "app/kustomization.yaml": {"resources": ["order.yaml"]}, "app/order.yaml": [manifest("Order", "a") | {"size": 1}]})
+        self.assert_errors(["-R", ".", "--with=../old.yaml"], {"app/order.yaml": "string", "pod.yaml": "denied"})
+
+    def test_catalogs_invent_no_kinds(self):
+        location = "--schema-location=../schemas"
+        unserved = ORDERS | {"spec": ORDERS["spec"] | {"versions": [ORDERS["spec"]["versions"][0] | {"served": False}]}}
+        self.write({"../schemas/example.test/order_v1.json": ORDER_SCHEMA, "../on.yaml": [ORDERS], "../off.yaml": [unserved],
+                    "a.yaml": [manifest("Order", "a")], "case.yaml": [manifest("Order", "b") | {"kind": "ORder"}]})
+        self.assertIn("no kind Order", self.command("validate", "a.yaml", location, "--with=../off.yaml", code=1))
+        self.assert_errors([".", location, "--with=../on.yaml"], {"case.yaml": "no kind ORder"})
+        self.write({"../schemas/example.test/order_v1.json": ORDER_SCHEMA | {"x-kubernetes-group-version-kind": [{"kind": "Order"}]}})
+        self.assert_errors([".", location], {"case.yaml": "no kind ORder"})
+
+    def test_constraints_apply_or_are_reported(self):
+        string = {"type": "string"}
+        fields = {"note": {"type": ["string", "null"]}, "fixed": string | {"const": "a"}, "port": {"type": ["integer", "string"]},
+                  "size": {"type": "integer", "exclusiveMinimum": 0}, "host": string | {"pattern": "(?!x)"},
+                  "rule": string | {"x-kubernetes-validations": [{"rule": "self.unknown()"}]}}
+        spec = {"type": "object", "required": ["note"], "properties": fields}
+        self.write({"../schemas/example.test/order_v1.json": {"type": "object", "properties": {"spec": spec}}})
+
+        def check(code, **values):
+            self.write({"a.yaml": [manifest("Order", "a", spec={"note": None} | values)]})
+            report = self.report("a.yaml", "--schema-location=../schemas", code=code)
+            return [group["cause"] for group in report["unchecked"]]
+
+        self.assertEqual(check(0, fixed="a", port=1, size=1), [])
+        self.assertEqual(check(0, host="a", rule="a"), ["unusable-constraint"] * 2)
+        for wrong in {"fixed": "b"}, {"port": True}, {"size": 0}:
+            check(1, **wrong)
+
+    def test_sarif_names_skipped_charts(self):
+        self.write({"a.yaml": [config_map("a")], "chart/Chart.yaml": {"apiVersion": "v2", "name": "c"}, "chart/templates/a.yaml": "{{x}}"})
+        for words in ["validate"], ["kube", "check-access"]:
+            [invocation] = json.loads(self.command(*words, "-R", "-f", ".", "-o", "sarif"))["runs"][0]["invocations"]
+            self.assertTrue(invocation["executionSuccessful"])
+            self.assertIn("Helm charts", str(invocation["toolExecutionNotifications"]))
+
+    def test_the_cluster_completes_the_input(self):
+        member = Member(self).start()
+        self.write({"../old.yaml": [ORDERS, namespace("safe", "baseline"), config_map("names", denied="b")]})
+        self.command("apply", "-f", "../old.yaml", f"--kubeconfig={member.kubeconfig}")
+        config = yaml.safe_load(member.kubeconfig.read_text())
+        config["contexts"][0]["context"]["namespace"] = "safe"
+        self.write({"../config": config, "crd.yaml": [ORDERS | {"spec": ORDERS["spec"] | {"scope": "Cluster"}}],
+                    "good.yaml": [pod("a"), *policy("object.metadata.name != params.data.denied", "names")],
+                    "policy.yaml": [pod("b")], "security.yaml": [pod("c", hostPID=True)]})
+        self.assert_errors([".", "--with-cluster", "--kubeconfig=../config"],
+                           {"crd.yaml": "immutable", "policy.yaml": "failed expression", "security.yaml": "hostPID"})
+
     def test_with_a_cluster(self):
         member = Member(self).start()
         server = f"--kubeconfig={member.kubeconfig}"
