@@ -8,9 +8,8 @@ extension ObjectSource {
   /// with their parameters. Throws unless all of it can be read.
   /// - Parameter used: the custom kinds of the manifests. Other CRDs are left out.
   /// - Parameter rules: the CRDs, policies and bindings among the manifests.
-  /// - Parameter unreadable: called instead of throwing, for parameters that only `rules` name.
   package func validationRecords(
-    for used: Set<GroupVersionKind>, rules: [Value], unreadable: (ResourceType, any Error) -> Void
+    for used: Set<GroupVersionKind>, rules: [Value]
   ) async throws -> [StoredRecord] {
     let table = try await kinds().table
     var objects: [Bytes: Value] = [:]
@@ -37,16 +36,10 @@ extension ObjectSource {
     let bindings =
       try await read(.validatingAdmissionPolicyBindings) + read(.mutatingAdmissionPolicyBindings)
 
-    let required = parameterNames(in: policies + bindings)
     let parameters = parameterNames(in: policies + bindings + rules)
     for (kind, names) in parameters {
       guard let type = table.type(apiVersion: kind.apiVersion, kind: kind.kind) else { continue }
-      do {
-        try await read(type) { names.contains("") || names.contains($0.string("metadata", "name")) }
-      } catch {
-        if required[kind] != nil { throw error }
-        unreadable(type, error)
-      }
+      try await read(type) { names.contains("") || names.contains($0.string("metadata", "name")) }
     }
 
     let needed = Set(used.union(parameters.keys).map { $0.kind.lowercased() })

@@ -144,11 +144,7 @@ struct Validate: AsyncParsableCommand {
       namespace = ByteString(client.namespace ?? "default")
       let clusters = repository.clusters + given.clusters
       stored = try await APISource(client).validationRecords(
-        for: Set(clusters.flatMap { $0.customKinds() }), rules: clusters.flatMap { $0.rules() }
-      ) { type, error in
-        let reason = TerminalText.printable(ByteString(Failure(error).message))
-        Output.writeError("Warning: policies do not see the cluster's \(type.plural): \(reason)\n")
-      }
+        for: Set(clusters.flatMap { $0.customKinds() }), rules: clusters.flatMap { $0.rules() })
     }
 
     var options = options
