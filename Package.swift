@@ -471,7 +471,7 @@ let package = Package(
         "APIMachinery", "Admission", "Authentication", "Authorization", "Controllers", "Documents",
         "Encoding", "Environment", "HTTPServer", "HTTPTransport", "Kinds", "KubernetesRuntime",
         "LinuxEnvironment", "MVCC", "Member", "Primitives", "Registry", "ReplicaCore", "Requests",
-        "Serialization", deque,
+        "Serialization", "StoredObjects", deque,
       ]),
     module(
       "Servers/KubernetesWebhooks",

@@ -16,18 +16,30 @@ package struct CRDName: Hashable, Sendable {
     all(in: crd[path: "status", "acceptedNames"], of: crd)
   }
 
-  /// Returns the CRDs that share their kind and creation time with a later one in the list, and that
-  /// one's name. Only the controller can tell which of the two came first.
-  package static func undecidedKinds(among crds: [Value]) -> [ByteString: ByteString] {
-    let claims = Dictionary(grouping: crds) {
-      [
-        $0.string("spec", "group"), $0.string("spec", "names", "kind"),
-        $0.string("metadata", "creationTimestamp"),
-      ]
+  /// Returns the accepted kind and plural. A CRD that loses one of them is not served.
+  package static func essential(for crd: Value) -> [CRDName] {
+    let names = crd[path: "status", "acceptedNames"] ?? .emptyObject
+    return accepted(for: crd).filter { $0.text == names.string($0.isKind ? "kind" : "plural") }
+  }
+
+  /// Returns the CRDs whose kind or plural the controller may give to another, with that one's name.
+  /// - Parameter yields: whether a rival is about to go, and so leaves its names to the CRD.
+  package static func rivals(among crds: [Value], yields: (_ rival: Value, _ crd: Value) -> Bool)
+    -> [ByteString: ByteString]
+  {
+    var holders: [CRDName: [Int]] = [:]
+    for (index, crd) in crds.enumerated() {
+      for name in accepted(for: crd) { holders[name, default: []].append(index) }
     }
+
     var rivals: [ByteString: ByteString] = [:]
-    for group in claims.values where group.count > 1 {
-      rivals[group[0].string("metadata", "name")] = group[1].string("metadata", "name")
+    for (index, crd) in crds.enumerated() {
+      let others = essential(for: crd).flatMap { holders[$0] ?? [] }.filter { $0 != index }
+      let creation = crd.string("metadata", "creationTimestamp")
+      let rival = others.map { crds[$0] }.first {
+        $0.string("metadata", "creationTimestamp") <= creation && !yields($0, crd)
+      }
+      rivals[crd.string("metadata", "name")] = rival?.string("metadata", "name")
     }
     return rivals
   }

@@ -8,6 +8,7 @@ internal import KeelsonMember
 package import KeelsonPrimitives
 package import KeelsonRegistry
 package import KeelsonSerialization
+internal import KeelsonStoredObjects
 internal import Synchronization
 
 /// Caches the table of served resources: the built-in ones, and those of the stored CRDs.
@@ -21,8 +22,14 @@ package final class ResourceTableCache: Sendable {
     fileprivate let crds: [Bytes: Entry]
     /// The revision at which the CRDs were listed.
     fileprivate let revision: Revision
+    /// The CRDs that are not served, because an older one holds their kind or plural.
+    fileprivate let outranked: Set<Bytes>
 
-    fileprivate init(_ table: ResourceTable, _ crds: [Bytes: Entry], at revision: Revision) {
+    fileprivate init(
+      _ table: ResourceTable, _ crds: [Bytes: Entry], outranked: Set<Bytes> = [],
+      at revision: Revision
+    ) {
+      self.outranked = outranked
       self.revision = revision
       self.table = table
       self.crds = crds
@@ -44,17 +51,27 @@ package final class ResourceTableCache: Sendable {
     let modRevision: Revision
     /// The compiled CRD; nil if it is not served.
     let type: ResourceType?
-    let rank: ByteString
+    /// Sorts CRDs oldest first. Creation times have only whole seconds.
+    let rank: (creation: ByteString, revision: Revision, name: ByteString)
+    let group: ByteString
+    let names: [CRDName]
+    let essentialNames: [CRDName]
     /// The API group, if the crash guard has skipped the CRD.
     let skippedGroup: ByteString?
 
     init(
-      modRevision: Revision, type: ResourceType? = nil, rank: ByteString = "",
+      _ record: Record, crd: Value = .emptyObject, type: ResourceType? = nil,
       skippedGroup: ByteString? = nil
     ) {
-      self.modRevision = modRevision
+      modRevision = record.revision.main
       self.type = type
-      self.rank = rank
+      rank = (
+        crd.string("metadata", "creationTimestamp"), record.createRevision,
+        crd.string("metadata", "name")
+      )
+      group = crd.string("spec", "group")
+      names = CRDName.accepted(for: crd)
+      essentialNames = CRDName.essential(for: crd)
       self.skippedGroup = skippedGroup
     }
   }
@@ -90,11 +107,13 @@ package final class ResourceTableCache: Sendable {
       let changes = try list(from: last.revision.next)
       var (table, crds) = (last.table, last.crds)
       var needsRebuild = false
+      var renamedGroups = Set(last.outranked.compactMap { crds[$0]?.group })
       for record in changes.records {
         let key = record.key
         let old = crds[key]
         let new = try read(key, replacing: old)
         crds[key] = new
+        if let new, new.names != old?.names { renamedGroups.insert(new.group) }
         if !needsRebuild { needsRebuild = !Self.replace(old, with: new, in: &table) }
       }
       if Int64(crds.count) != changes.count {
@@ -102,14 +121,33 @@ package final class ResourceTableCache: Sendable {
         crds = crds.filter { live.contains($0.key) }
         needsRebuild = true
       }
-      if needsRebuild {
-        table = ResourceTable(adding: crds.values.sorted { $0.rank < $1.rank }.compactMap(\.type))
+      let outranked = Self.outranked(among: crds, in: renamedGroups)
+      if needsRebuild || !outranked.isEmpty || !last.outranked.isEmpty {
+        var served = crds
+        for key in outranked { served[key] = nil }
+        table = ResourceTable(adding: served.values.sorted { $0.rank < $1.rank }.compactMap(\.type))
         table.runtimeConfig = last.table.runtimeConfig
         onRemoval(table)
       }
       table.skippedGroups = Set(crds.values.compactMap(\.skippedGroup))
-      return Version(table, crds, at: changes.revision)
+      return Version(table, crds, outranked: outranked, at: changes.revision)
     }
+  }
+
+  /// Returns the CRDs from which the controller will take their kind or plural. Until then they look
+  /// established, but their objects would be stored where no client finds them.
+  private static func outranked(among crds: [Bytes: Entry], in groups: Set<ByteString>) -> Set<
+    Bytes
+  > {
+    if groups.isEmpty { return [] }
+    let candidates = crds.lazy.filter { groups.contains($0.value.group) }
+    var taken: Set<CRDName> = []
+    var outranked: Set<Bytes> = []
+    for (key, entry) in candidates.sorted(by: { $0.value.rank < $1.value.rank }) {
+      if entry.essentialNames.contains(where: taken.contains) { outranked.insert(key) }
+      taken.formUnion(entry.names)
+    }
+    return outranked
   }
 
   /// Lists the keys of the CRDs that have changed since a revision, and counts all CRDs.
@@ -126,7 +164,7 @@ package final class ResourceTableCache: Sendable {
     -> Bool
   {
     guard let before = old?.type else { return new?.type.map { table.define($0) } ?? true }
-    guard let after = new?.type, old?.rank == new?.rank, before.kind == after.kind,
+    guard let old, let new, let after = new.type, old.rank == new.rank, before.kind == after.kind,
       before.schemas.keys.allSatisfy({ after.schemas[$0] != nil })
     else { return false }
     // An unchanged table keeps the caches that depend on it valid.
@@ -140,12 +178,12 @@ package final class ResourceTableCache: Sendable {
     }
     let group = key.dropFirst(Self.crdPrefix.count).drop { $0 != UInt8(ascii: ".") }.dropFirst()
     return CrashGuard.schema.run(for: key) { compile(record, replacing: old) }
-      ?? Entry(modRevision: record.revision.main, skippedGroup: ByteString(decoding: group))
+      ?? Entry(record, skippedGroup: ByteString(decoding: group))
   }
 
   private func compile(_ record: Record, replacing old: Entry?) -> Entry {
     guard let crd = StoredCRDs.served(StoredValue(record.value), at: record.key) else {
-      return Entry(modRevision: record.revision.main)
+      return Entry(record)
     }
     let isSame =
       old?.type?.specDigest == ResourceType.specDigest(of: crd)
@@ -160,7 +198,7 @@ package final class ResourceTableCache: Sendable {
         _ = isKept ? schema.type.contents : schema.compile()
       }
     }
-    return Entry(modRevision: record.revision.main, type: type, rank: StoredCRDs.rank(of: crd))
+    return Entry(record, crd: crd, type: type)
   }
 
   /// Returns the current resource table for the controllers, which restart if it throws.

@@ -48,7 +48,7 @@ package struct ManifestImport {
   private(set) var contextErrors: [ByteString: [ManifestError]] = [:]
   private var hasLoadedCRDs = false
   private var hasImportedCRDs = false
-  /// The CRDs whose kind another one of the same age claims, with the name of that one.
+  /// The CRDs whose kind or plural another one claims, with the name of that one.
   private var contestedCRDs: [ByteString: ByteString] = [:]
   private var bytesRead = 0
   /// The budget for parsing all files in the current pass.
@@ -234,10 +234,23 @@ package struct ManifestImport {
     if hasLoadedCRDs { return }
     hasLoadedCRDs = true
     let crds = try await store.crds()
-    if !options.isOffline { contestedCRDs = CRDName.undecidedKinds(among: crds) }
+    if !options.isOffline { contestedCRDs = CRDName.rivals(among: crds, yields: isPruned) }
     for crd in crds where !isSuperseded(crd) {
       checker.define(options.isOffline ? crd.with(path: ["spec", "conversion"], nil) : crd)
     }
+  }
+
+  /// Whether a CRD leaves the apply set to which another CRD of the input belongs.
+  private func isPruned(_ crd: Value, besides other: Value) -> Bool {
+    func isInInput(_ crd: Value) -> Bool {
+      let name = crd.string("metadata", "name")
+      return applied.contains(
+        ResourceType.customResourceDefinitions.key(namespace: nil, name: name))
+    }
+    guard options.prune != nil, let set = crd[path: "metadata", "labels", ApplySetLabel.member]
+    else { return false }
+    return set == other[path: "metadata", "labels", ApplySetLabel.member] && isInInput(other)
+      && !isInInput(crd) && ApplyRule.keep.mark(on: crd) == nil
   }
 
   /// Whether a validation knows the kind already, perhaps from a newer CRD elsewhere in its input.
@@ -351,7 +364,8 @@ package struct ManifestImport {
     do throws(WriteFailure) {
       if manifest.type.isCustom, let rival = contestedCRDs[manifest.type.qualifiedName] {
         throw .rejected(
-          .badRequest("the CRDs \(manifest.type.qualifiedName) and \(rival) both claim its kind"))
+          .badRequest(
+            "the CRDs \(manifest.type.qualifiedName) and \(rival) both claim its kind or plural"))
       }
       var write = try objects.write(applying: manifest, checker.table)
       let records = try await admissionRecords(for: &write)

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import KeelsonAPIMachinery
 internal import KeelsonObjectPrinting
 internal import KeelsonEnvironment
 internal import KeelsonLinuxEnvironment
@@ -94,7 +95,10 @@ struct Apply: AsyncParsableCommand {
     let objects = applied + result.earlierHooks
     // A source that has listed CRDs stays at that revision.
     let kinds = try await server.open(global.connection).kinds()
-    var wait = try ReadinessWait(for: objects, since: result.revision, kinds: kinds, in: target)
+    var wait: ReadinessWait
+    do {
+      wait = try ReadinessWait(for: objects, since: result.revision, kinds: kinds, in: target)
+    } catch { throw Failure(.error, TerminalText.printable(error.message)) }
     let repeated = before?.number == result.version ? before : nil
     // The same input gets a new version too, as when a member that it lacks has been deleted.
     let isSameInput = repeated != nil || !result.earlierHooks.isEmpty

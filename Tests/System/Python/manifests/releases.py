@@ -6,7 +6,7 @@ import signal
 import subprocess
 import unittest
 
-from harness import MAPS, PROGRAMS, TIMEOUT_SECONDS, Case, Member, run, until
+from harness import MAPS, PROGRAMS, TIMEOUT_SECONDS, Case, Member, until
 from support import (
     APPLY,
     annotated,
@@ -490,12 +490,12 @@ class Releases(Case):
                          spec=orders_with({})["spec"] | {"group": "twins.test", "names": {"plural": plural, "kind": "Photo"}})
                 for plural in ["photos", "photoes"]]
         photo = manifest("Photo", "a", apiVersion="twins.test/v1")
-        # The conflict is undecided only if both CRDs get the same second as their creation time.
-        output = run(PROGRAMS / "keelsonctl", "apply", "-f", "-", "--atomic", self.api, stdin=text([*crds, photo]))
-        if output.returncode == 0:
-            assert self.member.get("/apis/twins.test/v1/photos")["items"]
-        else:
-            assert "both claim its kind" in output.stderr
+        crds[0]["spec"]["versions"][0]["served"] = False
+        assert "both claim its kind" in control("apply", "-f", "-", "--atomic", self.api, stdin=text([*crds, photo]), code=1)
+
+        for crd in crds:
+            self.member.create(CRD.rpartition("/")[0], crd)
+        assert self.member.status("/apis/twins.test/v1/photoes") == 404
 
     def test_the_deadline_of_an_earlier_rollout(self):
         path = "/apis/apps/v1/namespaces/default/deployments/web"
