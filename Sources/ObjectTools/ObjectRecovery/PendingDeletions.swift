@@ -1,5 +1,4 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 
@@ -56,7 +55,8 @@ struct PendingDeletions {
     return owners.compactMap(\.self) + containers(of: record, table)
   }
 
-  /// Returns what takes an object along whatever its owners: its Namespace, its CRD, and a token's ServiceAccount.
+  /// Returns what takes an object along whatever its owners: its Namespace, its CRD, a token's
+  /// ServiceAccount, and the claim of a volume that is not retained.
   private static func containers(of record: StoredRecord, _ table: ResourceTable) -> [Bytes] {
     guard let type = table.type(ofKey: record.key) else { return [] }
     let namespace = type.identity(ofKey: record.key)?.namespace
@@ -65,13 +65,11 @@ struct PendingDeletions {
       keys.append(
         ResourceType.customResourceDefinitions.key(namespace: nil, name: type.qualifiedName))
     }
-    if type.isA(.secrets), let secret = StoredValue(record.value).object,
-      secret["type"] == "kubernetes.io/service-account-token"
+    if let account = TokenAccount(of: record, type) { keys.append(account.key) }
+    if type.isA(Volume.type), let volume = Volume(record), !volume.isRetained,
+      let claim = volume.claimKey
     {
-      let account = secret.string("metadata", "annotations", "kubernetes.io/service-account.name")
-      if !account.isEmpty, !account.hasSuffix("/") {
-        keys.append(ResourceType.serviceAccounts.key(namespace: namespace, name: account))
-      }
+      keys.append(claim)
     }
     return keys
   }

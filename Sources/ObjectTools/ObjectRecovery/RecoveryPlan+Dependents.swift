@@ -91,8 +91,6 @@ extension PastObject {
   fileprivate func isDeleted(with uids: Set<ByteString>) -> Bool {
     let owners = metadata?.owners ?? []
     if !owners.isEmpty, owners.allSatisfy({ uids.contains($0.uid) }) { return true }
-    guard type.isA(.secrets), let secret = StoredValue(record.value).object else { return false }
-    let account = secret[path: "metadata", "annotations", "kubernetes.io/service-account.uid"]
-    return account?.string.map(uids.contains) == true
+    return TokenAccount(of: record, type).map { uids.contains($0.uid) } ?? false
   }
 }

@@ -20,6 +20,18 @@ extension RecoveryPlan {
     }
   }
 
+  mutating func checkTokens(_ live: [Bytes: StoredRecord]) {
+    let planned = records(afterWritingTo: live)
+    for (index, item) in items.enumerated() where item.isWritten {
+      guard let account = TokenAccount(of: item.past.record, item.past.type),
+        !account.exists(among: planned)
+      else { continue }
+      items[index].action = .conflict(
+        "its ServiceAccount is gone, so it would be deleted; recover serviceaccount/\(account.name) too"
+      )
+    }
+  }
+
   /// Rejects overwrites that would attach an object to a deletion in progress.
   mutating func checkPendingDeletions(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
     guard items.contains(where: { $0.action == .overwrite }) else { return }

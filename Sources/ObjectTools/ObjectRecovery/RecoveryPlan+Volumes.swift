@@ -3,37 +3,19 @@ internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 
-/// The fields of a PersistentVolume that decide what happens to its data.
-private struct Volume {
-  static let type = ResourceType.builtIn("persistentvolumes")
-  static let policyPath: [ByteString] = ["spec", "persistentVolumeReclaimPolicy"]
-
-  let object: Value
-
-  init?(_ record: StoredRecord?) {
-    guard let object = record.flatMap({ StoredValue($0.value).object }) else { return nil }
-    self.object = object
-  }
-
-  var policy: ByteString { object.value(at: Self.policyPath)?.string ?? "Retain" }
-  var isRetained: Bool { policy == "Retain" }
-  var phase: ByteString { object.string("status", "phase") }
-  var isBound: Bool { phase == "Bound" }
-  var claim: Value { object[path: "spec", "claimRef"] ?? .emptyObject }
-  var claimUID: ByteString { claim.string("uid") }
-}
-
 extension RecoveryPlan.Item {
   private var isVolume: Bool { past.type.isA(Volume.type) }
 
   /// Gives a volume the policy `Retain`, because controllers erase one whose claim is absent even for
   /// a moment. Returns false if that is impossible.
-  mutating func retainVolume() -> Bool {
+  mutating func retainVolume(among records: [Bytes: StoredRecord], _ pending: PendingDeletions)
+    -> Bool
+  {
     guard isVolume, live?.value != past.record.value else { return true }
     guard let volume = Volume(past.record) else { return false }
     if volume.isRetained { return true }
     if let current = Volume(live), current.isBound, current.policy == volume.policy,
-      current.claimUID == volume.claimUID
+      current.claimUID == volume.claimUID, volume.hasLastingClaim(among: records, pending)
     {
       return true
     }
@@ -60,12 +42,7 @@ extension RecoveryPlan {
   mutating func noteRetainedVolumes(_ planned: [Bytes: StoredRecord], _ pending: PendingDeletions) {
     for item in items where item.isWritten && item.past.type.isA(Volume.type) {
       if let policy = item.formerReclaimPolicy {
-        // The recovered status may say `Bound` although the claim is gone.
-        let claim = Self.claimKey(of: item).flatMap {
-          pending.causes[$0] == nil ? planned[$0] : nil
-        }
-        let hasClaim =
-          claim.flatMap { ObjectMetadata($0.value)?.uid } == Volume(item.past.record)?.claimUID
+        let hasClaim = Volume(item.past.record)?.hasLastingClaim(among: planned, pending) == true
         let advice: ByteString =
           hasClaim
           ? "set \(policy) again once a pod uses it" : "keep that, because it has no lasting claim"
@@ -84,10 +61,16 @@ extension RecoveryPlan {
 
   /// Reports the claims that do not get their data back.
   mutating func checkClaims(_ planned: [Bytes: StoredRecord], _ pending: PendingDeletions) {
-    for item in items where item.isWritten {
+    for item in items where item.isWritten || item.action == .unchanged || item.action == .keep {
       guard let key = Self.volumeKey(of: item) else { continue }
       let name = Volume.type.identity(ofKey: key)?.name ?? ""
       let title: ByteString = "\(Volume.type.title(of: name)) of \(item.title)"
+      // A claim may name a volume in advance.
+      if StoredValue(item.past.record.value).object?.string("status", "phase") == "Pending",
+        !item.isWritten
+      {
+        continue
+      }
       guard planned[key] != nil else {
         omissions.append("\(title) has been deleted, and probably its data too")
         continue
@@ -115,12 +98,7 @@ extension RecoveryPlan {
   }
 
   static func claimKey(of item: Item) -> Bytes? {
-    guard item.past.type.isA(Volume.type), let claim = Volume(item.past.record)?.claim else {
-      return nil
-    }
-    let name = claim.string("name")
-    if name.isEmpty || name.hasSuffix("/") { return nil }
-    return ResourceType.persistentVolumeClaims.key(namespace: claim.string("namespace"), name: name)
+    item.past.type.isA(Volume.type) ? Volume(item.past.record)?.claimKey : nil
   }
 
   static func volumeKey(of item: Item) -> Bytes? {

@@ -77,9 +77,10 @@ public struct RecoveryPlan: Sendable {
       Item(past: $0, deletedBy: search.deleters[$0.record.key])
     }
     let live = try await liveRecords(in: store, search.pastTable)
+    let alreadyPending = PendingDeletions(among: live, search.pastTable)
     for index in items.indices {
       items[index].live = live[items[index].past.record.key]
-      let isHarmless = items[index].retainVolume()
+      let isHarmless = items[index].retainVolume(among: live, alreadyPending)
       items[index].action = Self.action(for: items[index], overwrites: overwrites)
       if !isHarmless, items[index].isWritten {
         items[index].action = .conflict(
@@ -106,6 +107,7 @@ public struct RecoveryPlan: Sendable {
     repeat {
       writtenCount = items.count(where: \.isWritten)
       checkOwners(live, search.pastTable)
+      checkTokens(live)
       checkPendingDeletions(live, search.pastTable)
       checkContainers(live)
     } while items.count(where: \.isWritten) < writtenCount

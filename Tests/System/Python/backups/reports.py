@@ -440,6 +440,11 @@ class Reports(Case):
         self.assertIn("binding of persistentvolumeclaim/new", self.control("kube", "recover", "pv/disk", "--overwrite", "--yes", code=1))
         self.assertEqual(member.get(volume)["spec"]["claimRef"]["name"], "new")
 
+        # The status says that it is bound, but no such claim exists.
+        member.must("PATCH", volume, {"metadata": {"finalizers": ["example.test/hold"]}, "spec": spec})
+        member.must("DELETE", volume)
+        self.assertIn("gets the reclaim policy Retain", self.control("kube", "recover", "pv/disk", "--overwrite", "--dry-run"))
+
     def test_recovery_of_a_crd_whose_kind_is_taken(self) -> None:
         member = self.start_member()
         member.create(member.define("photoes", "Photo"), named("old", apiVersion="example.test/v1", kind="Photo"))
@@ -468,6 +473,10 @@ class Reports(Case):
         output = self.control("kube", "recover", "secret/token", "photo/old", "--dry-run", code=1)
         self.assertIn("token in default will be deleted with serviceaccount/held", output)
         self.assertIn("old will be deleted with clusterrole", output)
+
+        member.must("PATCH", f"{accounts}/held", {"metadata": {"finalizers": None}})
+        self.assertIn("recover serviceaccount/held too", self.control("kube", "recover", "secret/token", "--dry-run", code=1))
+        self.control("kube", "recover", "secret/token", "serviceaccount/held", "--dry-run")
 
     def test_revision_within_a_full_backup(self) -> None:
         (self.folder / "target").mkdir()
