@@ -40,9 +40,8 @@ struct CRDController: ObjectController {
     let names = Self.names(
       isValid ? CustomResourceDefinition(crd).status.acceptedNames : Names(),
       in: CustomResourceDefinition(crd).spec.text(\.group))
-    let unblocked = givenNames.set(
-      names, since: crd.metadata.text(\.creationTimestamp), of: object.key)
-    for key in unblocked { queue.add(key) }
+    let age = (crd.metadata.text(\.creationTimestamp), object.record?.modRevision ?? .zero)
+    for key in givenNames.set(names, since: age, of: object.key) { queue.add(key) }
   }
 
   private static func names(_ names: Names, in group: ByteString) -> [CRDNames.Name] {

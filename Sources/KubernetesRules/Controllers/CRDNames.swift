@@ -9,9 +9,11 @@ struct CRDNames: Sendable {
     var isKind: Bool
   }
 
-  /// The accepted names and the creation timestamp, by CRD key.
-  private var crds: [Bytes: (names: [Name], creation: ByteString)] = [:]
-  /// The CRDs that have each name, in the order in which they were seen to get it.
+  /// Creation times have whole seconds, so the first revision that was seen decides between equal ones.
+  typealias Age = (creation: ByteString, revision: Revision)
+
+  /// The accepted names and the age, by CRD key.
+  private var crds: [Bytes: (names: [Name], age: Age)] = [:]
   private var holders: [Name: [Bytes]] = [:]
 
   /// The CRDs that wait for each name, and the names that each CRD waits for.
@@ -30,30 +32,30 @@ struct CRDNames: Sendable {
     }
   }
 
-  /// Records a CRD's accepted names. Returns the CRDs that wait for a name which it released, in key order.
-  mutating func set(_ names: [Name], since creation: ByteString, of key: Bytes) -> [Bytes] {
+  /// Records a CRD's accepted names. Returns the CRDs that wait for a name which it released, or hold
+  /// one which it gained, in key order.
+  mutating func set(_ names: [Name], since age: Age, of key: Bytes) -> [Bytes] {
     let old = crds[key]?.names ?? []
-    let released = Set(old).subtracting(names)
-    for name in old where released.contains(name) {
+    for name in old {
       holders[name]?.removeAll { $0 == key }
       if holders[name]?.isEmpty ?? false { holders[name] = nil }
     }
-    for name in names where holders[name]?.contains(key) != true {
-      holders[name, default: []].append(key)
-    }
-    crds[key] = names.isEmpty ? nil : (names, creation)
-    return released.flatMap { waiters[$0] ?? [] }.sorted { isOrdered($0, before: $1) }
+    let rivals = Set(names).subtracting(old).flatMap { holders[$0] ?? [] }
+    for name in names { holders[name, default: []].append(key) }
+
+    let known = crds[key].flatMap { $0.age.creation == age.creation ? $0.age : nil }
+    crds[key] = names.isEmpty ? nil : (names, known ?? age)
+    let unblocked = Set(old).subtracting(names).flatMap { waiters[$0] ?? [] }
+    return (unblocked + rivals).sorted { isOrdered($0, before: $1) }
   }
 
   /// Whether another CRD holds the name. If two were granted the same name, the older one keeps it.
   func isTaken(_ name: Name, for key: Bytes) -> Bool {
     let others = (holders[name] ?? []).filter { $0 != key }
     guard let own = crds[key], own.names.contains(name) else { return !others.isEmpty }
-    // Timestamps have whole seconds, so they may not show which CRD came first.
-    let earlier = (holders[name] ?? []).prefix { $0 != key }
     return others.contains { other in
-      guard let creation = crds[other]?.creation else { return false }
-      return creation == own.creation ? earlier.contains(other) : creation < own.creation
+      guard let age = crds[other]?.age else { return false }
+      return age == own.age ? isOrdered(other, before: key) : age < own.age
     }
   }
 }

@@ -12,7 +12,7 @@ extension RecoveryPlan {
     }
     if written.isEmpty { return }
     var holders: [CRDName: ByteString] = [:]
-    for crd in try await store.definitions() {
+    for crd in try await store.storedCRDs().compactMap({ CRDName.holder($0.value, at: $0.key) }) {
       for name in CRDName.accepted(for: crd) { holders[name] = crd.string("metadata", "name") }
     }
 

@@ -100,8 +100,7 @@ package struct SourceKinds: Sendable {
   package mutating func define(_ crds: [StoredObject]) {
     for crd in StoredCRDs.served(crds.map { ($0.key, $0.stored) }) { table.define(crd) }
     for crd in crds {
-      guard let object = crd.stored.object, StoredCRDs.problem(with: object, at: crd.key) == nil
-      else { continue }
+      guard let object = CRDName.holder(crd.stored, at: crd.key) else { continue }
       for name in CRDName.accepted(for: object) {
         nameHolders[name, default: []].append(crd.name)
       }

@@ -1,5 +1,7 @@
 package import KeelsonDocuments
+internal import KeelsonKinds
 package import KeelsonPrimitives
+package import KeelsonSerialization
 
 /// A name that only one CRD of an API group can have.
 package struct CRDName: Hashable, Sendable {
@@ -7,6 +9,11 @@ package struct CRDName: Hashable, Sendable {
   package var text: ByteString
   /// Kinds do not conflict with the names of resources.
   var isKind: Bool
+
+  /// Returns a stored CRD if it can hold names, which it does even while it is not served.
+  package static func holder(_ stored: StoredValue, at key: Bytes) -> Value? {
+    stored.object.flatMap { StoredCRDs.problem(with: $0, at: key) == nil ? $0 : nil }
+  }
 
   package static func requested(by crd: Value) -> [CRDName] {
     all(in: crd[path: "spec", "names"], of: crd)
@@ -23,10 +30,7 @@ package struct CRDName: Hashable, Sendable {
   }
 
   /// Returns the CRDs whose kind or plural the controller may give to another, with that one's name.
-  /// - Parameter yields: whether a rival is about to go, and so leaves its names to the CRD.
-  package static func rivals(among crds: [Value], yields: (_ rival: Value, _ crd: Value) -> Bool)
-    -> [ByteString: ByteString]
-  {
+  package static func rivals(among crds: [Value]) -> [ByteString: ByteString] {
     var holders: [CRDName: [Int]] = [:]
     for (index, crd) in crds.enumerated() {
       for name in accepted(for: crd) { holders[name, default: []].append(index) }
@@ -37,7 +41,7 @@ package struct CRDName: Hashable, Sendable {
       let others = essential(for: crd).flatMap { holders[$0] ?? [] }.filter { $0 != index }
       let creation = crd.string("metadata", "creationTimestamp")
       let rival = others.map { crds[$0] }.first {
-        $0.string("metadata", "creationTimestamp") <= creation && !yields($0, crd)
+        $0.string("metadata", "creationTimestamp") <= creation
       }
       rivals[crd.string("metadata", "name")] = rival?.string("metadata", "name")
     }

@@ -14,10 +14,14 @@ extension ObjectStore {
 
   /// Returns the CRDs that can be decoded and are served, with their accepted names.
   package func definitions() async throws(StoreFailure) -> [Value] {
+    StoredCRDs.served(try await storedCRDs())
+  }
+
+  package func storedCRDs() async throws(StoreFailure) -> [(key: Bytes, value: StoredValue)] {
     let type = ResourceType.customResourceDefinitions
     var crds: [StoredObject?] = []
     try await forEach(below: type.prefix()) { crds.append(StoredObject($0, type: type)) }
-    return StoredCRDs.served(crds.compactMap(\.self).map { ($0.key, $0.stored) })
+    return crds.compactMap(\.self).map { ($0.key, $0.stored) }
   }
 }
 

@@ -1,7 +1,7 @@
 internal import KeelsonAPIMachinery
 package import KeelsonAdmission
 internal import KeelsonControllers
-package import KeelsonDocuments
+internal import KeelsonDocuments
 package import KeelsonPrimitives
 package import KeelsonRegistry
 package import KeelsonSerialization
@@ -19,10 +19,6 @@ extension WritableObjectStore {
 
   package func policies() async throws(StoreFailure) -> AdmissionPolicies {
     AdmissionPolicies().updated(try await records(at: AdmissionPolicies.prefixes))
-  }
-
-  package func crds() async throws(StoreFailure) -> [Value] {
-    try await definitions()
   }
 
   package func recordsByKey(at keys: [Bytes]) async throws(StoreFailure) -> [Bytes: StoredRecord] {

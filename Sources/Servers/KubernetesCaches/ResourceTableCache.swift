@@ -53,7 +53,6 @@ package final class ResourceTableCache: Sendable {
     let type: ResourceType?
     /// Sorts CRDs oldest first. Creation times have only whole seconds.
     let rank: (creation: ByteString, revision: Revision, name: ByteString)
-    let group: ByteString
     let names: [CRDName]
     let essentialNames: [CRDName]
     /// The API group, if the crash guard has skipped the CRD.
@@ -69,7 +68,6 @@ package final class ResourceTableCache: Sendable {
         crd.string("metadata", "creationTimestamp"), record.createRevision,
         crd.string("metadata", "name")
       )
-      group = crd.string("spec", "group")
       names = CRDName.accepted(for: crd)
       essentialNames = CRDName.essential(for: crd)
       self.skippedGroup = skippedGroup
@@ -107,13 +105,15 @@ package final class ResourceTableCache: Sendable {
       let changes = try list(from: last.revision.next)
       var (table, crds) = (last.table, last.crds)
       var needsRebuild = false
-      var renamedGroups = Set(last.outranked.compactMap { crds[$0]?.group })
+      var claimed = Set(last.outranked.flatMap { crds[$0]?.names ?? [] })
       for record in changes.records {
         let key = record.key
         let old = crds[key]
         let new = try read(key, replacing: old)
         crds[key] = new
-        if let new, new.names != old?.names { renamedGroups.insert(new.group) }
+        if let new, new.names != old?.names || new.rank.revision != old?.rank.revision {
+          claimed.formUnion(new.names)
+        }
         if !needsRebuild { needsRebuild = !Self.replace(old, with: new, in: &table) }
       }
       if Int64(crds.count) != changes.count {
@@ -121,7 +121,7 @@ package final class ResourceTableCache: Sendable {
         crds = crds.filter { live.contains($0.key) }
         needsRebuild = true
       }
-      let outranked = Self.outranked(among: crds, in: renamedGroups)
+      let outranked = Self.outranked(among: crds, for: claimed)
       if needsRebuild || !outranked.isEmpty || !last.outranked.isEmpty {
         var served = crds
         for key in outranked { served[key] = nil }
@@ -136,11 +136,11 @@ package final class ResourceTableCache: Sendable {
 
   /// Returns the CRDs from which the controller will take their kind or plural. Until then they look
   /// established, but their objects would be stored where no client finds them.
-  private static func outranked(among crds: [Bytes: Entry], in groups: Set<ByteString>) -> Set<
+  private static func outranked(among crds: [Bytes: Entry], for names: Set<CRDName>) -> Set<
     Bytes
   > {
-    if groups.isEmpty { return [] }
-    let candidates = crds.lazy.filter { groups.contains($0.value.group) }
+    if names.isEmpty { return [] }
+    let candidates = crds.lazy.filter { $0.value.names.contains(where: names.contains) }
     var taken: Set<CRDName> = []
     var outranked: Set<Bytes> = []
     for (key, entry) in candidates.sorted(by: { $0.value.rank < $1.value.rank }) {
@@ -182,8 +182,9 @@ package final class ResourceTableCache: Sendable {
   }
 
   private func compile(_ record: Record, replacing old: Entry?) -> Entry {
-    guard let crd = StoredCRDs.served(StoredValue(record.value), at: record.key) else {
-      return Entry(record)
+    let stored = StoredValue(record.value)
+    guard let crd = StoredCRDs.served(stored, at: record.key) else {
+      return Entry(record, crd: CRDName.holder(stored, at: record.key) ?? .emptyObject)
     }
     let isSame =
       old?.type?.specDigest == ResourceType.specDigest(of: crd)

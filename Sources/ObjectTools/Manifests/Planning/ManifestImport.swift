@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
+internal import KeelsonKinds
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 internal import KeelsonRegistry
@@ -233,24 +234,14 @@ package struct ManifestImport {
   mutating func loadCRDs() async throws(StoreFailure) {
     if hasLoadedCRDs { return }
     hasLoadedCRDs = true
-    let crds = try await store.crds()
-    if !options.isOffline { contestedCRDs = CRDName.rivals(among: crds, yields: isPruned) }
-    for crd in crds where !isSuperseded(crd) {
+    let crds = try await store.storedCRDs()
+    if !options.isOffline {
+      contestedCRDs = CRDName.rivals(
+        among: crds.compactMap { CRDName.holder($0.value, at: $0.key) })
+    }
+    for crd in StoredCRDs.served(crds) where !isSuperseded(crd) {
       checker.define(options.isOffline ? crd.with(path: ["spec", "conversion"], nil) : crd)
     }
-  }
-
-  /// Whether a CRD leaves the apply set to which another CRD of the input belongs.
-  private func isPruned(_ crd: Value, besides other: Value) -> Bool {
-    func isInInput(_ crd: Value) -> Bool {
-      let name = crd.string("metadata", "name")
-      return applied.contains(
-        ResourceType.customResourceDefinitions.key(namespace: nil, name: name))
-    }
-    guard options.prune != nil, let set = crd[path: "metadata", "labels", ApplySetLabel.member]
-    else { return false }
-    return set == other[path: "metadata", "labels", ApplySetLabel.member] && isInInput(other)
-      && !isInInput(crd) && ApplyRule.keep.mark(on: crd) == nil
   }
 
   /// Whether a validation knows the kind already, perhaps from a newer CRD elsewhere in its input.
