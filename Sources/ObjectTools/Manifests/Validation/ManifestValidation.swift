@@ -165,7 +165,7 @@ package struct ManifestValidation {
         parameters: policies.haveParameters ? all : nil, changedParameters: Set(changed))
     }
 
-    if mayBePart, try await context.records(at: prefixes).count < records.count {
+    if mayBePart, Self.changesPolicies(records, in: all) {
       let text =
         "its admission policies were applied only to its own objects, because neither Flux nor "
         + "Argo CD tells its cluster; name them with --with to apply them to all"
@@ -177,6 +177,30 @@ package struct ManifestValidation {
       findings.warnings.append(ManifestError(file: type.plural, position: nil, message: text))
     }
     return findings
+  }
+
+  /// Whether the staged writes create or change one of some policies and bindings, or a parameter.
+  private static func changesPolicies(_ records: [StoredRecord], in store: StagedStore) -> Bool {
+    if records.isEmpty { return false }
+    let keys = Set(records.map(\.key))
+    let specs = records.compactMap { StoredValue($0.value).object?["spec"] }
+    let kinds = Set(specs.compactMap { $0["paramKind"]?.string("kind") })
+    // An empty name stands for a selector.
+    let names = Set(specs.compactMap { $0["paramRef"]?.string("name") })
+    func contents(_ object: Value) -> Value {
+      object.with("status", nil).with("metadata", object[path: "metadata", "labels"])
+    }
+
+    return store.versions(below: []).contains { versions in
+      guard versions.isWritten, keys.contains(versions.key) || !kinds.isEmpty,
+        let new = versions.new.flatMap({ StoredValue($0.value).object })
+      else { return false }
+      let isParameter =
+        kinds.contains(new.string("kind"))
+        && !names.isDisjoint(with: ["", new.string("metadata", "name")])
+      guard isParameter || keys.contains(versions.key) else { return false }
+      return versions.old.flatMap { StoredValue($0.value).object }.map(contents) != contents(new)
+    }
   }
 
   /// Returns warnings for the errors in those objects that set rules for others.

@@ -761,6 +761,7 @@ class Schemas(Repository):
                     "crds/crd.yaml": [orders_with({"size": {"type": "string"}})], "pod.yaml": [pod("b"), config_map("names", denied="b")],
                     "app/kustomization.yaml": {"resources": ["order.yaml"]}, "app/order.yaml": [manifest("Order", "a") | {"size": 1}]})
         self.assert_errors(["-R", ".", "--with=../old.yaml"], {"app/order.yaml": "string", "pod.yaml": "denied"})
+        self.assertIn("applied only to its own objects", self.command("validate", "-R", ".", "--with=../old.yaml", code=1))
 
     def test_catalogs_invent_no_kinds(self):
         location = "--schema-location=../schemas"
