@@ -2,6 +2,7 @@ import KeelsonEngine
 import KeelsonEnvironment
 import KeelsonPrimitives
 import KeelsonSimulation
+import Synchronization
 import Testing
 
 @testable import KeelsonReplicaCore
@@ -31,6 +32,18 @@ struct RevisionTimesTests {
     #expect(times.time(of: Revision(10)) == nil)
     #expect(times.time(of: Revision(11)) == Self.time(100))
     #expect(times.time(of: Revision(30)) == Self.time(5_100))
+  }
+
+  @Test("outlive compactions for the archive, which may lag behind them")
+  func compactedTimes() {
+    let history = StoreHistory()
+    history.times.withLock { $0 = table([(0, 10), (5_000, 20), (6_000, 30), (7_000, 40)]) }
+    for floor in [Revision(25), Revision(45)] { _ = history.compactTimes(floor, isArchived: true) }
+
+    let spans = [5, 11, 25, 40, 41].map { history.span(of: Revision($0)) }
+    #expect(spans.map(\.time) == [0, 100, 5_100, 6_100, 7_100].map { Self.time($0) })
+    #expect(spans.map(\.last?.rawValue) == [10, 20, 30, 40, nil])
+    #expect(history.time(of: Revision(40)) == nil)
   }
 
   @Test("let old history age although only failed transactions follow")

@@ -38,6 +38,8 @@ struct ChangeCollector {
     while end.revision < last, !isFull {
       // Records do not show where a batch ends, but neither a time mark nor `last` is inside one.
       let span = member.timeSpan(of: end.revision.next)
+      // A guessed time would hide this revision, and later ones, from a restore to a time.
+      if span.time == nil, span.last != nil { return false }
       let through = min(span.last ?? last, last)
       guard append(from: store, through: through, at: span.time ?? now, &journal, now: now) else {
         return false

@@ -66,10 +66,12 @@ public struct RevisionTimes: Hashable, Sendable {
     return next > 0 && spans[next - 1].first > .zero ? spans[next - 1].end : nil
   }
 
-  /// Returns the last revision that shares a revision's time, or nil if no later time is recorded.
-  func endOfSpan(of revision: Revision) -> Revision? {
+  /// Returns the time by which a revision was written, unless its span has been dropped. Also returns the last
+  /// revision that shares this time, or nil if no later time is recorded.
+  func span(of revision: Revision) -> (time: WallTime?, last: Revision?) {
     let next = firstSpan { $0.first > revision }
-    return next < spans.count ? Revision(spans[next].first.rawValue - 1) : nil
+    let last = next < spans.count ? Revision(spans[next].first.rawValue - 1) : nil
+    return (next > 0 ? spans[next - 1].end : nil, last)
   }
 
   /// Returns the index of the first span that satisfies a condition, which must hold for all later spans too.
@@ -122,6 +124,15 @@ public struct RevisionTimes: Hashable, Sendable {
     let count = max(0, firstSpan { $0.first > floor } - 1)
     for span in spans[..<count] { batch.delete(.meta, key: Self.key(span)) }
     spans.removeFirst(count)
+  }
+
+  /// Copies another table's spans up to that of a revision, and keeps the newest `spansMax`.
+  mutating func copy(from other: RevisionTimes, through revision: Revision) {
+    let added = other.spans[..<other.firstSpan { $0.first > revision }]
+    guard let start = added.first?.first else { return }
+    let replaced = firstSpan { $0.first >= start }
+    spans.replaceSubrange(replaced..., with: added)
+    spans.removeFirst(max(0, spans.count - Self.spansMax))
   }
 
   /// Merges adjacent spans, so that the resolution of a recorded time is proportional to its age.

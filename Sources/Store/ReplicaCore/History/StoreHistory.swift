@@ -1,3 +1,4 @@
+internal import KeelsonEngine
 public import KeelsonEnvironment
 public import KeelsonPrimitives
 internal import Synchronization
@@ -8,6 +9,8 @@ public final class StoreHistory: Sendable {
   let times = Mutex(RevisionTimes())
   /// When this process applied revisions, by its monotonic clock. Revisions from before its start have the time zero.
   let appliedTimes = Mutex(RevisionTimes())
+  /// The times of compacted revisions, whose events may still be in memory and wait to be archived.
+  private let compactedTimes = Mutex(RevisionTimes())
   let journal = Mutex<StateJournal?>(nil)
 
   /// The random ID of the store's history. Nil until the cluster has reached feature level `timelines`.
@@ -39,7 +42,22 @@ public final class StoreHistory: Sendable {
 
   /// Returns a revision's time, and the last revision before the next time mark, if there is one.
   package func span(of revision: Revision) -> (time: WallTime?, last: Revision?) {
-    times.withLock { ($0.time(of: revision), $0.endOfSpan(of: revision)) }
+    let span = times.withLock { $0.span(of: revision) }
+    guard span.time == nil, let lastCompacted = span.last else { return span }
+    let compacted = compactedTimes.withLock { $0.span(of: revision) }
+    return (compacted.time, compacted.last ?? lastCompacted)
+  }
+
+  /// Drops the times before a revision, and returns the changes for the engine.
+  func compactTimes(_ floor: Revision, isArchived: Bool) -> EngineBatch {
+    var (deletions, unused) = (EngineBatch(), EngineBatch())
+    appliedTimes.withLock { $0.compact(floor, into: &unused) }
+    if isArchived {
+      let current = times.withLock { $0 }
+      compactedTimes.withLock { $0.copy(from: current, through: floor) }
+    }
+    times.withLock { $0.compact(floor, into: &deletions) }
+    return deletions
   }
 
   /// Returns up to `limit` changes of leases, users and roles after a log index, or nil if they are not all known.

@@ -95,9 +95,7 @@ extension Replica {
   }
 
   func compactTimes(_ floor: Revision) {
-    var (deletions, unused) = (EngineBatch(), EngineBatch())
-    history.appliedTimes.withLock { $0.compact(floor, into: &unused) }
-    history.times.withLock { $0.compact(floor, into: &deletions) }
+    let deletions = history.compactTimes(floor, isArchived: configuration.keepsJournal)
     if hasReplicatedTimes { batch.append(deletions) }
   }
 }
