@@ -1,6 +1,7 @@
 public import KeelsonAPIMachinery
 public import KeelsonAdmission
 public import KeelsonPrimitives
+internal import KeelsonRequests
 public import KeelsonSerialization
 
 extension WriteMachine {
@@ -89,5 +90,7 @@ extension WriteMachine {
     public var former: StoredRecord?
     /// The revision of the write, or that of `former` if nothing has changed.
     public var revision: Revision
+    /// The replies of the conversion webhook, which include the conversion of `former`.
+    var conversions: [ConversionReply]
   }
 }

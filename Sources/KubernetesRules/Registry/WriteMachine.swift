@@ -60,7 +60,10 @@ public struct WriteMachine: Sendable {
 
     case .committed(let revision):
       guard let plan = plan.take() else { fatalError("a write was committed without a plan") }
-      return .finish(.success(Completion(plan: plan, former: former, revision: revision)))
+      return .finish(
+        .success(
+          Completion(
+            plan: plan, former: former, revision: revision, conversions: request.conversions)))
 
     case .conflict(let record, let elapsed): return retry(with: record, after: elapsed)
 
@@ -161,7 +164,10 @@ public struct WriteMachine: Sendable {
     }
     guard var transaction = plan.transaction(request.key, replacing: former) else {
       let revision = former?.modRevision ?? .zero
-      return .finish(.success(Completion(plan: plan, former: former, revision: revision)))
+      return .finish(
+        .success(
+          Completion(
+            plan: plan, former: former, revision: revision, conversions: request.conversions)))
     }
 
     // An outdated schema would prune the fields that a newer CRD has added.

@@ -228,6 +228,16 @@ public struct WriteRequest: Sendable {
     target.inResponseForm(try target.read(replaced: record, with: readDefaults))
   }
 
+  /// Does the same with the conversions that a webhook has made for the write.
+  package func shown(_ record: StoredRecord, after done: WriteMachine.Completion) throws(APIError)
+    -> Value
+  {
+    var request = self
+    request.target.conversions = PlannedConversions(
+      done.conversions, target.stamp, target.kinds.schema)
+    return try request.shown(record)
+  }
+
   /// Whether the object is written even without a change, if it is not encrypted with the current key. Clients rotate keys so.
   var reencrypts: Bool { (verb == .update || verb == .patch) && !target.options.isDryRun }
 

@@ -174,7 +174,12 @@ final class ObjectImport: Sendable {
         "it is part of another apply set; to move it, first remove its label \(label)")
     }
     guard manifest.purpose == .export, options.prune == nil else { return true }
-    let states = [Self.shown(current, request), plan.response(at: .zero)].map { object in
+    // Only its webhook could convert the stored object for the comparison.
+    let stored = StoredValue(current.value).object
+    if manifest.type.conversion != nil, stored?["apiVersion"] != manifest.object["apiVersion"] {
+      return true
+    }
+    let states = [(try? request.shown(current)) ?? stored, plan.response(at: .zero)].map { object in
       object.map { ObjectDifference.content(of: $0).withMetadata { $0["generation"] = nil } }
     }
     return states[0] != states[1]
@@ -227,14 +232,16 @@ final class ObjectImport: Sendable {
     result.revision = result.action == .unchanged ? nil : done.revision
     if options.showsDifferences, result.action != .unchanged {
       result.after = done.plan.response(at: done.revision)
-      result.before = done.former.flatMap { Self.shown($0, write.request) }
+      result.before = Self.formerObject(of: done, write.request)
     }
     return result
   }
 
-  /// Returns an object in the request's version, or as it is stored if that would need a webhook.
-  private static func shown(_ record: StoredRecord, _ request: WriteRequest) -> Value? {
-    (try? request.shown(record)) ?? StoredValue(record.value).object
+  /// Returns the old object in the request's version, or as it is stored if the write did not convert it.
+  private static func formerObject(of done: WriteMachine.Completion, _ request: WriteRequest)
+    -> Value?
+  {
+    done.former.flatMap { (try? request.shown($0, after: done)) ?? StoredValue($0.value).object }
   }
 
   // MARK: Pruning
@@ -265,7 +272,7 @@ final class ObjectImport: Sendable {
     do throws(WriteFailure) {
       let done = try await ObjectWriter(store, admission: admission, checksCRDs: false, now: now)
         .execute(write, replacing: .found(try await writer.record(object.key)))
-      return done.plan.change == .none ? nil : done.former.flatMap { Self.shown($0, write.request) }
+      return done.plan.change == .none ? nil : Self.formerObject(of: done, write.request)
     } catch {
       if error.code == 404 { return nil }
       throw error

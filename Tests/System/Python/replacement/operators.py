@@ -6,7 +6,7 @@ import unittest
 from contextlib import closing
 from http.client import HTTPSConnection
 
-from harness import CRDS, MAPS, SERVICES, TIMEOUT_SECONDS, Case, Member, named, service, until
+from harness import CRDS, MAPS, PROGRAMS, SERVICES, TIMEOUT_SECONDS, Case, Member, named, run, service, until
 from review_webhook import ReviewWebhook
 
 ADMISSION = "/apis/admissionregistration.k8s.io/v1"
@@ -92,6 +92,12 @@ class Operators(Case):
             self.assertEqual(select(version, "id%3Dt4"), ["t3", "t4"])
         self.assertEqual(self.member.get(f"{things('v2')}/t5")["apiVersion"], "example.test/v2")
         self.assertEqual(converted, ["t3"])
+
+        # Both sides of a diff have passed the webhook.
+        changed = json.dumps(thing("t6", "v2", {"id": "new"}))
+        diff = run(PROGRAMS / "keelsonctl", "diff", "-f", "-", "--kubeconfig", self.member.kubeconfig, stdin=changed).stdout
+        self.assertRegex(diff, r"\n\+ +id: new")
+        self.assertRegex(diff, r"\n +converted:")
 
     def test_binding_that_only_a_mutation_matches(self):
         """The parameters of a binding cannot be chosen by the object that the client has sent."""
