@@ -17,7 +17,10 @@ package struct ObjectReference: Hashable, Sendable {
   }
 
   package var key: Bytes { type.key(namespace: namespace, name: name) }
-  package var title: ByteString { type.title(of: name) }
+  /// The name for messages. A type that is known only from a manifest has no singular.
+  package var title: ByteString {
+    (type.singular.isEmpty ? type.kind.lowercased() : "") + type.title(of: name)
+  }
 
   /// The namespace whose RoleBindings apply. A Namespace counts as being in itself.
   package var authorizationScope: ByteString { type.isA(.namespaces) ? name : namespace ?? "" }

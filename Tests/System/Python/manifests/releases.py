@@ -385,6 +385,7 @@ class Releases(Case):
         code, output = self.wait_while_stopped([order("False")], self.api, lambda: self.apply(order("True")))
         self.assertEqual((code, self.outcomes()), (0, ["unknown", "unknown"]))
         assert "version 1 is not recorded as ready" in output
+        assert "order.example.test/own" in control("applyset", "status", "shop", self.api)
 
     def test_a_crd_that_is_not_served_keeps_its_objects(self):
         others = [manifest("Namespace", "team"), manifest("Order", "own")]
