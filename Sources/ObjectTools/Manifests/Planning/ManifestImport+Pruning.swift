@@ -101,7 +101,10 @@ extension ManifestImport {
   private mutating func pruning(besides input: AppliedSet) async throws(StoreFailure)
     -> ObjectPruning
   {
-    try await loadCRDs()
+    // Decoding all CRDs is costly, and most applies of a set prune nothing.
+    if options.membership?.previous.keys.allSatisfy({ input.contains($0) }) != true {
+      try await loadCRDs()
+    }
     return ObjectPruning(
       store: store, admission: objects.admission, table: table, options: options, applied: input)
   }
