@@ -1,6 +1,7 @@
 package import KeelsonAPIMachinery
 internal import KeelsonAdmission
 package import KeelsonDocuments
+internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 package import KeelsonSerialization
 package import KeelsonStoredObjects
@@ -188,7 +189,7 @@ package struct ManifestValidation {
     // An empty name stands for a selector.
     let names = Set(specs.compactMap { $0["paramRef"]?.string("name") })
     func contents(_ object: Value) -> Value {
-      object.with("status", nil).with("metadata", object[path: "metadata", "labels"])
+      ObjectDifference.content(of: object).with(path: ["metadata", "generation"], nil)
     }
 
     return store.versions(below: []).contains { versions in
