@@ -66,11 +66,9 @@ extension RecoveryPlan {
       let name = Volume.type.identity(ofKey: key)?.name ?? ""
       let title: ByteString = "\(Volume.type.title(of: name)) of \(item.title)"
       // A claim may name a volume in advance.
-      if StoredValue(item.past.record.value).object?.string("status", "phase") == "Pending",
-        !item.isWritten
-      {
-        continue
-      }
+      let isPending =
+        StoredValue(item.past.record.value).object?.string("status", "phase") == "Pending"
+      if isPending, !item.isWritten || planned[key] == nil { continue }
       guard planned[key] != nil else {
         omissions.append("\(title) has been deleted, and probably its data too")
         continue
