@@ -22,7 +22,9 @@ final class CRDRevisions: Sendable {
     }
     let record: StoredRecord?
     do throws(StoreFailure) { record = try await store.record(key) } catch { throw .store(error) }
-    guard let record, let crd = StoredCRDs.served(StoredValue(record.value), at: key),
+    // kube-apiserver stores CRDs as v1beta1, and the type comes from their v1 form.
+    guard let record, let object = StoredObject(record, type: .customResourceDefinitions),
+      let crd = StoredCRDs.served(object.stored, at: key),
       ResourceType.specDigest(of: crd) == type.specDigest,
       type.isTerminating || crd.string("metadata", "deletionTimestamp").isEmpty
     else {

@@ -486,6 +486,15 @@ class Releases(Case):
         assert "NotAccepted" not in str(self.member.get(CRD))
         assert "2 objects ready" in control(*words, stdin=text([crd("bid", "o"), crd("offer", "f")]))
 
+    def test_a_crd_that_kube_apiserver_has_stored(self):
+        self.apply(orders_with({}), query="")
+        crd = self.member.get(CRD) | {"apiVersion": "apiextensions.k8s.io/v1beta1"}
+        crd["spec"] |= {"version": "v1", "validation": crd["spec"]["versions"][0].pop("schema"), "preserveUnknownFields": False}
+        key = "/registry/apiextensions.k8s.io/customresourcedefinitions/orders.example.test"
+        control("put", key, json.dumps(crd), f"--endpoints={self.member.endpoint}")
+        for number, target in enumerate(self.targets):
+            assert "1 created" in control("apply", "-f", "-", target, stdin=text([manifest("Order", f"o{number}")]))
+
     def test_two_crds_of_one_kind(self):
         crds = [manifest("CustomResourceDefinition", f"{plural}.twins.test",
                          spec=orders_with({})["spec"] | {"group": "twins.test", "names": {"plural": plural, "kind": "Photo"}})
