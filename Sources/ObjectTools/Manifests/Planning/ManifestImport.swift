@@ -48,6 +48,7 @@ package struct ManifestImport {
   /// The first error of each invalid object in `ImportOptions.contextFiles`, by file.
   private(set) var contextErrors: [ByteString: [ManifestError]] = [:]
   private var hasLoadedCRDs = false
+  private var hasTriedOwnerKinds = false
   private var hasImportedCRDs = false
   /// The CRDs whose kind or plural another one claims, with the name of that one.
   private var contestedCRDs: [ByteString: ByteString] = [:]
@@ -224,11 +225,27 @@ package struct ManifestImport {
     of part: DocumentPart, in file: any ManifestFile
   ) async -> [ManifestChecker.Outcome] {
     let outcomes = checker.check(part, file: file.name)
-    guard pass == .remaining || pass == .survey, !hasLoadedCRDs,
+    let hadCRDs = hasLoadedCRDs
+    for case .manifest(let manifest, _) in outcomes where pass == .remaining || pass == .survey {
+      await loadKinds(ofOwnersOf: manifest)
+    }
+    guard pass == .remaining || pass == .survey, !hadCRDs,
       outcomes.contains(where: { if case .unknown = $0 { true } else { false } })
     else { return outcomes }
     do throws(StoreFailure) { try await loadCRDs() } catch { failure = error }
     return checker.check(part, file: file.name)
+  }
+
+  /// An owner of an unknown kind would be neither linked nor checked.
+  private mutating func loadKinds(ofOwnersOf manifest: Manifest) async {
+    guard !hasLoadedCRDs, !hasTriedOwnerKinds,
+      manifest.owners.contains(where: { OwnerLinks.owner($0, in: manifest.namespace, table) == nil }
+      )
+    else { return }
+    hasTriedOwnerKinds = true
+    // An etcd user may name an owner without the right to read CRDs.
+    if await store.deniesReading(ResourceType.customResourceDefinitions.prefix()) { return }
+    do throws(StoreFailure) { try await loadCRDs() } catch { failure = error }
   }
 
   mutating func loadCRDs() async throws(StoreFailure) {

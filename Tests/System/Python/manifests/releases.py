@@ -495,6 +495,12 @@ class Releases(Case):
         for number, target in enumerate(self.targets):
             assert "1 created" in control("apply", "-f", "-", target, stdin=text([manifest("Order", f"o{number}")]))
 
+    def test_a_custom_owner_outside_the_input(self):
+        dependent = config_map("receipt")
+        dependent["metadata"]["ownerReferences"] = [{"apiVersion": "example.test/v1", "kind": "Order", "name": "own", "uid": "exported"}]
+        self.apply(orders_with({}), manifest("Order", "own"), dependent, query="")
+        self.assertEqual(actions(self.apply(dependent, query="")), {"receipt": "unchanged"})
+
     def test_two_crds_of_one_kind(self):
         crds = [manifest("CustomResourceDefinition", f"{plural}.twins.test",
                          spec=orders_with({})["spec"] | {"group": "twins.test", "names": {"plural": plural, "kind": "Photo"}})
