@@ -228,13 +228,13 @@ public struct WriteRequest: Sendable {
     target.inResponseForm(try target.read(replaced: record, with: readDefaults))
   }
 
-  /// Does the same with the conversions that a webhook has made for the write.
-  package func shown(_ record: StoredRecord, after done: WriteMachine.Completion) throws(APIError)
+  /// Does the same with the conversions that a webhook has made for a finished write, or for nil, so far.
+  package func shown(_ record: StoredRecord, after done: WriteMachine.Completion?) throws(APIError)
     -> Value
   {
     var request = self
     request.target.conversions = PlannedConversions(
-      done.conversions, target.stamp, target.kinds.schema)
+      done?.conversions ?? conversions, target.stamp, target.kinds.schema)
     return try request.shown(record)
   }
 

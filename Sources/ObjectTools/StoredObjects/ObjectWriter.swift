@@ -138,7 +138,7 @@ package struct ObjectWriter: Sendable {
     return progress.machine.step(.recordsRead(records)) { makePlan throws(APIError) in
       var plan = try admission.supervise(write, exists: records.current != nil, makePlan)
       if let confirm = write.confirm, let current = records.current, plan.change != .none,
-        try !confirm(plan, current)
+        try !confirm(plan, current, write.request)
       {
         plan.change = .none
       }

@@ -9,7 +9,8 @@ package import KeelsonSerialization
 
 /// A write that is about to be admitted.
 package struct ObjectWrite: Sendable {
-  package typealias Confirmation = @Sendable (WritePlan, StoredRecord) throws(APIError) -> Bool
+  package typealias Confirmation =
+    @Sendable (WritePlan, StoredRecord, WriteRequest) throws(APIError) -> Bool
 
   package var request: WriteRequest
   package var object: ObjectReference

@@ -104,9 +104,9 @@ extension ObjectImport {
     // Without a stage, the object may be read only after a conflict.
     var guarded = write
     if !isStaged {
-      guarded.confirm = { [confirm = write.confirm] plan, record throws(APIError) in
+      guarded.confirm = { [confirm = write.confirm] plan, record, request throws(APIError) in
         if self.resultIfSuspended(record) != nil { return false }
-        return try confirm?(plan, record) ?? true
+        return try confirm?(plan, record, request) ?? true
       }
     }
 
@@ -171,9 +171,9 @@ extension ObjectImport {
     let type = write.object.type
     let name = write.object.name
     var removal = try deletion(of: write.object, write.request.kinds, write.request.policies)
-    removal.confirm = { plan, current throws(APIError) in
+    removal.confirm = { plan, current, _ throws(APIError) in
       // The write's own conditions, such as that of its apply set, hold for the deletion too.
-      guard try write.confirm?(plan, current) ?? true else { return false }
+      guard try write.confirm?(plan, current, write.request) ?? true else { return false }
       return plan.removesObject
     }
 

@@ -121,7 +121,7 @@ final class ObjectImport: Sendable {
       }
       var write = ObjectWrite(request: request, object: reference, body: manifest.object)
       if manifest.applied != nil || manifest.purpose != .input {
-        write.confirm = { [manifest, request] plan, current throws(APIError) in
+        write.confirm = { [manifest] plan, current, request throws(APIError) in
           try self.confirm(plan, of: manifest, request, replacing: current)
         }
       }
@@ -174,12 +174,7 @@ final class ObjectImport: Sendable {
         "it is part of another apply set; to move it, first remove its label \(label)")
     }
     guard manifest.purpose == .export, options.prune == nil else { return true }
-    // Only its webhook could convert the stored object for the comparison.
-    let stored = StoredValue(current.value).object
-    if manifest.type.conversion != nil, stored?["apiVersion"] != manifest.object["apiVersion"] {
-      return true
-    }
-    let states = [(try? request.shown(current)) ?? stored, plan.response(at: .zero)].map { object in
+    let states = [try? request.shown(current, after: nil), plan.response(at: .zero)].map { object in
       object.map { ObjectDifference.content(of: $0).withMetadata { $0["generation"] = nil } }
     }
     return states[0] != states[1]
@@ -263,7 +258,7 @@ final class ObjectImport: Sendable {
     _ object: ObjectReference, _ kinds: ResourceTable, _ policies: AdmissionPolicies?
   ) async throws(WriteFailure) -> Value? {
     var write = try deletion(of: object, kinds, policies)
-    write.confirm = { [options] _, current in
+    write.confirm = { [options] _, current, _ in
       guard let live = StoredValue(current.value).object else { return false }
       return ObjectPruning.isPrunable(live, at: current.key, options)
         && ApplyRule.keep.mark(on: live) == nil

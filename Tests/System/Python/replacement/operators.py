@@ -6,7 +6,7 @@ import unittest
 from contextlib import closing
 from http.client import HTTPSConnection
 
-from harness import CRDS, MAPS, PROGRAMS, SERVICES, TIMEOUT_SECONDS, Case, Member, named, run, service, until
+from harness import CRDS, MAPS, PROGRAMS, SERVICES, TIMEOUT_SECONDS, Case, Member, must_run, named, run, service, until
 from review_webhook import ReviewWebhook
 
 ADMISSION = "/apis/admissionregistration.k8s.io/v1"
@@ -98,6 +98,12 @@ class Operators(Case):
         diff = run(PROGRAMS / "keelsonctl", "diff", "-f", "-", "--kubeconfig", self.member.kubeconfig, stdin=changed).stdout
         self.assertRegex(diff, r"\n\+ +id: new")
         self.assertRegex(diff, r"\n +converted:")
+
+        # A write of this one would pass the webhook, which adds its label.
+        self.member.must("DELETE", f"{things()}/old")
+        access = ["--kubeconfig", self.member.kubeconfig]
+        must_run(PROGRAMS / "keelsonctl", "export", "things", "-o", self.folder / "export", *access)
+        self.assertIn("70 unchanged", must_run(PROGRAMS / "keelsonctl", "apply", "-R", "-f", self.folder / "export", *access))
 
     def test_binding_that_only_a_mutation_matches(self):
         """The parameters of a binding cannot be chosen by the object that the client has sent."""
