@@ -62,7 +62,10 @@ extension ManifestImport {
 
     for warning in found.warnings { report(.warned(warning)) }
     let leaving = Set(found.kept.map(\.object.key)).union(found.uids.keys)
-    for (object, reason) in found.kept {
+    // The write of a CRD can change its stored form, which would fail those of its objects.
+    let keptCRDs = found.kept.filter { $0.object.type.isA(.customResourceDefinitions) }
+    let keptOthers = found.kept.filter { !$0.object.type.isA(.customResourceDefinitions) }
+    for (object, reason) in keptOthers + keptCRDs {
       var message = "not pruned, because \(reason)"
       if options.membership != nil {
         do throws(WriteFailure) {

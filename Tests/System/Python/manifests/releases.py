@@ -488,12 +488,15 @@ class Releases(Case):
 
     def test_a_crd_that_kube_apiserver_has_stored(self):
         self.apply(orders_with({}), query="")
+        self.apply(manifest("Order", "adopted"), query="")
+        self.apply(orders_with({}), manifest("Order", "adopted"))
         crd = self.member.get(CRD) | {"apiVersion": "apiextensions.k8s.io/v1beta1"}
         crd["spec"] |= {"version": "v1", "validation": crd["spec"]["versions"][0].pop("schema"), "preserveUnknownFields": False}
         key = "/registry/apiextensions.k8s.io/customresourcedefinitions/orders.example.test"
         control("put", key, json.dumps(crd), f"--endpoints={self.member.endpoint}")
         for number, target in enumerate(self.targets):
             assert "1 created" in control("apply", "-f", "-", target, stdin=text([manifest("Order", f"o{number}")]))
+        assert messages(self.apply(config_map("other"))).count("it leaves the apply set") == 2
 
     def test_a_custom_owner_outside_the_input(self):
         dependent = config_map("receipt")
