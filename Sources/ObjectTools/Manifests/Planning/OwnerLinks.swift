@@ -59,6 +59,7 @@ struct OwnerLinks {
     _ objects: ObjectImport
   ) async throws(WriteFailure) -> [ManifestError] {
     var warnings: [ManifestError] = []
+    var hasKnownOwner = false
     for (index, reference) in manifest.owners.enumerated() {
       // Validation reports a reference without a UID.
       guard let owner = owner(reference, in: manifest.namespace, table),
@@ -69,11 +70,13 @@ struct OwnerLinks {
           throw .rejected(.badRequest("its owner \(owner.title) was not applied"))
         }
         manifest.owners[index] = reference.with("uid", uid)
+        hasKnownOwner = true
         if objects.options.membership != nil {
           objects.linkedOwners.withLock { _ = $0.insert(owner.key) }
         }
       } else if let uid = try await linkedUIDIfReadable(of: owner, for: manifest, objects) {
         manifest.owners[index] = reference.with("uid", uid)
+        hasKnownOwner = true
       } else if !objects.options.isOffline,
         await objects.lacks(owner, uid: reference["uid"], asOwner: true)
       {
@@ -93,7 +96,22 @@ struct OwnerLinks {
           "its owners in that version no longer exist, so the garbage collector would delete "
             + "it; --skip \(manifest.title) leaves it as it is"))
     }
+    if !hasKnownOwner, warnings.isEmpty, await replacesAllOwners(manifest, objects) {
+      warnings.append(
+        manifest.warning(
+          "metadata.ownerReferences: the new owners cannot be checked; unless one exists with its "
+            + "UID, the garbage collector deletes \(manifest.title)"))
+    }
     return warnings
+  }
+
+  /// Whether the object exists, and has none of the manifest's owners.
+  private static func replacesAllOwners(_ manifest: Manifest, _ objects: ObjectImport) async -> Bool
+  {
+    guard !objects.options.isOffline, !manifest.owners.isEmpty,
+      let stored = try? await storedOwners(of: manifest, objects)
+    else { return false }
+    return !manifest.owners.contains { owner in stored.contains { $0["uid"] == owner["uid"] } }
   }
 
   /// A user may name an owner without the right to read it. But after a failure of the store, an old
@@ -118,15 +136,21 @@ struct OwnerLinks {
     else { return nil }
     let isCurrent = manifest.owners.contains { $0["uid"] == uid }
     if isCurrent || objects.options.membership?.previous[owner.key] != nil { return uid }
+    let references = try await storedOwners(of: manifest, objects) ?? []
+    return references.contains { $0["uid"] == uid } ? uid : nil
+  }
 
+  /// Returns nil if the object does not exist.
+  private static func storedOwners(of manifest: Manifest, _ objects: ObjectImport)
+    async throws(WriteFailure) -> [Value]?
+  {
     do throws(APIError) { try objects.admission.authorize("get", manifest.reference) } catch {
       throw .rejected(error)
     }
     let stored = try await objects.writer.record(manifest.key).flatMap {
       StoredValue($0.value).object
     }
-    let references = stored?.list("metadata", "ownerReferences") ?? []
-    return references.contains { $0["uid"] == uid } ? uid : nil
+    return stored?.list("metadata", "ownerReferences")
   }
 }
 

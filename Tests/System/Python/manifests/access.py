@@ -39,6 +39,9 @@ class Access(Case):
                 assert "1 created" in control("apply", "-f", "-", endpoint, "--user=ann:secret", *flags, stdin=text([dependent]))
         assert member.get(f"{MAPS}/plain")["metadata"]["ownerReferences"] == references
 
+        stale = config_map("plain") | {"metadata": {"name": "plain", "ownerReferences": [references[0] | {"uid": "stale"}]}}
+        assert "owners cannot be checked" in control("apply", "-f", "-", endpoint, "--user=ann:secret", "--dry-run", stdin=text([stale]))
+
     def test_no_user_writes_what_would_be_denied_alone(self):
         member, rng = Member(self).start(), random.Random(os.environ["SEED"])
         must_apply(member, [manifest("Role", name, space, rules=[rule("Secret", ["get"])]) for name in NAMES for space in NAMESPACES])
