@@ -68,7 +68,12 @@ extension RecoveryPlan {
       // A claim may name a volume in advance.
       let isPending =
         StoredValue(item.past.record.value).object?.string("status", "phase") == "Pending"
-      if isPending, !item.isWritten || planned[key] == nil { continue }
+      if isPending, !item.isWritten || Volume(planned[key])?.claimKey == nil {
+        if planned[key] == nil {
+          notes.append("\(title) does not exist, so the claim stays Pending")
+        }
+        continue
+      }
       guard planned[key] != nil else {
         omissions.append("\(title) has been deleted, and probably its data too")
         continue
