@@ -75,9 +75,11 @@ struct PolicyBinding: Sendable {
     let selector = ObjectSelector(labels: storedLabels(of: type), type)
     let query = ParameterReader.Query(key: key, selector: selector)
     var found: [Value] = []
-    for record in try reader?.records(for: query) ?? Self.select(query, from: records) {
-      let object = try object(record, type, kind, target)
-      if record.key == key || ObjectRules.selects(parameters.selector, object.metadata[\.labels]) {
+    let candidates = try reader?.records(for: query) ?? Self.select(query, from: records)
+    for batch in Self.batches(of: candidates) {
+      for (record, object) in zip(batch, try objects(batch, type, kind, target))
+      where record.key == key || ObjectRules.selects(parameters.selector, object.metadata[\.labels])
+      {
         found.append(object)
       }
     }
@@ -110,14 +112,43 @@ struct PolicyBinding: Sendable {
       .sorted { isOrdered($0.key, before: $1.key) }
   }
 
-  private func object(
-    _ record: StoredRecord, _ type: ResourceType, _ kind: GroupVersionKind, _ target: WriteTarget
-  ) throws(PolicyError) -> Value {
-    guard WorkBudget.spend(steps: 200 + record.value.count) else {
+  /// Each call of a conversion webhook plans the write again, so a call takes many parameters. Their
+  /// response must stay well below its limit.
+  private static func batches(of records: [StoredRecord]) -> [ArraySlice<StoredRecord>] {
+    var batches: [ArraySlice<StoredRecord>] = []
+    var (start, bytes) = (0, 0)
+    for (index, record) in records.enumerated() {
+      bytes += record.value.count
+      if bytes >= ObjectLimits.webhookResponseBytes / 16 || index == records.count - 1 {
+        batches.append(records[start...index])
+        (start, bytes) = (index + 1, 0)
+      }
+    }
+    return batches
+  }
+
+  private func objects(
+    _ records: ArraySlice<StoredRecord>, _ type: ResourceType, _ kind: GroupVersionKind,
+    _ target: WriteTarget
+  ) throws(PolicyError) -> [Value] {
+    guard WorkBudget.spend(steps: records.reduce(0) { $0 + 200 + $1.value.count }) else {
       throw PolicyError("too many parameters")
     }
     do throws(APIError) {
-      return try record.object(type, in: kind.apiVersion, by: target.conversions)
+      var objects: [Value] = []
+      var unconverted: [ByteString: [Int]] = [:]
+      for record in records {
+        let stored = type.conversion == nil ? nil : StoredValue(record.value)
+        let version = stored?.object?["apiVersion"]?.string ?? kind.apiVersion
+        if version != kind.apiVersion { unconverted[version, default: []].append(objects.count) }
+        objects.append(try record.object(type, in: version, by: nil, readAs: stored))
+      }
+      for (_, indexes) in unconverted.sorted(by: { $0.key < $1.key }) {
+        let converted = try type.converted(
+          indexes.map { objects[$0] }, to: kind.apiVersion, by: target.conversions)
+        for (index, object) in zip(indexes, converted) { objects[index] = object }
+      }
+      return objects
     } catch {
       throw PolicyError(error.message)
     }

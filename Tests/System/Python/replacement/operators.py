@@ -105,6 +105,29 @@ class Operators(Case):
         must_run(PROGRAMS / "keelsonctl", "export", "things", "-o", self.folder / "export", *access)
         self.assertIn("70 unchanged", must_run(PROGRAMS / "keelsonctl", "apply", "-R", "-f", self.folder / "export", *access))
 
+    def test_parameters_are_converted_together(self):
+        sizes = []
+
+        def convert(_, request):
+            sizes.append(len(request["objects"]))
+            objects = [item | {"apiVersion": request["desiredAPIVersion"], "spec": {"a": item["metadata"]["name"]}}
+                       for item in request["objects"]]
+            return {"result": {"status": "Success"}, "convertedObjects": objects}
+
+        hook = {"clientConfig": self.webhook(convert), "conversionReviewVersions": ["v1"]}
+        self.define(versions({"a": STRING}), conversion={"strategy": "Webhook", "webhook": hook})
+        for number in range(20):
+            self.member.create(things(), thing(f"t{number}", labels={"id": f"t{number}"}))
+        self.member.create(f"{ADMISSION}/validatingadmissionpolicies", named("p", spec={
+            "paramKind": {"apiVersion": "example.test/v2", "kind": "Thing"}, "matchConstraints": {"resourceRules": [rule("", "services")]},
+            "validations": [{"expression": "object.metadata.name != params.spec.a"}]}))
+        reference = {"selector": {"matchLabels": {"id": "t7"}}, "parameterNotFoundAction": "Deny"}
+        self.member.create(f"{ADMISSION}/validatingadmissionpolicybindings", named("p", spec={
+            "policyName": "p", "paramRef": reference, "validationActions": ["Deny"]}))
+
+        self.assertEqual([self.member.status(SERVICES, "POST", service(name)) for name in ["t6", "t7"]], [201, 422])
+        self.assertEqual(set(sizes), {20})
+
     def test_binding_that_only_a_mutation_matches(self):
         """The parameters of a binding cannot be chosen by the object that the client has sent."""
         common = {"paramKind": {"apiVersion": "v1", "kind": "ConfigMap"}, "matchConstraints": {"resourceRules": [rule("", "services")]}}
