@@ -117,7 +117,7 @@ class Operators(Case):
         hook = {"clientConfig": self.webhook(convert), "conversionReviewVersions": ["v1"]}
         self.define(versions({"a": STRING}), conversion={"strategy": "Webhook", "webhook": hook})
         for number in range(20):
-            self.member.create(things(), thing(f"t{number}", labels={"id": f"t{number}"}))
+            self.member.create(things(), thing(f"t{number}", labels={"id": f"t{number}"}, a="x" * 20_000))
         self.member.create(f"{ADMISSION}/validatingadmissionpolicies", named("p", spec={
             "paramKind": {"apiVersion": "example.test/v2", "kind": "Thing"}, "matchConstraints": {"resourceRules": [rule("", "services")]},
             "validations": [{"expression": "object.metadata.name != params.spec.a"}]}))
@@ -126,7 +126,7 @@ class Operators(Case):
             "policyName": "p", "paramRef": reference, "validationActions": ["Deny"]}))
 
         self.assertEqual([self.member.status(SERVICES, "POST", service(name)) for name in ["t6", "t7"]], [201, 422])
-        self.assertEqual(set(sizes), {20})
+        self.assertEqual(set(sizes), {13, 7})
 
     def test_binding_that_only_a_mutation_matches(self):
         """The parameters of a binding cannot be chosen by the object that the client has sent."""
