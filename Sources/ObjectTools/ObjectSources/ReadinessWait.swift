@@ -154,7 +154,7 @@ package struct ReadinessWait {
       readiness = isTerminating && !entry.hasFinished ? .inProgress("being deleted") : own
     }
 
-    guard readiness == .ready, entry.object.type.isA(.customResourceDefinitions),
+    guard readiness == .ready, Readiness.claimsNames(entry.object.type),
       let crd = states.current?.stored.object
     else { return readiness }
     return await readinessOfNames(of: crd, heldBy: CRDName.accepted)
@@ -162,7 +162,7 @@ package struct ReadinessWait {
 
   /// Whether it is a CRD whose conflict will end, because the other CRDs are giving up its names.
   private func awaitsReleasedName(_ object: Value, _ type: ResourceType) async -> Bool {
-    guard type.isA(.customResourceDefinitions), !nameHolders.isEmpty else { return false }
+    guard Readiness.claimsNames(type), !nameHolders.isEmpty else { return false }
     let readiness = await readinessOfNames(of: object) {
       $0[path: "metadata", "deletionTimestamp"] == nil ? CRDName.requested(by: $0) : []
     }

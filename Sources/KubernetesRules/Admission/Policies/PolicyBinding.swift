@@ -135,20 +135,7 @@ struct PolicyBinding: Sendable {
       throw PolicyError("too many parameters")
     }
     do throws(APIError) {
-      var objects: [Value] = []
-      var unconverted: [ByteString: [Int]] = [:]
-      for record in records {
-        let stored = type.conversion == nil ? nil : StoredValue(record.value)
-        let version = stored?.object?["apiVersion"]?.string ?? kind.apiVersion
-        if version != kind.apiVersion { unconverted[version, default: []].append(objects.count) }
-        objects.append(try record.object(type, in: version, by: nil, readAs: stored))
-      }
-      for (_, indexes) in unconverted.sorted(by: { $0.key < $1.key }) {
-        let converted = try type.converted(
-          indexes.map { objects[$0] }, to: kind.apiVersion, by: target.conversions)
-        for (index, object) in zip(indexes, converted) { objects[index] = object }
-      }
-      return objects
+      return try type.objects(records, in: kind.apiVersion, by: target.conversions)
     } catch {
       throw PolicyError(error.message)
     }

@@ -57,6 +57,27 @@ extension ResourceType {
     try converted([object], to: apiVersion, by: conversions)[0]
   }
 
+  /// Decodes records in a version, with one call of the webhook for each version in which they are stored.
+  package func objects(
+    _ records: ArraySlice<StoredRecord>, in apiVersion: ByteString,
+    by conversions: PlannedConversions?
+  ) throws(APIError) -> [Value] {
+    var objects: [Value] = []
+    var unconverted: [ByteString: [Int]] = [:]
+    for record in records {
+      let stored = conversion == nil ? nil : StoredValue(record.value)
+      let version = stored?.object?["apiVersion"]?.string ?? apiVersion
+      if version != apiVersion { unconverted[version, default: []].append(objects.count) }
+      objects.append(try record.object(self, in: version, by: nil, readAs: stored))
+    }
+    for (_, indexes) in unconverted.sorted(by: { $0.key < $1.key }) {
+      let converted = try self.converted(
+        indexes.map { objects[$0] }, to: apiVersion, by: conversions)
+      for (index, object) in zip(indexes, converted) { objects[index] = object }
+    }
+    return objects
+  }
+
   /// Converts several objects, which must all have the same version.
   /// - Parameter isNeeded: whether a failed conversion fails the request.
   public func converted(

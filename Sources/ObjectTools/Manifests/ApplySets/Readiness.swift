@@ -32,6 +32,11 @@ package enum Readiness: Hashable, Sendable {
     },
   ]
 
+  /// Whether its objects are ready only once no other object holds their names.
+  package static func claimsNames(_ type: ResourceType) -> Bool {
+    type.isA(.customResourceDefinitions)
+  }
+
   package static func needsControllerManager(_ type: ResourceType) -> Bool {
     workloads[type.qualifiedName] != nil
   }

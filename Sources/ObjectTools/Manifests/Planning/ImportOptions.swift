@@ -36,8 +36,6 @@ package struct ImportOptions: Sendable {
   var kinds = ResourceTable.kubernetes
   /// For validation, the kinds whose schemas were looked up in catalogs.
   var kindsWithoutCRD: Set<GroupVersionKind> = []
-  /// For validation, the schemas that were found there.
-  var catalogSchemas: [GroupVersionKind: CatalogSchema] = [:]
   /// For validation, the CEL source of each admission policy, by its name.
   var policySources: [ByteString: ByteString] = [:]
   var membership: Membership?

@@ -14,16 +14,18 @@ struct CatalogTypes {
 
   init(_ lookUp: @escaping ManifestValidation.SchemaLookup) { self.lookUp = lookUp }
 
-  /// Adds those of the kinds that have a schema, in the schema's spelling.
+  /// Adds those of the kinds that have a schema, in the schema's spelling, and returns these schemas.
   mutating func define(_ kinds: Set<GroupVersionKind>, in options: inout ImportOptions) async throws
+    -> [GroupVersionKind: CatalogSchema]
   {
+    var defined: [GroupVersionKind: CatalogSchema] = [:]
     for written in kinds.sorted(by: { ($0.apiVersion, $0.kind) < ($1.apiVersion, $1.kind) }) {
       if !schemas.keys.contains(written) { schemas[written] = .some(try await lookUp(written)) }
       let schema = schemas[written] ?? nil
       let kind = GroupVersionKind(
         apiVersion: written.apiVersion, kind: schema?.spelling(of: written.kind) ?? written.kind)
       options.kindsWithoutCRD.insert(kind)
-      options.catalogSchemas[kind] = schema
+      defined[kind] = schema
 
       let (group, version) = ResourceTable.groupAndVersion(kind.apiVersion)
       let key = "\(group)/\(kind.kind)"
@@ -34,5 +36,6 @@ struct CatalogTypes {
       entries[key] = entry
       if let type = entry.type { _ = options.kinds.define(type) }
     }
+    return defined
   }
 }

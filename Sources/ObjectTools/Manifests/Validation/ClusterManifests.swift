@@ -21,7 +21,7 @@ package struct ClusterManifests: Sendable {
     for file in files {
       file.forEachObject(mentioning: ["CustomResourceDefinition", "AdmissionPolicy"]) { object in
         let kind = object["kind"]?.string ?? ""
-        if kind == "CustomResourceDefinition" || kind.contains("AdmissionPolicy") {
+        if kind == ResourceType.customResourceDefinitions.kind || kind.contains("AdmissionPolicy") {
           rules.append(object.value)
         }
       }

@@ -40,6 +40,8 @@ package struct ManifestValidation {
   package typealias SchemaLookup = (GroupVersionKind) async throws -> CatalogSchema?
 
   private var options: ImportOptions
+  /// The schemas from catalogs that the cluster being validated uses.
+  private var catalogSchemas: [GroupVersionKind: CatalogSchema] = [:]
   private let now: @Sendable () -> Int64
   private let random: @Sendable () -> UInt64
   /// What the cluster is said to hold already.
@@ -94,13 +96,15 @@ package struct ManifestValidation {
       var options = options
       let known = cluster.isDeclared ? shared : everywhere
       options.kinds = known.table
+      var validation = self
       if catalog != nil {
         let defined = try await kinds(known, withCRDsOf: [cluster])
-        try await catalog?.define(cluster.customKinds().filter(defined.lacksCRD), in: &options)
+        let wanted = cluster.customKinds().filter(defined.lacksCRD)
+        validation.catalogSchemas = try await catalog?.define(wanted, in: &options) ?? [:]
       }
 
       let isAlone = cluster.isDeclared || reported.count == 1
-      let found = try await validate(cluster, options, mayBePart: !isAlone)
+      let found = try await validation.validate(cluster, options, mayBePart: !isAlone)
       all.valid += found.valid
       all.errors += found.errors
       // The warnings without a position are the same for each unit.
@@ -247,7 +251,7 @@ package struct ManifestValidation {
           ValidObject(file: manifest.file, position: manifest.position, title: manifest.title))
         let kind = GroupVersionKind(
           apiVersion: manifest.object.string("apiVersion"), kind: manifest.type.kind)
-        findings.warnings += options.catalogSchemas[kind]?.gaps(in: manifest) ?? []
+        findings.warnings += catalogSchemas[kind]?.gaps(in: manifest) ?? []
       case .failed(let error): findings.errors.append(error)
       case .warned(let warning): findings.warnings.append(warning)
       case .skipped(let notice): findings.skipped.append(notice)
