@@ -197,7 +197,8 @@ final class RepositoryReader {
   /// Reports the input that was neither checked nor skipped, whatever has dropped it.
   private func reportUnaccountedInput() {
     var search = result.options.search
-    (search.takesKustomizations, search.allowsNoFiles) = (true, true)
+    search.takesKustomizations = true
+    search.allowsNoFiles = true
     for (link, target) in selection.folderLinks.sorted(by: { $0.key < $1.key }) {
       let files = checkout.contains(target) ? try? search.files(in: target) : nil
       let paths = files?.compactMap { Paths.canonical(String($0.name)) }

@@ -116,12 +116,14 @@ struct PolicyBinding: Sendable {
   /// response must stay well below its limit.
   private static func batches(of records: [StoredRecord]) -> [ArraySlice<StoredRecord>] {
     var batches: [ArraySlice<StoredRecord>] = []
-    var (start, bytes) = (0, 0)
+    var start = 0
+    var bytes = 0
     for (index, record) in records.enumerated() {
       bytes += record.value.count
       if bytes >= ObjectLimits.webhookResponseBytes / 16 || index == records.count - 1 {
         batches.append(records[start...index])
-        (start, bytes) = (index + 1, 0)
+        start = index + 1
+        bytes = 0
       }
     }
     return batches

@@ -50,7 +50,8 @@ public final class StoreHistory: Sendable {
 
   /// Drops the times before a revision, and returns the changes for the engine.
   func compactTimes(_ floor: Revision, isArchived: Bool) -> EngineBatch {
-    var (deletions, unused) = (EngineBatch(), EngineBatch())
+    var deletions = EngineBatch()
+    var unused = EngineBatch()
     appliedTimes.withLock { $0.compact(floor, into: &unused) }
     if isArchived {
       let current = times.withLock { $0 }
