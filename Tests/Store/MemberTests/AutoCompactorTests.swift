@@ -171,6 +171,29 @@ struct AutoCompactorTests {
     #expect(leader.historyBytes <= quota / 4)
   }
 
+  @Test("by size keeps the rest of a deletion that is partly undone between two samples")
+  func quickRecovery() throws {
+    let leader = try Leader(.adaptive(seconds: 3_600), quotaBytes: 1_600_000)
+    let budgets = StorageBudgets(leader.store) { _, _ in nil }
+    for number in 0..<40 { try leader.put("\(number)", bytes: 16_000) }
+    try leader.advance()
+    budgets.updateShrinkage { _ in leader.compactor.shrinkage }
+    let floor = leader.store.compactedRevision
+
+    try leader.deleteAll()
+    for number in 0..<39 {
+      budgets.noteLiveBytes()
+      try leader.put("\(number)", bytes: 16_000)
+    }
+    let shrinkage = budgets.shrinkage
+    let allowance = shrinkage.deletionAllowance(live: leader.store.liveBytes, quota: 1_600_000)
+    #expect(allowance >= leader.historyBytes)
+
+    leader.compactor.observe(leader.store, lowestBytes: shrinkage.lowestBytes)
+    try leader.run(seconds: 100)
+    #expect(leader.store.compactedRevision == floor)
+  }
+
   @Test("by memory bounds deleted keys far below the quota", arguments: [10, 2_000])
   func deletedKeys(keyBytes: Int) throws {
     let leader = try Leader(.adaptive(seconds: 3_600))

@@ -33,23 +33,29 @@ struct AutoCompactor {
   }
 
   /// Samples the size of the live data. Followers do so too, because they may become the leader.
-  mutating func observe(_ store: Store) {
+  /// - Parameter lowestBytes: the smallest size since the last call.
+  mutating func observe(_ store: Store, lowestBytes: Int64 = .max) {
     if mode.quotaCountsHistory { return }
     let (revision, floor, live) = (store.currentRevision, store.compactedRevision, store.liveBytes)
     if peaks.isEmpty {
       // After a start, history beyond the budget is taken for deleted data.
       peaks = [(revision, max(live, store.logicalBytes - budget(live: live)))]
+    } else {
+      while let first = peaks.first, first.revision < floor { peaks.removeFirst() }
+      if largestFall.revision < floor { largestFall = (.zero, 0) }
+      noteFall(to: lowestBytes)
     }
+
     // Steps of a thousandth of the quota bound the list.
     let step = max(1, quotaBytes / 1_024)
     while let last = peaks.last, last.liveBytes / step <= live / step { peaks.removeLast() }
-    while let first = peaks.first, first.revision < floor { peaks.removeFirst() }
     peaks.append((revision, live))
+    noteFall(to: live)
+  }
 
-    let fall = peaks[0].liveBytes - live
-    if fall >= largestFall.bytes || largestFall.revision < floor {
-      largestFall = (peaks[0].revision, fall)
-    }
+  private mutating func noteFall(to bytes: Int64) {
+    guard let peak = peaks.first, peak.liveBytes - bytes >= largestFall.bytes else { return }
+    largestFall = (peak.revision, peak.liveBytes - bytes)
   }
 
   var shrinkage: DataShrinkage {

@@ -106,8 +106,10 @@ final class EngineThread: @unchecked Sendable {
 
   /// Proposes an automatic compaction if one is due. Only the leader does, because a compaction applies to all members.
   private func proposeCompaction(_ now: MonotonicTime) {
-    compactor.observe(shared.store)
-    budgets.shrinkage = compactor.shrinkage
+    budgets.updateShrinkage { last in
+      compactor.observe(shared.store, lowestBytes: last.lowestBytes)
+      return compactor.shrinkage
+    }
     guard shared.isServingLeader.load(ordering: .acquiring),
       shared.serves.load(ordering: .acquiring)
     else { return }

@@ -2,10 +2,16 @@
 package struct DataShrinkage: Sendable {
   private let peakBytes: Int64
   private let largestFall: Int64
+  /// The smallest size since the last sample, which a quick recovery would hide from the next one.
+  package private(set) var lowestBytes = Int64.max
 
   package init(peakBytes: Int64 = 0, largestFall: Int64 = 0) {
     self.peakBytes = peakBytes
     self.largestFall = largestFall
+  }
+
+  mutating func note(liveBytes: Int64) {
+    lowestBytes = min(lowestBytes, liveBytes)
   }
 
   /// Returns how much history is kept beyond its budget. Deleted data needs no new space, so it does not
@@ -13,7 +19,7 @@ package struct DataShrinkage: Sendable {
   /// while the store stays within five quarters of the quota.
   /// - Parameter live: the current size, which makes a deletion count before the next sample.
   package func deletionAllowance(live: Int64, quota: Int64) -> Int64 {
-    let fall = max(largestFall, peakBytes - live)
+    let fall = max(largestFall, peakBytes - min(live, lowestBytes))
     return max(0, min(2 * fall, quota - live))
   }
 }

@@ -33,15 +33,23 @@ public final class StorageBudgets: Sendable {
   private let lastShrinkage = Mutex(DataShrinkage())
 
   /// Compaction adds space for the history of deleted data, which throttling takes into account.
-  package var shrinkage: DataShrinkage {
-    get { lastShrinkage.withLock { $0 } }
-    set { lastShrinkage.withLock { $0 = newValue } }
-  }
+  package var shrinkage: DataShrinkage { lastShrinkage.withLock { $0 } }
 
   public init(_ store: Store, decode: @escaping QuotaDecoder) {
     (self.store, self.decode) = (store, decode)
     prefixChanges = store.countChanges(below: [Self.keyPrefix])
     quotaChanges = store.countChanges(below: [Self.quotaPrefix])
+  }
+
+  /// Records the size of the live data. Call it before applying writes, which may add to it.
+  package func noteLiveBytes() {
+    let live = store.liveBytes
+    lastShrinkage.withLock { $0.note(liveBytes: live) }
+  }
+
+  /// Replaces `shrinkage` with a new sample in one step, so that no recorded size is lost.
+  package func updateShrinkage(_ sample: (_ last: DataShrinkage) -> DataShrinkage) {
+    lastShrinkage.withLock { $0 = sample($0) }
   }
 
   /// Returns the prefix and the size in a budget's record, or nil if it is not a valid budget.

@@ -21,6 +21,7 @@ extension Replica {
     var shouldContinue = true
     while index <= through, shouldContinue {
       let first = index
+      configuration.budgets?.noteLiveBytes()
       if let head = nextPending, head.index == index {
         index = applyPending(from: index, through: through, into: &effects)
       } else {

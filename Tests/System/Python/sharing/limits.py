@@ -410,9 +410,6 @@ class History(Limits):
 
         cluster.must("DELETE", core("configmaps", "bank"))
         cluster.create(MAPS, config_map("entry", 10_000))
-        # The room outlasts a recovery only if the engine's thread has sampled the smaller size, as it does before each compaction.
-        for revision in "2", "3":
-            cluster.ctl("compaction", "--physical", revision)
         for names in ["ledger-0 ledger-1 ledger-2", "ledger-3"]:
             cluster.ctl("kube", "recover", "configmaps", *names.split(), "-n", "bank", "--yes")
         cluster.create(MAPS, config_map("later"))
