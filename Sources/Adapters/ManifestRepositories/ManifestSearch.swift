@@ -50,11 +50,15 @@ package struct ManifestSearch: Sendable {
   package func excludes(_ path: String, depth: Int = .max) -> Bool {
     let parts = path.split(separator: "/")
     let tails = parts.indices.suffix(depth).map { parts[$0...].joined(separator: "/") } + [path]
+    let withoutDots = path.hasPrefix("./") ? [parts.drop { $0 == "." }.joined(separator: "/")] : []
+
     return excluded.contains { written in
       var pattern = written.split(separator: "/").drop { $0 == "**" || $0 == "." }
       if pattern.count > 1, pattern.last == "**" { pattern.removeLast() }
       let text = (written.hasPrefix("/") ? "/" : "") + pattern.joined(separator: "/")
-      return tails.contains {
+      // A leading wildcard must not match the searched folder itself, or `*/a` would exclude `./top/a`.
+      let candidates = text.hasPrefix("*") ? tails : tails + withoutDots
+      return candidates.contains {
         unsafe fnmatch(text, $0, text.contains("**") ? 0 : FNM_PATHNAME) == 0
       }
     }

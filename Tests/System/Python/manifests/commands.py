@@ -54,6 +54,13 @@ class Files(Case):
         excluded = ["--exclude=values.*", "--exclude=tests/", "--exclude=y/**"]
         assert self.validate("-R", "in", *excluded).startswith("1 valid")
 
+    def test_a_pattern_may_begin_with_the_folder(self):
+        self.write("in/old/a.yaml", "[")
+        self.write("in/a.yaml", [config_map("a")])
+        for folder in "in", "./in", "./in/":
+            for pattern in "in/old", "./in/old/", "./in/*/a.yaml":
+                assert self.validate("-R", folder, "--exclude", pattern).startswith("1 valid"), (folder, pattern)
+
     def test_kustomization(self):
         self.write("in/base/a.yaml", [config_map("a")])
         self.write("in/base/kustomization.yaml", "resources: [a.yaml]\nnamePrefix: new-\n")

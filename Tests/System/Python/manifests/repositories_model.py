@@ -168,9 +168,7 @@ class Model(Repository):
 
         words = self.rng.choice([[name], ["-f", name]])
         if excluding:
-            # A pattern loses its leading ./, and then no longer matches a name that has one.
-            patterns = [excluding] if name.startswith("./") else [excluding, f"{name}/{excluding}"]
-            words += ["--exclude", self.rng.choice(patterns)]
+            words += ["--exclude", self.rng.choice([excluding, f"{name}/{excluding}"])]
         output = control("validate", "--ignore-missing-schemas", "-o", "json", "-R", *words, code=code, cwd=directory,
                          env={"PATH": str(PEERS / "bin"), "KUBECONFIG": os.devnull, "TMPDIR": str(self.folder)})
 
