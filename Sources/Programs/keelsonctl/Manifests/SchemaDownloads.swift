@@ -29,7 +29,11 @@ final class SchemaDownloads {
     let url = "\(address.isSecure) \(address.userInfo ?? "")@\(address.authority)\(address.path)"
     let name = sha256(Bytes(url.utf8)).map { String(0x100 + Int($0), radix: 16).dropFirst() }
       .joined()
-    if let cached = cached(name) { return cached.isEmpty ? nil : cached }
+    if let cached = cached(name) {
+      if cached.isEmpty { return nil }
+      // A damaged file is fetched again.
+      if (try? Value(json: cached)) != nil { return cached }
+    }
 
     count += 1
     guard count <= RepositoryLimits.schemaDownloads else {

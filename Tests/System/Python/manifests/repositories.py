@@ -741,6 +741,18 @@ class Schemas(Repository):
             self.assertIn("cannot be read", output)
         self.assertEqual(other_requests, [])
 
+    def test_a_damaged_schema_is_fetched_again(self):
+        url, requests = self.serve({"/example.test/order_v1.json": (200, json.dumps(ORDER_SCHEMA))})
+        self.write({"order.yaml": [manifest("Order", "a", spec={"size": 6})]})
+        words = ["order.yaml", f"--schema-location={url}"]
+        self.assert_errors(words, {"order.yaml": "too large"})
+
+        cached, = (file for file in self.folder.glob("cache/keelson/schemas/*") if file.stat().st_size)
+        os.truncate(cached, 10)
+        requests.clear()
+        self.assert_errors(words, {"order.yaml": "too large"})
+        self.assertEqual(len(requests), 1)
+
     def test_https(self):
         certificate = self.folder / "server.crt"
         key = self.folder / "server.key"
