@@ -22,7 +22,7 @@ package struct ManifestImport {
   package static var readings: Int { ImportPass.initial.count }
 
   let objects: ObjectImport
-  private var checker: ManifestChecker
+  var checker: ManifestChecker
   var recordCache: ImportRecordCache
   private var pass = ImportPass.remaining
   private var queue: ImportQueue
@@ -47,11 +47,7 @@ package struct ManifestImport {
   var summary = ImportSummary()
   /// The first error of each invalid object in `ImportOptions.contextFiles`, by file.
   private(set) var contextErrors: [ByteString: [ManifestError]] = [:]
-  private var hasLoadedCRDs = false
-  private var hasTriedOwnerKinds = false
-  private var hasImportedCRDs = false
-  /// The CRDs whose kind or plural another one claims, with the name of that one.
-  private var contestedCRDs: [ByteString: ByteString] = [:]
+  var crds = CRDState()
   private var bytesRead = 0
   /// The budget for parsing all files in the current pass.
   private var parsing = WorkBudget()
@@ -161,11 +157,7 @@ package struct ManifestImport {
       group.cancelAll()
     }
     if let failure { throw failure }
-    if hasImportedCRDs {
-      // Custom resources are written with the stored CRD, which may differ from its manifest.
-      (hasImportedCRDs, hasLoadedCRDs) = (false, false)
-      try await loadCRDs()
-    }
+    try await reloadImportedCRDs()
   }
 
   // MARK: Reading
@@ -225,50 +217,16 @@ package struct ManifestImport {
     of part: DocumentPart, in file: any ManifestFile
   ) async -> [ManifestChecker.Outcome] {
     let outcomes = checker.check(part, file: file.name)
-    let hadCRDs = hasLoadedCRDs
-    for case .manifest(let manifest, _) in outcomes where pass == .remaining || pass == .survey {
-      await loadKinds(ofOwnersOf: manifest)
-    }
-    guard pass == .remaining || pass == .survey, !hadCRDs,
-      outcomes.contains(where: { if case .unknown = $0 { true } else { false } })
-    else { return outcomes }
-    do throws(StoreFailure) { try await loadCRDs() } catch { failure = error }
-    return checker.check(part, file: file.name)
-  }
+    guard pass == .remaining || pass == .survey, !crds.areLoaded else { return outcomes }
+    let hasUnknownKind = outcomes.contains { if case .unknown = $0 { true } else { false } }
 
-  /// An owner of an unknown kind would be neither linked nor checked.
-  private mutating func loadKinds(ofOwnersOf manifest: Manifest) async {
-    guard !hasLoadedCRDs, !hasTriedOwnerKinds,
-      manifest.owners.contains(where: { OwnerLinks.owner($0, in: manifest.namespace, table) == nil }
-      )
-    else { return }
-    hasTriedOwnerKinds = true
-    // An etcd user may name an owner without the right to read CRDs.
-    if await store.deniesReading(ResourceType.customResourceDefinitions.prefix()) { return }
-    do throws(StoreFailure) { try await loadCRDs() } catch { failure = error }
-  }
-
-  mutating func loadCRDs() async throws(StoreFailure) {
-    if hasLoadedCRDs { return }
-    hasLoadedCRDs = true
-    let crds = try await store.storedCRDs()
-    if !options.isOffline {
-      contestedCRDs = CRDName.rivals(
-        among: crds.compactMap { CRDName.holder($0.value, at: $0.key) })
+    do throws(StoreFailure) {
+      for case .manifest(let manifest, _) in outcomes { try await loadKinds(ofOwnersOf: manifest) }
+      if hasUnknownKind { try await loadCRDs() }
+    } catch {
+      failure = error
     }
-    for crd in StoredCRDs.served(crds) where !isSuperseded(crd) {
-      checker.define(options.isOffline ? crd.with(path: ["spec", "conversion"], nil) : crd)
-    }
-  }
-
-  /// Whether a validation knows the kind already, perhaps from a newer CRD elsewhere in its input.
-  private func isSuperseded(_ crd: Value) -> Bool {
-    guard options.isOffline else { return false }
-    let known = options.kinds.type(
-      group: crd.string("spec", "group"), plural: crd.string("spec", "names", "plural"))
-    let key = ResourceType.customResourceDefinitions.key(
-      namespace: nil, name: crd.string("metadata", "name"))
-    return known != nil && !applied.contains(key)
+    return hasUnknownKind ? checker.check(part, file: file.name) : outcomes
   }
 
   private mutating func take(
@@ -370,11 +328,7 @@ package struct ManifestImport {
     while failure == nil, queue.mustWait(manifest) { await advance(&group, report) }
     if failure != nil { return }
     do throws(WriteFailure) {
-      if manifest.type.isCustom, let rival = contestedCRDs[manifest.type.qualifiedName] {
-        throw .rejected(
-          .badRequest(
-            "the CRDs \(manifest.type.qualifiedName) and \(rival) both claim its kind or plural"))
-      }
+      try crds.checkNames(of: manifest.type)
       var write = try objects.write(applying: manifest, checker.table)
       let records = try await admissionRecords(for: &write)
       if options.isOffline {
@@ -397,7 +351,7 @@ package struct ManifestImport {
   ) async throws(WriteFailure) -> [Bytes: StoredRecord] {
     do throws(StoreFailure) {
       var records = try await recordCache.admissionRecords(for: &write.request)
-      if write.request.needsKinds, !hasLoadedCRDs {
+      if write.request.needsKinds, !crds.areLoaded {
         // The parameters of a policy may be custom resources.
         try await loadCRDs()
         write.request.kinds = checker.table
@@ -471,7 +425,7 @@ package struct ManifestImport {
   }
 
   private mutating func settle(_ manifest: Manifest, _ result: ImportResult, _ report: Report) {
-    if manifest.isCRD { hasImportedCRDs = true }
+    if manifest.isCRD { crds.wereImported = true }
     var result = result
     switch manifest.purpose {
     case .placeholder:
