@@ -63,6 +63,32 @@ struct GrowthTests {
     await server.stop()
   }
 
+  @Test("a watch is indexed by six requirements and 32 combinations at most, fields first")
+  func watchIndexBounds() async throws {
+    let server = try await TestServer()
+    let secrets = ResourceType.builtIn("secrets")
+    guard case .objects(let path) = try RequestPath("/api/v1/secrets", in: .kubernetes) else {
+      throw APIError.unknownResource
+    }
+    /// Returns the number of partitions for labels with these numbers of values.
+    func partitions(_ counts: [Int], fields: String = "") throws -> Int? {
+      let labels = counts.enumerated().map { index, count in
+        "label\(index)+in+(\((1...count).map(String.init).joined(separator: ",")))"
+      }
+      let options = try ListOptions(
+        QueryParameters("labelSelector=\(labels.joined(separator: ","))&fieldSelector=\(fields)"),
+        secrets, version: "v1")
+      return ListQuery(secrets, path, options).partition(in: server.api.store)?.values.count
+    }
+
+    #expect(try partitions([4, 8]) == 32)
+    #expect(try partitions([3, 11]) == 3)
+    #expect(try partitions([33]) == nil)
+    #expect(try partitions([1, 1, 1, 1, 1, 2, 3]) == 2)
+    #expect(try partitions([1, 1, 1, 1, 1, 2], fields: "type%3DOpaque") == 1)
+    await server.stop()
+  }
+
   @Test("parameters are selected through an index, and as a scan would after each change")
   func parameters() async throws {
     let server = try await TestServer()
