@@ -3,6 +3,7 @@ internal import KeelsonAPITypes
 internal import KeelsonDocuments
 internal import KeelsonKinds
 internal import KeelsonPrimitives
+internal import KeelsonRegistry
 internal import KeelsonSerialization
 
 /// Accepts the names of CRDs and establishes them, and deletes the custom resources of terminating CRDs.
@@ -37,22 +38,9 @@ struct CRDController: ObjectController {
     let crd = object.record.flatMap { StoredValue($0.value).object } ?? .emptyObject
     // Ignore an invalid CRD, so that it cannot claim the names of a valid one.
     let isValid = StoredCRDs.problem(with: crd, at: object.key) == nil
-    let names = Self.names(
-      isValid ? CustomResourceDefinition(crd).status.acceptedNames : Names(),
-      in: CustomResourceDefinition(crd).spec.text(\.group))
+    let names = isValid ? CRDName.accepted(for: crd) : []
     let age = (crd.metadata.text(\.creationTimestamp), object.record?.modRevision ?? .zero)
     for key in givenNames.set(names, since: age, of: object.key) { queue.add(key) }
-  }
-
-  private static func names(_ names: Names, in group: ByteString) -> [CRDNames.Name] {
-    func all(_ texts: [ByteString], isKind: Bool) -> [CRDNames.Name] {
-      texts.filter { !$0.isEmpty }.map { .init(group: group, text: $0, isKind: isKind) }
-    }
-    let resources =
-      [names.text(\.plural), names.text(\.singular)]
-      + names.shortNames.strings
-    return all(resources, isKind: false)
-      + all([names.text(\.kind), names.text(\.listKind)], isKind: true)
   }
 
   mutating func reconcile(
@@ -86,7 +74,6 @@ struct CRDController: ObjectController {
       conditions.set("Established", false, "NotAccepted", "not all names are accepted")
       return conditions.applied(to: crd)
     }
-    let group = CustomResourceDefinition(crd).spec.text(\.group)
     let wanted = CustomResourceDefinition(crd).spec.names
     let given = CustomResourceDefinition(crd).status.acceptedNames
     var names = Names()
@@ -100,7 +87,7 @@ struct CRDController: ObjectController {
       (\.listKind, "ListKindConflict"),
     ] as [(Names.Field, ByteString)] {
       let fields = Names { $0[field] = wanted[field] }
-      let taken = Self.names(fields, in: group).filter { givenNames.isTaken($0, for: key) }
+      let taken = CRDName.all(in: fields.raw, of: crd).filter { givenNames.isTaken($0, for: key) }
       if taken.isEmpty {
         names[field] = wanted[field]
         continue

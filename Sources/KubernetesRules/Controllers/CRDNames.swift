@@ -1,26 +1,20 @@
 internal import KeelsonPrimitives
+internal import KeelsonRegistry
 
 /// Tracks the accepted names of CRDs. Resource names and kind names must each be unique within an API group.
 struct CRDNames: Sendable {
-  struct Name: Hashable, Sendable {
-    var group: ByteString
-    var text: ByteString
-    /// True for `kind` and `listKind`, false for resource names.
-    var isKind: Bool
-  }
-
   /// Creation times have whole seconds, so the first revision that was seen decides between equal ones.
   typealias Age = (creation: ByteString, revision: Revision)
 
   /// The accepted names and the age, by CRD key.
-  private var crds: [Bytes: (names: [Name], age: Age)] = [:]
-  private var holders: [Name: [Bytes]] = [:]
+  private var crds: [Bytes: (names: [CRDName], age: Age)] = [:]
+  private var holders: [CRDName: [Bytes]] = [:]
 
   /// The CRDs that wait for each name, and the names that each CRD waits for.
-  private var waiters: [Name: Set<Bytes>] = [:]
-  private var awaited: [Bytes: [Name]] = [:]
+  private var waiters: [CRDName: Set<Bytes>] = [:]
+  private var awaited: [Bytes: [CRDName]] = [:]
 
-  mutating func wait(for names: [Name], _ key: Bytes) {
+  mutating func wait(for names: [CRDName], _ key: Bytes) {
     awaited[key, default: []] += names
     for name in names { waiters[name, default: []].insert(key) }
   }
@@ -34,7 +28,7 @@ struct CRDNames: Sendable {
 
   /// Records a CRD's accepted names. Returns the CRDs that wait for a name which it released, or hold
   /// one which it gained, in key order.
-  mutating func set(_ names: [Name], since age: Age, of key: Bytes) -> [Bytes] {
+  mutating func set(_ names: [CRDName], since age: Age, of key: Bytes) -> [Bytes] {
     let old = crds[key]?.names ?? []
     for name in old {
       holders[name]?.removeAll { $0 == key }
@@ -50,7 +44,7 @@ struct CRDNames: Sendable {
   }
 
   /// Whether another CRD holds the name. If two were granted the same name, the older one keeps it.
-  func isTaken(_ name: Name, for key: Bytes) -> Bool {
+  func isTaken(_ name: CRDName, for key: Bytes) -> Bool {
     let others = (holders[name] ?? []).filter { $0 != key }
     guard let own = crds[key], own.names.contains(name) else { return !others.isEmpty }
     return others.contains { other in

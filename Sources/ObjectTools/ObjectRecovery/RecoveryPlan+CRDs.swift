@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
+internal import KeelsonRegistry
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 

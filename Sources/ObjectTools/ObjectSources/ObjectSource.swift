@@ -4,6 +4,7 @@ package import KeelsonDocuments
 internal import KeelsonKinds
 package import KeelsonManifests
 package import KeelsonPrimitives
+internal import KeelsonRegistry
 package import KeelsonSerialization
 package import KeelsonStoredObjects
 

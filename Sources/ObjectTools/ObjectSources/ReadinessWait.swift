@@ -2,6 +2,7 @@ package import KeelsonAPIMachinery
 internal import KeelsonDocuments
 package import KeelsonManifests
 package import KeelsonPrimitives
+internal import KeelsonRegistry
 internal import KeelsonSerialization
 package import KeelsonStoredObjects
 

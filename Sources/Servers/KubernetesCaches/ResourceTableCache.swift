@@ -136,9 +136,9 @@ package final class ResourceTableCache: Sendable {
 
   /// Returns the CRDs from which the controller will take their kind or plural. Until then they look
   /// established, but their objects would be stored where no client finds them.
-  private static func outranked(among crds: [Bytes: Entry], for names: Set<CRDName>) -> Set<
-    Bytes
-  > {
+  private static func outranked(
+    among crds: [Bytes: Entry], for names: Set<CRDName>
+  ) -> Set<Bytes> {
     if names.isEmpty { return [] }
     let candidates = crds.lazy.filter { $0.value.names.contains(where: names.contains) }
     var taken: Set<CRDName> = []

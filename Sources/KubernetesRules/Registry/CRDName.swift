@@ -48,7 +48,8 @@ package struct CRDName: Hashable, Sendable {
     return rivals
   }
 
-  private static func all(in names: Value?, of crd: Value) -> [CRDName] {
+  /// Returns the names in a CRD's `names` or `acceptedNames`, or in a part of them.
+  package static func all(in names: Value?, of crd: Value) -> [CRDName] {
     guard let names else { return [] }
     let group = crd.string("spec", "group")
     func named(_ texts: [ByteString], isKind: Bool) -> [CRDName] {
