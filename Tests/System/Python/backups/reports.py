@@ -7,7 +7,9 @@ import os
 import re
 import shutil
 import subprocess
+import time
 import unittest
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -122,17 +124,18 @@ class Reports(Case):
         revision = self.archive()
         self.member.restart("--force-new-cluster")
         [listed] = json.loads(self.control("backup", "list", "-w", "json", target))["timelines"]
-        timeline, time = listed["timeline"], r"\d{4}-\S+Z"
+        timeline = listed["timeline"]
+        moment = r"\d{4}-\S+Z"
 
         recover = ["kube", "recover", "configmap/prices", "--dry-run", target]
         self.assertIn("choose another with --timeline", self.control(*recover, code=1))
         for point, used in (([], r"\d+"), ([f"--revision={created}"], created)):
             text = self.control(*recover, f"--timeline={timeline}", *point)
-            self.assertRegex(text, f"From timeline {timeline} .* at revision {used}, written by {time}:")
+            self.assertRegex(text, f"From timeline {timeline} .* at revision {used}, written by {moment}:")
         for command in (["export", self.folder / "export.db"], ["restore", f"--data-dir={self.folder}/copy"]):
             self.assertIn("is after the last archived change", self.control("backup", *command, target, "--to-time=0s", code=1))
             text = self.control("backup", *command, target, f"--to-revision={revision}")
-            self.assertRegex(text, f"(?s)revision {revision} .*of {time} in timeline {timeline}")
+            self.assertRegex(text, f"(?s)revision {revision} .*of {moment} in timeline {timeline}")
 
     def test_leader_with_another_key(self) -> None:
         target = f"file://{self.folder}"
@@ -158,6 +161,41 @@ class Reports(Case):
         self.assertIn("has the wrong key", self.control("backup", "create", "--target", target, f"--key-file={odd.data}.key", code=1))
         self.control("backup", "export", self.folder / "export.db", "--target", target, f"--key-file={self.member.data}.key",
                      f"--to-revision={revision}")
+
+    def test_times_outlast_an_outage_a_new_leader_and_a_compaction(self) -> None:
+        bucket = Bucket(self)
+        members = [Member(self, "--unsafe-no-fsync", f"--backup-target={bucket.url}", name=name) for name in "ab"]
+        cluster = ",".join(f"{member.data.name}={member.peer}" for member in members)
+        for member in members:
+            member.launch(f"--initial-advertise-peer-urls={member.peer}", f"--initial-cluster={cluster}",
+                          "--backup-upload-interval=20ms", "--backup-drill=false")
+        for member in members:
+            member.wait()
+        self.member = until(lambda: next((m for m in members if "\nkeelson_archive_active 1" in m.get("/metrics")), None), "a leader")
+        self.archive()
+
+        bucket.errors = {method: [(503, b"")] * 10_000 for method in ("GET", "PUT")}
+        moments = {}
+        for _ in range(3):
+            revision = self.member.create(MAPS, {"metadata": {"generateName": "a"}})["metadata"]["resourceVersion"]
+            # Times have a resolution of 0.1 s.
+            time.sleep(0.25)
+            moments[int(revision)] = f"{datetime.now(UTC):%FT%T.%fZ}"
+            time.sleep(0.05)
+
+        [follower] = [member for member in members if member is not self.member]
+        identity = int(follower.etcd("/v3/maintenance/status", {}).content["header"]["member_id"])
+        self.control("move-leader", f"{identity:x}")
+        self.member = follower
+        self.control("compaction", "--physical", revision)
+        bucket.errors = {}
+        self.archive()
+
+        for revision, moment in moments.items():
+            text = self.control("backup", "export", self.folder / f"{revision}.db", f"--target={bucket.url}", f"--to-time={moment}")
+            exported = int(re.findall(r"revision (\d+)", text)[-1])
+            # Controllers write too.
+            self.assertEqual([known for known in moments if known <= exported][-1:], [revision], text)
 
     def test_bucket(self) -> None:
         bucket = Bucket(self)
