@@ -86,6 +86,8 @@ extension RecoveryPlan {
         omissions.append("\(title) is being deleted; recover that too, with --overwrite")
         continue
       }
+      // A reservation by name binds a pending claim, but not one that has been bound before.
+      if isPending, volume.claimUID.isEmpty, volume.claimKey == item.past.record.key { continue }
       guard volume.claimUID == item.past.metadata?.uid else {
         omissions.append("\(title) is not bound to this claim")
         continue

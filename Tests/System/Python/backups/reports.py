@@ -483,6 +483,21 @@ class Reports(Case):
         member.must("DELETE", volume)
         self.assertIn("gets the reclaim policy Retain", self.control("kube", "recover", "pv/disk", "--overwrite", "--dry-run"))
 
+    def test_recovery_of_a_claim_whose_volume_is_reserved_by_name(self) -> None:
+        member = self.start_member("--disable-admission-plugins=StorageObjectInUseProtection")
+        claims = "/api/v1/namespaces/default/persistentvolumeclaims"
+        modes = {"accessModes": ["ReadWriteOnce"]}
+        size = {"storage": "1Gi"}
+        for name, reserved_for, phase, code in [("a", "a", "Pending", 0), ("b", "other", "Pending", 1), ("c", "c", "Bound", 1)]:
+            volume = {"capacity": size, "hostPath": {"path": "/data"}, "claimRef": {"namespace": "default", "name": reserved_for}}
+            member.create("/api/v1/persistentvolumes", named(name, spec=modes | volume))
+            member.create(claims, named(name, spec=modes | {"volumeName": name, "resources": {"requests": size}}))
+            member.must("PATCH", f"{claims}/{name}/status", {"status": {"phase": phase}})
+            member.must("DELETE", f"{claims}/{name}")
+
+            output = self.control("kube", "recover", f"pvc/{name}", "--yes", code=code)
+            self.assertEqual("is not bound to this claim" in output, code == 1, output)
+
     def test_recovery_of_a_crd_whose_kind_is_taken(self) -> None:
         member = self.start_member()
         member.create(member.define("photoes", "Photo"), named("old", apiVersion="example.test/v1", kind="Photo"))
