@@ -100,6 +100,7 @@ struct BackupSource: ParsableArguments, Sendable {
   ) throws -> BackupObjects {
     let access = try FileAccess(path: path)
     let reader = try SnapshotReader(access, integrity: .present)
+    try SnapshotReader.checkLength(access)
     // A compaction can remove the last deletions.
     var revision = try reader.state().compacted
     var bytesRead: Int64 = 0

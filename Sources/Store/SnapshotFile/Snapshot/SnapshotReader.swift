@@ -49,6 +49,13 @@ public struct SnapshotReader {
     return state
   }
 
+  /// Throws for a file that was cut off or extended, whose hash `Integrity.present` cannot find.
+  package static func checkLength(_ access: any RandomAccess) throws(SnapshotError) {
+    if access.byteCount % 512 == 0 || endsInHash(access) { return }
+    throw .badHash(
+      detail: "no snapshot has \(access.byteCount) bytes, so the file was cut off or extended")
+  }
+
   /// A database's size is a multiple of 512 bytes, so a remainder of 32 is the hash.
   private static func endsInHash(_ access: any RandomAccess) -> Bool {
     access.byteCount % 512 == Int64(SHA256Stream.byteCount)

@@ -166,7 +166,7 @@ class OwnBackups(Opening):
 
         damaged = saved[:-40] + b"12345678" + saved[-32:]
         files = {"gunzip": gzip.compress(saved), "empty": b"", "not a snapshot": b"kind: List\n" * 999}
-        files |= {"SHA-256": damaged, "damaged": saved[:16384]}
+        files |= {"SHA-256": damaged, "damaged": saved[:16384], "cut off": damaged[:-1], "extended": damaged + b"\n"}
         for cause, content in files.items():
             (self.folder / "file").write_bytes(content)
             done = run(*OPEN, self.folder / "file", "--", "/bin/true")
