@@ -108,12 +108,22 @@ package enum Subprocess {
     unsafe sigemptyset(&blocked)
     for number in [SIGTERM, SIGINT] { unsafe sigaddset(&blocked, number) }
     unsafe pthread_sigmask(SIG_SETMASK, &blocked, nil)
-    // SwiftNIO's sockets would stay open in the program.
-    for name in (try? LinuxFileSystem().list("/proc/self/fd")) ?? [] {
-      if let file = Int32(name), file > STDERR_FILENO { _ = fcntl(file, F_SETFD, FD_CLOEXEC) }
-    }
+    closeOnExec(except: [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO])
     _ = unsafe withCStrings(arguments.map { Bytes($0.utf8) }) { unsafe execvp(arguments[0], $0) }
     throw .ofSystem(arguments[0])
+  }
+
+  /// The descriptors that a program would inherit from this process.
+  package static var inheritableDescriptors: Set<Int32> {
+    let names = (try? LinuxFileSystem().list("/proc/self/fd")) ?? []
+    return Set(names.compactMap { Int32($0) }.filter { fcntl($0, F_GETFD) == 0 })
+  }
+
+  /// Keeps programs from inheriting descriptors, because SwiftNIO's sockets lack `FD_CLOEXEC`.
+  package static func closeOnExec(except kept: Set<Int32>) {
+    for descriptor in inheritableDescriptors.subtracting(kept) {
+      _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
+    }
   }
 
   /// Returns whether `NAME=VALUE` and its terminator fit in `MAX_ARG_STRLEN` of execve(2).

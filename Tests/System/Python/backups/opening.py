@@ -74,6 +74,11 @@ class OwnBackups(Opening):
         self.assertIn("of-tenant", listed)
         self.assertNotIn("of-registry", listed)
 
+    def test_the_command_inherits_only_the_shells_descriptors(self):
+        self.start_member()
+        shell = ["sh", "-c", '"$@" ls /proc/self/fd 7</dev/null', "sh"]
+        self.assertEqual(must_run(*shell, *OPEN, self.save(), "--"), must_run(*shell))
+
     def test_nothing_runs(self):
         encrypted = ["secrets", "rolebindings.rbac.authorization.k8s.io", "customresourcedefinitions.apiextensions.k8s.io"]
         keys = encryption(self.folder / "keys", encrypted, "a")
