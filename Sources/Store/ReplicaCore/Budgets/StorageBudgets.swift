@@ -41,7 +41,7 @@ public final class StorageBudgets: Sendable {
     quotaChanges = store.countChanges(below: [Self.quotaPrefix])
   }
 
-  /// Records the size of the live data. Call it before applying writes, which may add to it.
+  /// Records the size of the live data. Call it before applying a write, which may add to it.
   package func noteLiveBytes() {
     let live = store.liveBytes
     lastShrinkage.withLock { $0.note(liveBytes: live) }

@@ -21,7 +21,6 @@ extension Replica {
     var shouldContinue = true
     while index <= through, shouldContinue {
       let first = index
-      configuration.budgets?.noteLiveBytes()
       if let head = nextPending, head.index == index {
         index = applyPending(from: index, through: through, into: &effects)
       } else {
@@ -225,6 +224,7 @@ extension Replica {
     // Record the lease's owner only if all members support that: earlier releases do not.
     let user = cluster.level >= .instances ? author.caller?.user.bytes ?? [] : []
     let leaseChange = configuration.keepsJournal ? leaseChange(change) : nil
+    configuration.budgets?.noteLiveBytes()
     let result = store.apply(change, at: index, for: user, by: author.changeAuthor)
     if let leaseChange, case .success = result {
       journal([leaseChange.change], at: index, after: leaseChange.before)
