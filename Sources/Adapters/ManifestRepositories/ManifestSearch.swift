@@ -56,8 +56,9 @@ package struct ManifestSearch: Sendable {
       var pattern = written.split(separator: "/").drop { $0 == "**" || $0 == "." }
       if pattern.count > 1, pattern.last == "**" { pattern.removeLast() }
       let text = (written.hasPrefix("/") ? "/" : "") + pattern.joined(separator: "/")
-      // A leading wildcard must not match the searched folder itself, or `*/a` would exclude `./top/a`.
-      let candidates = text.hasPrefix("*") ? tails : tails + withoutDots
+      // Only a pattern that spells out the folder may match it, or `*/a` would exclude `./top/a`.
+      let spellsOutFolder = pattern.first?.contains(where: "*?[".contains) == false
+      let candidates = spellsOutFolder ? tails + withoutDots : tails
       return candidates.contains {
         unsafe fnmatch(text, $0, text.contains("**") ? 0 : FNM_PATHNAME) == 0
       }

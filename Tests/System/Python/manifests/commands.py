@@ -60,6 +60,8 @@ class Files(Case):
         for folder in "in", "./in", "./in/":
             for pattern in "in/old", "./in/old/", "./in/*/a.yaml":
                 assert self.validate("-R", folder, "--exclude", pattern).startswith("1 valid"), (folder, pattern)
+        for pattern in "*/a.yaml", "?*/a.yaml", "[a-z]*/a.yaml":
+            assert self.validate("-R", "./in", "--exclude", pattern).startswith("1 valid"), pattern
 
     def test_kustomization(self):
         self.write("in/base/a.yaml", [config_map("a")])
