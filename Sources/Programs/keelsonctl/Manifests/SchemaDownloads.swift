@@ -32,7 +32,7 @@ final class SchemaDownloads {
     if let cached = cached(name) {
       if cached.isEmpty { return nil }
       // A damaged file is fetched again.
-      if (try? Value(json: cached)) != nil { return cached }
+      if (try? CatalogSchema(Value(json: cached))) != nil { return cached }
     }
 
     count += 1
