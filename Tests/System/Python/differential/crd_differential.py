@@ -4,6 +4,7 @@ Usage: KUBECONFIG=FILE crd_differential.py KUBECONFIG_OF_THE_APISERVER SEED CRDS
 """
 
 import collections
+import http.client
 import json
 import math
 import os
@@ -54,6 +55,9 @@ class Server:
         causes = {cause for cause in causes if "Checked value must be" not in cause[2]}
         return Verdict(response.status, causes, set(response.warnings)), content
 
+    def dry_run(self, method: str, path: str, body: Any) -> Verdict:
+        return self.call(method, path + "?dryRun=All", body)[0]
+
     def establish(self, definition: JSON) -> None:
         """Creates a CRD, which the other server may already have created in a shared store."""
         verdict, content = self.call("POST", "", definition)
@@ -72,15 +76,22 @@ class Comparison:
         self.servers = ours, theirs
         self.counts: collections.Counter[str] = collections.Counter()
 
-    def verdicts(self, method: str, path: str, body: Any) -> list[Verdict]:
-        return [server.call(method, path + "?dryRun=All", body)[0] for server in self.servers]
-
     def report(self, case: str, ours: Any, theirs: Any) -> None:
         self.counts["differences"] += 1
         print(f"{case}\n  only the member: {ours}\n  only kube-apiserver: {theirs}")
 
     def compare(self, method: str, path: str, body: Any) -> None:
-        ours, theirs = self.verdicts(method, path, body)
+        member, peer = self.servers
+        ours = member.dry_run(method, path, body)
+        try:
+            theirs = peer.dry_run(method, path, body)
+        except http.client.RemoteDisconnected:
+            # Some invalid CRDs make kube-apiserver's validation panic, so there are no causes to compare.
+            self.counts["panics of kube-apiserver"] += 1
+            if ours.status != 422:
+                self.report(f"{method} {json.dumps(body)}", ours, "a panic")
+            return
+
         self.counts[f"{method} {theirs.status}"] += 1
         # kube-apiserver blames a default for a rule that does not compile, where the member names the rule.
         blames_default = any("rule compile error" in message for _, _, message in theirs.causes)
@@ -115,7 +126,7 @@ class Comparison:
         pending = {RULE_COST_LIMIT: [expression(dice, dice.choice([1, 2, 3, 4])) for _ in range(count)]}
         while pending:
             lists = {f"n{n}": array({**schema, RULES: [{"rule": rule} for rule in rules]}, maxItems=n) for n, rules in pending.items()}
-            verdicts = self.verdicts("POST", "", crd(struct(**lists)))
+            verdicts = [server.dry_run("POST", "", crd(struct(**lists))) for server in self.servers]
             assert verdicts[0].status == verdicts[1].status != 500, verdicts
             sent, pending = pending, collections.defaultdict(list)
             for n, rules in sent.items():
