@@ -134,7 +134,8 @@ extension Migration {
     var (granted, attached) = (0, 0)
     for lease in try await source.leases().leases {
       let there = try await source.timeToLive(of: lease, includingKeys: true)
-      guard there.remainingSeconds > 0 else { continue }
+      // In its last second, a lease has no seconds left, but its owner can still renew it.
+      guard there.exists else { continue }
       let here = try await destination.timeToLive(of: lease, includingKeys: true)
       if here.exists {
         // The lease is from an earlier attempt, so its TTL is stale. Detach its keys first, or revoking it would delete

@@ -223,6 +223,27 @@ struct MigrationTests {
     #expect(try await Self.content(target) == Self.content(source))
   }
 
+  @Test("a cut-over copies a lease that is in its last second")
+  func expiringLease() async throws {
+    let source = try ServerProcess(.etcd)
+    let target = try ServerProcess(.keelson)
+    defer {
+      source.kill()
+      target.kill()
+    }
+    try await source.start()
+    try await target.start()
+    let store = try await WireClient(port: source.clientPort)
+    // With staggered TTLs, one lease is in its last second whenever the stores are compared.
+    for seconds in Int64(2)..<12 {
+      let _: Etcdserverpb_LeaseGrantResponse = try await store.call(
+        "Lease/LeaseGrant", Etcdserverpb_LeaseGrantRequest.with { $0.ttl = seconds })
+    }
+
+    let migration = try Self.migrate(source, target, ["--cut-over", "--quiet", "1s"])
+    #expect(try await migration.wait(seconds: 30) == 0, "\(migration.errors)")
+  }
+
   @Test(
     "a cut-over that times out reports that the source's writers must be stopped"
   )
