@@ -3,16 +3,34 @@ internal import KeelsonPrimitives
 internal import KeelsonSerialization
 
 extension RecoveryPlan {
+  /// Repeats the checks, because a rejected owner rejects its dependents, and a rejected Namespace or
+  /// CRD its contents.
+  mutating func checkDependencies(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
+    // A live owner stays if its overwrite is rejected, so it counts until the other checks have settled.
+    for fallback in [live, [:]] {
+      var writtenCount: Int
+      repeat {
+        writtenCount = items.count(where: \.isWritten)
+        let states = [records(afterWritingTo: live), fallback]
+        checkOwners(in: states, table)
+        checkTokens(in: states)
+        checkPendingDeletions(live, table)
+        checkContainers(live)
+      } while items.count(where: \.isWritten) < writtenCount
+    }
+  }
+
   /// Rejects objects that the garbage collector would delete at once.
-  mutating func checkOwners(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
-    let planned = records(afterWritingTo: live)
+  /// - Parameter states: the store's possible contents. An owner in one of them is enough.
+  private mutating func checkOwners(in states: [[Bytes: StoredRecord]], _ table: ResourceTable) {
     for (index, item) in items.enumerated() where item.isWritten {
       guard let owners = item.past.metadata?.owners, let first = owners.first else { continue }
       let hasOwner = owners.contains { owner in
         guard let key = Self.key(of: owner, in: item.namespace, table) else { return true }
-        guard let record = planned[key] else { return false }
-        // An encrypted object may be the owner.
-        return ObjectMetadata(record.value)?.uid ?? owner.uid == owner.uid
+        return states.compactMap { $0[key] }.contains { record in
+          // An encrypted object may be the owner.
+          ObjectMetadata(record.value)?.uid ?? owner.uid == owner.uid
+        }
       }
       if hasOwner { continue }
       items[index].action = .conflict(
@@ -20,11 +38,10 @@ extension RecoveryPlan {
     }
   }
 
-  mutating func checkTokens(_ live: [Bytes: StoredRecord]) {
-    let planned = records(afterWritingTo: live)
+  private mutating func checkTokens(in states: [[Bytes: StoredRecord]]) {
     for (index, item) in items.enumerated() where item.isWritten {
       guard let account = TokenAccount(of: item.past.record, item.past.type),
-        !account.exists(among: planned)
+        !states.contains(where: account.exists(among:))
       else { continue }
       items[index].action = .conflict(
         "its ServiceAccount is gone, so it would be deleted; recover serviceaccount/\(account.name) too"
@@ -33,7 +50,8 @@ extension RecoveryPlan {
   }
 
   /// Rejects overwrites that would attach an object to a deletion in progress.
-  mutating func checkPendingDeletions(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
+  private mutating func checkPendingDeletions(_ live: [Bytes: StoredRecord], _ table: ResourceTable)
+  {
     guard items.contains(where: { $0.action == .overwrite }) else { return }
     let before = PendingDeletions(among: live, table).causes
     let after = PendingDeletions(among: records(afterWritingTo: live), table).causes

@@ -102,15 +102,7 @@ public struct RecoveryPlan: Sendable {
         _ = items[index].reclaim(from: &allocator, at: RequestStamp(seconds: 0, random: 0))
       }
     }
-    // A rejected owner rejects its dependents, and a rejected Namespace or CRD its contents.
-    var writtenCount: Int
-    repeat {
-      writtenCount = items.count(where: \.isWritten)
-      checkOwners(live, search.pastTable)
-      checkTokens(live)
-      checkPendingDeletions(live, search.pastTable)
-      checkContainers(live)
-    } while items.count(where: \.isWritten) < writtenCount
+    checkDependencies(live, search.pastTable)
 
     let planned = records(afterWritingTo: live)
     let pending = PendingDeletions(among: planned, search.pastTable)
