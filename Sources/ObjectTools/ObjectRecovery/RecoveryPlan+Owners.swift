@@ -3,21 +3,29 @@ internal import KeelsonPrimitives
 internal import KeelsonSerialization
 
 extension RecoveryPlan {
-  /// Repeats the checks, because a rejected owner rejects its dependents, and a rejected Namespace or
-  /// CRD its contents.
   mutating func checkDependencies(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
-    // A live owner stays if its overwrite is rejected, so it counts until the other checks have settled.
-    for fallback in [live, [:]] {
-      var writtenCount: Int
-      repeat {
-        writtenCount = items.count(where: \.isWritten)
-        let states = [records(afterWritingTo: live), fallback]
-        checkOwners(in: states, table)
-        checkTokens(in: states)
-        checkPendingDeletions(live, table)
-        checkContainers(live)
-      } while items.count(where: \.isWritten) < writtenCount
+    // A live owner stays if its overwrite is rejected, so first reject only what fails either way.
+    repeatUntilSettled { plan in
+      let states = [plan.records(afterWritingTo: live), live]
+      plan.checkOwners(in: states, table)
+      plan.checkTokens(in: states)
+      plan.checkContainers(live)
     }
+    repeatUntilSettled { plan in
+      plan.checkOwners(in: [plan.records(afterWritingTo: live)], table)
+      plan.checkTokens(in: [plan.records(afterWritingTo: live)])
+      plan.checkPendingDeletions(live, table)
+      plan.checkContainers(live)
+    }
+  }
+
+  /// A rejected owner rejects its dependents, and a rejected Namespace or CRD its contents.
+  private mutating func repeatUntilSettled(_ check: (inout RecoveryPlan) -> Void) {
+    var writtenCount: Int
+    repeat {
+      writtenCount = items.count(where: \.isWritten)
+      check(&self)
+    } while items.count(where: \.isWritten) < writtenCount
   }
 
   /// Rejects objects that the garbage collector would delete at once.
