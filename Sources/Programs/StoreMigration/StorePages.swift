@@ -25,7 +25,8 @@ package struct StorePage {
           changes.append(.delete(DeleteRequest(.key(record.key))))
           continue
         }
-        if put != record.copy(keepingLease: keepingLeases) {
+        // A lease from an earlier cut-over would delete the key, although the source still has it.
+        if put != record.copy(keepingLease: true) {
           changes.append(.put(put))
         }
       }

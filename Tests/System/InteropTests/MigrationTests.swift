@@ -244,6 +244,30 @@ struct MigrationTests {
     #expect(try await migration.wait(seconds: 30) == 0, "\(migration.errors)")
   }
 
+  @Test("a repeated cut-over takes a key off a lease that the source no longer has")
+  func staleLease() async throws {
+    let source = try ServerProcess(.etcd)
+    let target = try ServerProcess(.keelson)
+    defer {
+      source.kill()
+      target.kill()
+    }
+    try await source.start()
+    try await target.start()
+    try await WireClient(port: source.clientPort).put("key", "value")
+    let copy = try await WireClient(port: target.clientPort)
+    let lease: Etcdserverpb_LeaseGrantResponse = try await copy.call(
+      "Lease/LeaseGrant", Etcdserverpb_LeaseGrantRequest.with { $0.ttl = 5_000 })
+    let put = try await target.control(
+      ["put", "key", "value", "--lease", String(lease.id, radix: 16)])
+    try #require(put.code == 0, "\(put.errors)")
+
+    let migration = try Self.migrate(
+      source, target, ["--overwrite", "--cut-over", "--quiet", "0s"])
+    #expect(try await migration.wait(seconds: 30) == 0, "\(migration.errors)")
+    #expect(try await Self.content(target) == Self.content(source))
+  }
+
   @Test(
     "a cut-over that times out reports that the source's writers must be stopped"
   )
