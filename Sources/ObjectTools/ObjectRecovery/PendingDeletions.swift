@@ -21,12 +21,7 @@ struct PendingDeletions {
     if pending.isEmpty { return }
     for key in pending { causes[key] = key }
 
-    var children: [Bytes: [Bytes]] = [:]
-    for record in records.values {
-      for parent in Self.parents(of: record, table) {
-        children[parent, default: []].append(record.key)
-      }
-    }
+    let children = Self.children(among: records, table)
     while let parent = pending.popLast() {
       for key in children[parent] ?? [] where causes[key] == nil {
         let namespace = Self.namespace(of: key, table)
@@ -44,6 +39,32 @@ struct PendingDeletions {
         pending.append(key)
       }
     }
+  }
+
+  /// Returns the keys of the objects that have one of `keys` as an owner or container, at any depth.
+  static func descendants(
+    of keys: [Bytes], among records: [Bytes: StoredRecord], _ table: ResourceTable
+  ) -> Set<Bytes> {
+    if keys.isEmpty { return [] }
+    let children = children(among: records, table)
+    var found: Set<Bytes> = []
+    var pending = keys
+    while let parent = pending.popLast() {
+      pending += (children[parent] ?? []).filter { found.insert($0).inserted }
+    }
+    return found
+  }
+
+  private static func children(among records: [Bytes: StoredRecord], _ table: ResourceTable)
+    -> [Bytes: [Bytes]]
+  {
+    var children: [Bytes: [Bytes]] = [:]
+    for record in records.values {
+      for parent in parents(of: record, table) {
+        children[parent, default: []].append(record.key)
+      }
+    }
+    return children
   }
 
   /// Returns the keys of an object's owners and containers.

@@ -3,42 +3,39 @@ internal import KeelsonPrimitives
 internal import KeelsonSerialization
 
 extension RecoveryPlan {
+  /// Rejects objects that their owners and containers would not keep alive.
+  ///
+  /// Those are decided first: a rejected owner is missing, but a rejected overwrite keeps a live one.
   mutating func checkDependencies(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
-    // A live owner stays if its overwrite is rejected, so first reject only what fails either way.
-    repeatUntilSettled { plan in
-      let states = [plan.records(afterWritingTo: live), live]
-      plan.checkOwners(in: states, table)
-      plan.checkTokens(in: states)
-      plan.checkContainers(live)
-    }
-    repeatUntilSettled { plan in
-      plan.checkOwners(in: [plan.records(afterWritingTo: live)], table)
-      plan.checkTokens(in: [plan.records(afterWritingTo: live)])
-      plan.checkPendingDeletions(live, table)
-      plan.checkContainers(live)
-    }
-  }
+    while true {
+      let planned = records(afterWritingTo: live)
+      var trial = self
+      trial.checkOwners(in: planned, table)
+      trial.checkTokens(in: planned)
+      trial.checkPendingDeletions(live, table)
+      trial.checkContainers(live)
+      let rejected = items.indices.filter { items[$0].isWritten && !trial.items[$0].isWritten }
+      if rejected.isEmpty { return }
 
-  /// A rejected owner rejects its dependents, and a rejected Namespace or CRD its contents.
-  private mutating func repeatUntilSettled(_ check: (inout RecoveryPlan) -> Void) {
-    var writtenCount: Int
-    repeat {
-      writtenCount = items.count(where: \.isWritten)
-      check(&self)
-    } while items.count(where: \.isWritten) < writtenCount
+      let undecided = PendingDeletions.descendants(
+        of: rejected.map { items[$0].past.record.key }, among: planned, table)
+      let decided = rejected.filter { !undecided.contains(items[$0].past.record.key) }
+      // In a cycle of owners, none comes first.
+      for index in decided.isEmpty ? rejected : decided {
+        items[index].action = trial.items[index].action
+      }
+    }
   }
 
   /// Rejects objects that the garbage collector would delete at once.
-  /// - Parameter states: the store's possible contents. An owner in one of them is enough.
-  private mutating func checkOwners(in states: [[Bytes: StoredRecord]], _ table: ResourceTable) {
+  private mutating func checkOwners(in planned: [Bytes: StoredRecord], _ table: ResourceTable) {
     for (index, item) in items.enumerated() where item.isWritten {
       guard let owners = item.past.metadata?.owners, let first = owners.first else { continue }
       let hasOwner = owners.contains { owner in
         guard let key = Self.key(of: owner, in: item.namespace, table) else { return true }
-        return states.compactMap { $0[key] }.contains { record in
-          // An encrypted object may be the owner.
-          ObjectMetadata(record.value)?.uid ?? owner.uid == owner.uid
-        }
+        guard let record = planned[key] else { return false }
+        // An encrypted object may be the owner.
+        return ObjectMetadata(record.value)?.uid ?? owner.uid == owner.uid
       }
       if hasOwner { continue }
       items[index].action = .conflict(
@@ -46,10 +43,10 @@ extension RecoveryPlan {
     }
   }
 
-  private mutating func checkTokens(in states: [[Bytes: StoredRecord]]) {
+  private mutating func checkTokens(in planned: [Bytes: StoredRecord]) {
     for (index, item) in items.enumerated() where item.isWritten {
       guard let account = TokenAccount(of: item.past.record, item.past.type),
-        !states.contains(where: account.exists(among:))
+        !account.exists(among: planned)
       else { continue }
       items[index].action = .conflict(
         "its ServiceAccount is gone, so it would be deleted; recover serviceaccount/\(account.name) too"

@@ -9,6 +9,9 @@ struct BackupReportTests {
   @Test("report only what they have checked")
   func reports() async throws { try await runPythonTests("backups/reports") }
 
+  @Test("recover the dependents of owners that are overwritten")
+  func replacedOwners() async throws { try await runPythonTests("backups/replaced_owners") }
+
   @Test("recover what a model of the history selects", arguments: TestSettings.seeds(1, long: 10))
   func recoveries(seed: UInt64) async throws {
     try await runPythonTests(

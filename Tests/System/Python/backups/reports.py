@@ -460,20 +460,6 @@ class Reports(Case):
         member.create(MAPS, named("first"))
         self.assertIn("them return: configmap/first in default.", self.control("kube", "recover", "configmaps", "--all", "--dry-run"))
 
-    def test_recovery_under_an_owner_whose_overwrite_is_rejected(self) -> None:
-        member = self.start_member()
-        member.create(MAPS, owned("parent", member.create(MAPS, named("root"))))
-        member.must("DELETE", f"{MAPS}/root")
-        until(lambda: member.status(f"{MAPS}/parent") == 404, "the collector")
-        parent = member.create(MAPS, named("parent"))
-        member.create(MAPS, owned("child", parent))
-        member.must("DELETE", f"{MAPS}/child")
-
-        output = self.control("kube", "recover", "configmaps", "parent", "child", "--overwrite", "--yes", code=1)
-        self.assertIn("+ configmap/child", output)
-        self.assertEqual(member.status(f"{MAPS}/child"), 200)
-        self.assertEqual(member.get(f"{MAPS}/parent"), parent)
-
     def test_recovery_of_a_volume(self) -> None:
         member = self.start_member("--disable-admission-plugins=StorageObjectInUseProtection")
         volume = "/api/v1/persistentvolumes/disk"
