@@ -24,7 +24,7 @@ package struct RecoveryReport: Sendable {
   package let source: ByteString
   package internal(set) var objects: [Object]
   /// What is lost or left out, apart from the conflicts.
-  package let omissions: [ByteString]
+  package internal(set) var omissions: [ByteString]
   /// What the user may have to repair by hand.
   package internal(set) var notes: [ByteString]
   /// The limits of the search, each with its level, as in `note: …`.

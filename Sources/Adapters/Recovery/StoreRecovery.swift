@@ -152,6 +152,7 @@ package struct StoreRecovery {
     try await preparation.plan.confirm(in: store)
     var report = preparation.report
     report.objects = objects(of: preparation.plan)
+    report.omissions = preparation.plan.omissions
     report.notes = preparation.plan.notes
     return report
   }

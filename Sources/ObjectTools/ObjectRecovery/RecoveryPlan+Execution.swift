@@ -9,7 +9,8 @@ extension RecoveryPlan {
   private static let batchObjects = 32
   private static let batchBytes = 1 << 20
   private static let predictedBytesMax = 8 << 20
-  private static let attemptsMax = 16
+  /// The garbage collector can fail one attempt for each object.
+  private static let attemptsMax = batchObjects + 16
   private static let tooManyOperations = "etcdserver: too many operations in txn request"
 
   /// Writes the stored bytes of the past objects back, as new revisions. Admission does not run.
@@ -103,12 +104,20 @@ extension RecoveryPlan {
   {
     let records = try await store.records(at: batch.map { items[$0].past.record.key })
     for index in batch where items[index].isWritten {
-      let plannedUID = items[index].liveUID
-      items[index].live = records.first { $0.key == items[index].past.record.key }
+      let planned = items[index]
+      items[index].live = records.first { $0.key == planned.past.record.key }
+      // The plan itself has caused this deletion, so a conflict would leave neither version.
+      let wasCollected = planned.mayBeCollected && items[index].live == nil
+      if planned.mayBeCollected, planned.mustStayLive, !planned.isDeleted, items[index].isDeleted {
+        omissions.append(
+          "\(planned.past.fullTitle) was deleted with its replaced owner before it could be overwritten; check its dependents and its data"
+        )
+      }
+
       if items[index].action == .create, items[index].live != nil {
         items[index].action = .conflict(
           "another object with its name was just created; --overwrite replaces it")
-      } else if items[index].liveUID != plannedUID {
+      } else if items[index].liveUID != planned.liveUID, !wasCollected {
         items[index].action = .conflict("it was just deleted or replaced; try again")
       } else if givesUp {
         items[index].action = .conflict(
@@ -128,6 +137,13 @@ extension RecoveryPlan {
     }
     func owners(of index: Int) -> [Int] {
       (items[index].past.metadata?.owners ?? []).compactMap { byUID[$0.uid] }
+    }
+    let replaced = written.filter { items[$0].isReplacement }
+    let byReplacedUID = Dictionary(replaced.map { (items[$0].liveUID, $0) }) { first, _ in first }
+    // The garbage collector would delete the live object between two transactions.
+    func replacedOwners(of index: Int) -> [Int] {
+      guard items[index].mustStayLive, let live = items[index].live else { return [] }
+      return (ObjectMetadata(live.value)?.owners ?? []).compactMap { byReplacedUID[$0.uid] }
     }
     let newNamespaces = Set(
       items.filter { $0.action == .create && $0.past.type.isA(.namespaces) }.map(\.past.name))
@@ -156,7 +172,8 @@ extension RecoveryPlan {
     }
     for index in order where owners(of: index).contains(where: late.contains) { late.insert(index) }
     for index in order {
-      for owner in owners(of: index) where !late.contains(index) || late.contains(owner) {
+      for owner in owners(of: index) + replacedOwners(of: index)
+      where late.contains(index) == late.contains(owner) {
         group[representative(index)] = representative(owner)
       }
     }
@@ -196,5 +213,12 @@ extension RecoveryPlan {
       (bytes, hasService) = (bytes + size, hasService || isService)
     }
     return batches
+  }
+}
+
+extension RecoveryPlan.Item {
+  /// Whether the live object is gone, or only finalizers keep it.
+  fileprivate var isDeleted: Bool {
+    live.map { ObjectMetadata($0.value)?.isDeleted == true } ?? true
   }
 }

@@ -40,6 +40,12 @@ public struct RecoveryPlan: Sendable {
     var isRevived: Bool {
       action == .create || action == .overwrite && liveUID != past.metadata?.uid
     }
+    /// Whether it overwrites another object of its name, which controllers take for a deletion.
+    var isReplacement: Bool { action == .overwrite && isRevived }
+    /// Whether the live object depends on a replaced one, and may be deleted before it is overwritten.
+    var mayBeCollected = false
+    /// Whether deleting the live object loses dependents or contents that its overwrite would keep.
+    var mustStayLive: Bool { action == .overwrite && (!isReplacement || past.isContainer) }
     public var isWritten: Bool { action == .create || action == .overwrite }
 
     /// The changes from the live object to the past one as a unified diff, with Secret data masked.
@@ -103,6 +109,7 @@ public struct RecoveryPlan: Sendable {
       }
     }
     checkDependencies(live, search.pastTable)
+    markCollectableItems(live, search.pastTable)
 
     let planned = records(afterWritingTo: live)
     let pending = PendingDeletions(among: planned, search.pastTable)

@@ -1,5 +1,6 @@
 """`recover --overwrite` on owners and dependents whose names have been reused."""
 
+import base64
 import unittest
 
 from harness import MAPS, PROGRAMS, Case, Member, run
@@ -63,6 +64,44 @@ class ReplacedOwners(Case):
         self.create("child")
 
         self.assert_recovers("root", "parent", "child", live=[parent, child], code=1)
+
+    def save_and_delete(self, *names):
+        """Creates and deletes objects. Returns a revision that has them, and their metadata."""
+        # Each filler is a transaction between "boss" and "worker", which gives the collector time to act.
+        created = [self.create(name) for name in [*names, *(f"filler-{number}" for number in range(300))]]
+        for each in created:
+            self.member.must("DELETE", f"{MAPS}/{each['name']}")
+        return created[-1]["resourceVersion"], created
+
+    def test_dependents_return_although_the_collector_deletes_their_successors(self):
+        names = [f"worker-{number}" for number in range(40)]
+        revision, past = self.save_and_delete("boss", *names)
+        boss = self.create("boss")
+        for name in names:
+            self.create(name, boss)
+
+        self.assert_recovers("--all", "--revision", revision, live=past)
+
+    def test_an_adopted_object_keeps_its_dependents(self):
+        worker = self.create("worker")
+        revision, past = self.save_and_delete("boss")
+        self.set_owners("worker", self.create("boss"))
+        later = self.create("later", worker)
+
+        self.assert_recovers("--all", "--revision", revision, live=[*past, worker, later])
+
+    def test_the_deletion_of_an_object_that_should_stay_is_reported(self):
+        worker = self.create("worker")
+        revision, past = self.save_and_delete("boss")
+        self.set_owners("worker", self.create("middle", self.create("boss")))
+
+        result = self.recover("--all", "--revision", revision, "--force")
+        self.assertEqual(self.missing([*past, worker]), [], result.stdout)
+        # The collector usually wins this race. The report must match either outcome.
+        key = base64.b64encode(b"/registry/configmaps/default/worker").decode()
+        was_deleted = self.member.etcd("/v3/kv/range", {"key": key}).content["kvs"][0]["version"] == "1"
+        self.assertEqual("! configmap/worker in default was deleted" in result.stdout, was_deleted, result.stdout)
+        self.assertEqual(result.returncode, int(was_deleted), result.stderr)
 
 
 if __name__ == "__main__":
