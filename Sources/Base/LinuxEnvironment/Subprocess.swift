@@ -21,6 +21,15 @@ package enum Subprocess {
     }
   }
 
+  /// Nil in an application that uses Keelson's libraries, whose descriptors are left as they are.
+  private static let parentDescriptors = Mutex<Set<Int32>?>(nil)
+
+  /// Makes `run` pass on only the descriptors that are open now, such as a shell's for `<(…)`.
+  /// Call it before the first socket is opened.
+  package static func recordParentDescriptors() {
+    parentDescriptors.withLock { $0 = inheritableDescriptors }
+  }
+
   /// The variables of this process.
   package static var environment: [String: String] {
     var environment: [String: String] = [:]
@@ -54,6 +63,7 @@ package enum Subprocess {
     unsafe posix_spawn_file_actions_init(&actions)
     defer { unsafe posix_spawn_file_actions_destroy(&actions) }
     for (from, to) in redirections { unsafe posix_spawn_file_actions_adddup2(&actions, to, from) }
+    if let kept = parentDescriptors.withLock({ $0 }) { closeOnExec(except: kept) }
     let error = unsafe withCStrings(arguments) { argv in
       unsafe withCStrings(entries) { envp in
         unsafe posix_spawnp(&process, argv[0]!, &actions, &attributes, argv, envp)
@@ -114,13 +124,13 @@ package enum Subprocess {
   }
 
   /// The descriptors that a program would inherit from this process.
-  package static var inheritableDescriptors: Set<Int32> {
+  private static var inheritableDescriptors: Set<Int32> {
     let names = (try? LinuxFileSystem().list("/proc/self/fd")) ?? []
     return Set(names.compactMap { Int32($0) }.filter { fcntl($0, F_GETFD) == 0 })
   }
 
   /// Keeps programs from inheriting descriptors, because SwiftNIO's sockets lack `FD_CLOEXEC`.
-  package static func closeOnExec(except kept: Set<Int32>) {
+  private static func closeOnExec(except kept: Set<Int32>) {
     for descriptor in inheritableDescriptors.subtracting(kept) {
       _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
     }

@@ -18,6 +18,7 @@ struct Keelson {
   static func main() {
     // Block the signals before any other thread exists, so that all threads inherit the mask.
     let signals = StopSignals()
+    Subprocess.recordParentDescriptors()
     let program = CommandLine.arguments.first?.split(separator: "/").last
     if program == "kube-apiserver" { return StandaloneServer.main(until: signals) }
     if CommandLine.arguments.dropFirst().first == "open" {

@@ -2,12 +2,14 @@
 @_exported public import KeelsonCommandRuntime
 internal import ArgumentParser
 internal import Glibc
+internal import KeelsonLinuxEnvironment
 internal import KeelsonPrimitives
 
 /// The entry point: runs the command that the arguments select, and maps its outcome to an exit status.
 @main
 enum Program {
   static func main() async {
+    Subprocess.recordParentDescriptors()
     let arguments = CommandLine.arguments.indices.dropFirst().map { index in
       // Use the raw argument, because `CommandLine.arguments` replaces bytes that are not valid UTF-8.
       guard let raw = unsafe CommandLine.unsafeArgv[index] else { return "" }

@@ -23,6 +23,18 @@ struct ScriptTests {
     #expect(isThere, "\(process.output)\(process.errors)")
   }
 
+  @Test("a command under a lock does not inherit the connection to the member")
+  func descriptors() async throws {
+    try await withServer(.keelson) { server in
+      let words = ["lock", "l", "--", "ls", "/proc/self/fd"]
+      let control = [try Programs.ours("keelsonctl"), "--endpoints", server.endpoint]
+      let script = #"exec 7</dev/null; test "$("$@")" = "$(ls /proc/self/fd)""#
+      let shell = try ChildProcess(
+        "/bin/sh", ["-xc", script, "sh"] + control + words, in: server.folder.path)
+      #expect(try await shell.wait(seconds: 20) == 0, "\(shell.errors)")
+    }
+  }
+
   private static let patient =
     "trap 'echo told; exit 0' TERM; echo begun; while :; do sleep 0.05; done"
 

@@ -45,8 +45,6 @@ struct OpenCommand: ParsableCommand {
 /// The life of the process, from loading to the end of the user's command.
 private final class OpenSession: Sendable {
   private let command: [Bytes]
-  /// The command may need the shell's descriptors, as for `<(…)`.
-  private let inherited = Subprocess.inheritableDescriptors
   private let program = RunningProgram()
   private let server = Mutex<BackupServer?>(nil)
 
@@ -88,7 +86,6 @@ private final class OpenSession: Sendable {
     }
     // kubectl caches by port, and would keep a folder for each run.
     let variables = ["KUBECONFIG": kubeconfig, "KUBECACHEDIR": kubeconfig + ".cache"]
-    Subprocess.closeOnExec(except: inherited)
     switch Subprocess.run(command, adding: variables, as: program) {
     case .exited(let code): terminate(code: code)
     case .signalled(let signal): terminate(code: 128 + signal)
