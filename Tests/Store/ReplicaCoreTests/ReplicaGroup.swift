@@ -15,6 +15,7 @@ final class ReplicaGroup {
     let engine = MemoryEngine()
     let instance: MemberInstance
     var replica: Replica?
+    var budgets: StorageBudgets?
     var responses: [RequestID: Result<ReplicaResponse, ProposalError>] = [:]
     /// The proposals that the replica has forwarded. A test delivers them itself.
     var forwarded: [ForwardedProposal] = []
@@ -84,7 +85,7 @@ final class ReplicaGroup {
       .max { $0.replica?.term ?? .zero < $1.replica?.term ?? .zero }
   }
 
-  func start(_ machine: Machine) throws {
+  func start(_ machine: Machine, hasBudgets: Bool = false) throws {
     starts += 1
     let store = try Store(engine: machine.engine)
     let (log, _) = try WriteAheadLog.open(
@@ -93,6 +94,8 @@ final class ReplicaGroup {
       durableMark: store.appliedIndex)
     var configuration = ReplicaConfiguration(member: machine.id, seed: starts &* 7_919)
     configuration.instance = machine.instance
+    machine.budgets = hasBudgets ? StorageBudgets(store) { _, _ in nil } : nil
+    configuration.budgets = machine.budgets
     configure(&configuration)
     let replica = try Replica(
       configuration: configuration, log: log, store: store, engine: machine.engine)
