@@ -45,7 +45,6 @@ struct PendingDeletions {
   static func descendants(
     of keys: [Bytes], among records: [Bytes: StoredRecord], _ table: ResourceTable
   ) -> Set<Bytes> {
-    if keys.isEmpty { return [] }
     let children = children(among: records, table)
     var found: Set<Bytes> = []
     var pending = keys

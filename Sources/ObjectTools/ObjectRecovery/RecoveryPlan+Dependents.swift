@@ -11,13 +11,19 @@ extension RecoveryPlan {
     -> [ByteString]
   {
     let written = items.filter(\.isWritten)
-    let replaced = written.compactMap { item -> PastObject? in
+    var replaced = written.compactMap { item -> PastObject? in
       let live = item.live.map { PastObject($0, of: item.past.type) }
       guard let uid = live?.metadata?.uid else { return live }
       return uid == item.past.metadata?.uid ? nil : live
     }
     let bindings = written.compactMap(\.lostBinding)
     if replaced.isEmpty { return bindings }
+
+    // These return, but without what their deletion takes along.
+    let collected = endangered.compactMap { index in
+      items[index].live.map { PastObject($0, of: items[index].past.type) }
+    }
+    replaced += collected
 
     let writtenKeys = Set(written.map(\.past.record.key))
     let related = RelatedObjects(to: replaced, in: search.table)
@@ -32,7 +38,7 @@ extension RecoveryPlan {
       search.table.type(ofKey: record.key).map { PastObject(record, of: $0) }
     }
 
-    var losses = Self.orphans(of: replaced, among: candidates)
+    var losses = (collected + Self.orphans(of: replaced, among: candidates))
       .filter { !RelatedObjects.derivedKinds.contains($0.type.qualifiedName) }.map(\.fullTitle)
     for claim in replaced where claim.type.isA(.persistentVolumeClaims) {
       let volume = StoredValue(claim.record.value).object?.string("spec", "volumeName") ?? ""
@@ -74,23 +80,7 @@ extension RecoveryPlan {
       goneUIDs.insert(owner.uid)
     }
 
-    var rest = candidates
-    var orphans: [PastObject] = []
-    while true {
-      let start = rest.partition { $0.isDeleted(with: goneUIDs) }
-      if start == rest.count { return orphans }
-      goneUIDs.formUnion(rest[start...].compactMap(\.metadata?.uid))
-      orphans += rest[start...]
-      rest.removeSubrange(start...)
-    }
-  }
-}
-
-extension PastObject {
-  /// Whether a controller deletes it once no object has one of these UIDs.
-  fileprivate func isDeleted(with uids: Set<ByteString>) -> Bool {
-    let owners = metadata?.owners ?? []
-    if !owners.isEmpty, owners.allSatisfy({ uids.contains($0.uid) }) { return true }
-    return TokenAccount(of: record, type).map { uids.contains($0.uid) } ?? false
+    let keys = CollectorModel(candidates).deletions(afterRemoving: Array(goneUIDs))
+    return candidates.filter { keys.contains($0.record.key) }
   }
 }

@@ -5,9 +5,6 @@ public import KeelsonSerialization
 public import KeelsonStoredObjects
 
 extension RecoveryPlan {
-  /// The size of one transaction, below the defaults of `--max-txn-ops` and `--max-request-bytes`.
-  private static let batchObjects = 32
-  private static let batchBytes = 1 << 20
   private static let predictedBytesMax = 8 << 20
   /// The garbage collector can fail one attempt for each object.
   private static let attemptsMax = batchObjects + 16
@@ -20,7 +17,7 @@ extension RecoveryPlan {
     async throws(StoreFailure)
   {
     var allocator: ServiceAllocator?
-    var pending = Array(batches().reversed())
+    var pending = Array(batches.reversed())
     var number = 0
     while let batch = pending.popLast() {
       defer { number += 1 }
@@ -124,95 +121,6 @@ extension RecoveryPlan {
           "others changed it \(Self.attemptsMax) times meanwhile; try again")
       }
     }
-  }
-
-  /// Returns the indexes of the items to write, by transaction and in order.
-  ///
-  /// Objects that owner references connect go together, owners first, so that no controller sees one without the others.
-  /// Namespaces follow their contents: until then, no controller can create a replacement for those.
-  private func batches() -> [[Int]] {
-    let written = items.indices.filter { items[$0].isWritten }
-    let byUID = Dictionary(written.map { (items[$0].past.metadata?.uid ?? "", $0) }) { first, _ in
-      first
-    }
-    func owners(of index: Int) -> [Int] {
-      (items[index].past.metadata?.owners ?? []).compactMap { byUID[$0.uid] }
-    }
-    let replaced = written.filter { items[$0].isReplacement }
-    let byReplacedUID = Dictionary(replaced.map { (items[$0].liveUID, $0) }) { first, _ in first }
-    // The garbage collector would delete the live object between two transactions.
-    func replacedOwners(of index: Int) -> [Int] {
-      guard items[index].mustStayLive, let live = items[index].live else { return [] }
-      return (ObjectMetadata(live.value)?.owners ?? []).compactMap { byReplacedUID[$0.uid] }
-    }
-    let newNamespaces = Set(
-      items.filter { $0.action == .create && $0.past.type.isA(.namespaces) }.map(\.past.name))
-    // These must follow their Namespace or its contents, but must not delay their owners.
-    var late = Set(
-      written.filter { index in
-        let object = items[index].past
-        return object.type.isA(.resourceQuotas)
-          || object.type.isA(.roleBindings) && newNamespaces.contains(object.namespace ?? "")
-      })
-    var group = Array(items.indices)
-    func representative(_ start: Int) -> Int {
-      var index = start
-      while group[index] != index { (group[index], index) = (group[group[index]], group[index]) }
-      return index
-    }
-    // A depth-first search without recursion, which lists each object after its owners.
-    var (order, visited) = ([Int](), Set<Int>())
-    var stack = written.reversed().map { (index: $0, isExpanded: false) }
-    while let (index, isExpanded) = stack.popLast() {
-      if isExpanded {
-        order.append(index)
-      } else if visited.insert(index).inserted {
-        stack += [(index, true)] + owners(of: index).map { ($0, false) }
-      }
-    }
-    for index in order where owners(of: index).contains(where: late.contains) { late.insert(index) }
-    for index in order {
-      for owner in owners(of: index) + replacedOwners(of: index)
-      where late.contains(index) == late.contains(owner) {
-        group[representative(index)] = representative(owner)
-      }
-    }
-    func rank(_ members: [Int]) -> (Int, Int) {
-      func has(_ type: ResourceType) -> Bool { members.contains { items[$0].past.type.isA(type) } }
-      // A storage budget would refuse the rest of a namespace that had exceeded it.
-      if has(.resourceQuotas) { return (5, members[0]) }
-      // After an interruption, a binding without its Namespace would apply to the next one of that name.
-      if members.contains(where: late.contains) { return (4, members[0]) }
-      // The token controller deletes a token Secret whose ServiceAccount is missing.
-      return (
-        has(.namespaces) ? 3 : has(.customResourceDefinitions) ? 0 : has(.serviceAccounts) ? 1 : 2,
-        members[0]
-      )
-    }
-    return Dictionary(grouping: order, by: representative).values.map { (rank($0), $0) }.sorted {
-      $0.0 < $1.0
-    }
-    .flatMap { split($0.1) }
-  }
-
-  /// Splits a group into transactions. Each has at most one Service, because all Services write the same allocation records.
-  private func split(_ group: [Int]) -> [[Int]] {
-    var batches: [[Int]] = []
-    var (bytes, hasService) = (0, false)
-    for index in group {
-      let (size, isService) = (
-        items[index].past.record.value.count, items[index].past.type.isA(.services)
-      )
-      if batches.last?.count ?? .max >= Self.batchObjects || bytes + size > Self.batchBytes
-        || hasService && isService
-      {
-        batches.append([])
-        (bytes, hasService) = (0, false)
-      }
-      batches[batches.count - 1].append(index)
-      (bytes, hasService) = (bytes + size, hasService || isService)
-    }
-    return batches
   }
 }
 

@@ -69,14 +69,6 @@ extension RecoveryPlan {
     }
   }
 
-  mutating func markCollectableItems(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
-    let replaced = items.filter(\.isReplacement).map(\.past.record.key)
-    let keys = PendingDeletions.descendants(of: replaced, among: live, table)
-    for index in items.indices {
-      items[index].mayBeCollected = keys.contains(items[index].past.record.key)
-    }
-  }
-
   /// Reports objects that a deletion in progress will reach. They are written, because a finalizer may need them.
   mutating func note(_ pending: PendingDeletions, _ table: ResourceTable) {
     let causes = pending.causes

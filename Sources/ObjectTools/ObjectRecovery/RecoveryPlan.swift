@@ -65,6 +65,10 @@ public struct RecoveryPlan: Sendable {
   public internal(set) var notes: [ByteString] = []
   /// What is lost or left out, apart from the conflicts.
   package internal(set) var omissions: [ByteString] = []
+  /// The indexes of the items to write, by transaction.
+  var batches: [[Int]] = []
+  /// The indexes of the items that must stay live, but lose their owners before their transaction.
+  var endangered: [Int] = []
   /// The versions that may have to follow their parents, by the parents' indexes in `items`.
   var pendingVersions: [Int: PastVersions] = [:]
   /// Whether an object that is left out, or cannot be read, may be the dependent of an item.
@@ -109,7 +113,7 @@ public struct RecoveryPlan: Sendable {
       }
     }
     checkDependencies(live, search.pastTable)
-    markCollectableItems(live, search.pastTable)
+    orderWrites(live, search.pastTable)
 
     let planned = records(afterWritingTo: live)
     let pending = PendingDeletions(among: planned, search.pastTable)

@@ -1,9 +1,12 @@
 """`recover --overwrite` on owners and dependents whose names have been reused."""
 
 import base64
+import re
 import unittest
 
-from harness import MAPS, PROGRAMS, Case, Member, run
+from harness import MAPS, PROGRAMS, Case, Member, named, run, until
+
+ACCOUNTS = "/api/v1/namespaces/default/serviceaccounts"
 
 
 def references(*owners):
@@ -26,9 +29,19 @@ class ReplacedOwners(Case):
     def set_owners(self, name, *owners):
         self.member.must("PATCH", f"{MAPS}/{name}", {"metadata": {"ownerReferences": references(*owners)}})
 
+    def orphan(self, name):
+        self.member.must("DELETE", f"{MAPS}/{name}?propagationPolicy=Orphan")
+        until(lambda: self.member.status(f"{MAPS}/{name}") == 404, "the collector")
+
+    def version(self, name):
+        key = base64.b64encode(f"/registry/configmaps/default/{name}".encode()).decode()
+        return int(self.member.etcd("/v3/kv/range", {"key": key}).content["kvs"][0]["version"])
+
+    def recover_objects(self, *words):
+        return run(PROGRAMS / "keelsonctl", "--endpoints", self.member.endpoint, "kube", "recover", *words, "--overwrite", "--yes")
+
     def recover(self, *words):
-        command = [PROGRAMS / "keelsonctl", "--endpoints", self.member.endpoint, "kube", "recover", "configmaps"]
-        return run(*command, *words, "--overwrite", "--yes")
+        return self.recover_objects("configmaps", *words)
 
     def assert_recovers(self, *words, live, code=0):
         result = self.recover(*words)
@@ -82,26 +95,49 @@ class ReplacedOwners(Case):
 
         self.assert_recovers("--all", "--revision", revision, live=past)
 
-    def test_an_adopted_object_keeps_its_dependents(self):
+    def test_adopted_objects_are_written_before_they_lose_their_owners(self):
+        boss = self.create("boss")
         worker = self.create("worker")
-        revision, past = self.save_and_delete("boss")
-        self.set_owners("worker", self.create("boss"))
+        middle = self.create("middle", boss)
+        # The group of the past owner takes several transactions.
+        past = [self.create(f"filler-{number}", boss) for number in range(200)]
+        self.member.create("/api/v1/namespaces", {"metadata": {"name": "team", "ownerReferences": references(middle)}})
+        account = self.member.create(ACCOUNTS, named("robot"))
+        self.orphan("boss")
+        self.orphan("middle")
+        successor = self.create("middle", self.create("boss"))
+        adopted = [f"{MAPS}/worker", f"{ACCOUNTS}/robot", "/api/v1/namespaces/team"]
+        for path in adopted:
+            self.member.must("PATCH", path, {"metadata": {"ownerReferences": references(successor)}})
         later = self.create("later", worker)
 
-        self.assert_recovers("--all", "--revision", revision, live=[*past, worker, later])
+        result = self.recover_objects(
+            "configmap/boss", "configmap/worker", "serviceaccount/robot", "namespace/team",
+            "--revision", account["metadata"]["resourceVersion"])
+        self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+        self.assertEqual(self.missing([boss, middle, worker, later, *past]), [])
 
-    def test_the_deletion_of_an_object_that_should_stay_is_reported(self):
-        worker = self.create("worker")
-        revision, past = self.save_and_delete("boss")
-        self.set_owners("worker", self.create("middle", self.create("boss")))
+    def test_more_adopted_objects_than_fit_in_a_transaction(self):
+        boss = self.create("boss")
+        workers = [self.create(f"worker-{number:03}", boss) for number in range(150)]
+        self.orphan("boss")
+        successor = self.create("boss")
+        for worker in workers:
+            self.set_owners(worker["name"], successor)
+        later = self.create("later", workers[-1])
+        words = ["boss", "--revision", workers[-1]["resourceVersion"]]
 
-        result = self.recover("--all", "--revision", revision, "--force")
-        self.assertEqual(self.missing([*past, worker]), [], result.stdout)
-        # The collector usually wins this race. The report must match either outcome.
-        key = base64.b64encode(b"/registry/configmaps/default/worker").decode()
-        was_deleted = self.member.etcd("/v3/kv/range", {"key": key}).content["kvs"][0]["version"] == "1"
-        self.assertEqual("! configmap/worker in default was deleted" in result.stdout, was_deleted, result.stdout)
-        self.assertEqual(result.returncode, int(was_deleted), result.stderr)
+        refusal = self.recover(*words).stderr
+        self.assertRegex(refusal, "could delete configmap/later in default, .*configmap/worker-149")
+        self.assertIn("add --force", refusal)
+        self.assertEqual(self.missing([successor, later, *workers]), [])
+
+        result = self.recover(*words, "--force")
+        self.assertEqual(self.missing([boss, *workers]), [], result.stdout)
+        # How many the collector deletes depends on timing. The report must name exactly those.
+        recreated = [worker["name"] for worker in workers if self.version(worker["name"]) == 1]
+        self.assertCountEqual(re.findall(r"! configmap/(\S+) in default was deleted", result.stdout), recreated)
+        self.assertEqual(result.returncode, 1 if recreated else 0, result.stderr)
 
 
 if __name__ == "__main__":

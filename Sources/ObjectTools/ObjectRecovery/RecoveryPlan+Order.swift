@@ -1,0 +1,136 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonPrimitives
+internal import KeelsonSerialization
+
+extension RecoveryPlan {
+  /// The size of one transaction, below the defaults of `--max-txn-ops` and `--max-request-bytes`.
+  static let batchObjects = 32
+  private static let batchBytes = 1 << 20
+
+  /// Plans the transactions, so that a live object is overwritten before it loses its owners, or
+  /// in the same transaction. Those for which that is impossible become `endangered`.
+  mutating func orderWrites(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
+    let replacements = items.filter(\.isReplacement)
+    guard !replacements.isEmpty else {
+      batches = makeBatches(startingWith: [])
+      return
+    }
+
+    let objects = live.values.compactMap { record in
+      table.type(ofKey: record.key).map { PastObject(record, of: $0) }
+    }
+    let collector = CollectorModel(objects)
+    let collectable = collector.deletions(afterRemoving: replacements.compactMap(\.liveUID))
+    for index in items.indices {
+      items[index].mayBeCollected = collectable.contains(items[index].past.record.key)
+    }
+
+    let early = independentItems(
+      among: endangeredItems(in: makeBatches(startingWith: []), collector))
+    batches = makeBatches(startingWith: early)
+    endangered = endangeredItems(in: batches, collector)
+  }
+
+  private func endangeredItems(in batches: [[Int]], _ collector: CollectorModel) -> [Int] {
+    let deleted = collector.deletions(during: batches.map { batch in batch.map { items[$0] } })
+    return items.indices.filter {
+      items[$0].mustStayLive && deleted.contains(items[$0].past.record.key)
+    }
+  }
+
+  /// Returns the items that need no other write before theirs, with the replacements last.
+  private func independentItems(among candidates: [Int]) -> [Int] {
+    let revivedUIDs = Set(items.filter(\.isRevived).compactMap(\.past.metadata?.uid))
+    let writtenKeys = Set(items.filter(\.isWritten).map(\.past.record.key))
+    let independent = candidates.filter { index in
+      let item = items[index]
+      let neededKeys = [Self.crdKey(of: item), Self.claimKey(of: item)].compactMap(\.self)
+      return revivedUIDs.isDisjoint(with: item.past.parentUIDs)
+        && writtenKeys.isDisjoint(with: neededKeys) && !item.past.type.isA(.resourceQuotas)
+    }
+    return independent.filter { !items[$0].isReplacement }
+      + independent.filter { items[$0].isReplacement }
+  }
+
+  /// Returns the indexes of the items to write, by transaction and in order.
+  ///
+  /// Objects that owner references connect go together, owners first, so that no controller sees one without the others.
+  /// Namespaces follow their contents: until then, no controller can create a replacement for those.
+  private func makeBatches(startingWith early: [Int]) -> [[Int]] {
+    let written = Set(items.indices).subtracting(early).filter { items[$0].isWritten }.sorted()
+    let byUID = Dictionary(written.map { (items[$0].past.metadata?.uid ?? "", $0) }) { first, _ in
+      first
+    }
+    func owners(of index: Int) -> [Int] {
+      (items[index].past.metadata?.owners ?? []).compactMap { byUID[$0.uid] }
+    }
+    let newNamespaces = Set(
+      items.filter { $0.action == .create && $0.past.type.isA(.namespaces) }.map(\.past.name))
+    // These must follow their Namespace or its contents, but must not delay their owners.
+    var late = Set(
+      written.filter { index in
+        let object = items[index].past
+        return object.type.isA(.resourceQuotas)
+          || object.type.isA(.roleBindings) && newNamespaces.contains(object.namespace ?? "")
+      })
+    var group = Array(items.indices)
+    func representative(_ start: Int) -> Int {
+      var index = start
+      while group[index] != index { (group[index], index) = (group[group[index]], group[index]) }
+      return index
+    }
+    // These get the places in their owners' transaction. A Namespace or CRD has the most to lose.
+    let urgent = written.filter { items[$0].mayBeCollected && items[$0].mustStayLive }
+    let starts = urgent.filter { items[$0].past.isContainer } + urgent + written
+    // A depth-first search without recursion, which lists each object after its owners.
+    var (order, visited) = ([Int](), Set<Int>())
+    var stack = starts.reversed().map { (index: $0, isExpanded: false) }
+    while let (index, isExpanded) = stack.popLast() {
+      if isExpanded {
+        order.append(index)
+      } else if visited.insert(index).inserted {
+        stack += [(index, true)] + owners(of: index).map { ($0, false) }
+      }
+    }
+    for index in order where owners(of: index).contains(where: late.contains) { late.insert(index) }
+    for index in order {
+      for owner in owners(of: index) where !late.contains(index) || late.contains(owner) {
+        group[representative(index)] = representative(owner)
+      }
+    }
+    func rank(_ members: [Int]) -> (Int, Int) {
+      func has(_ type: ResourceType) -> Bool { members.contains { items[$0].past.type.isA(type) } }
+      // A storage budget would refuse the rest of a namespace that had exceeded it.
+      if has(.resourceQuotas) { return (5, members[0]) }
+      // After an interruption, a binding without its Namespace would apply to the next one of that name.
+      if members.contains(where: late.contains) { return (4, members[0]) }
+      // The token controller deletes a token Secret whose ServiceAccount is missing.
+      return (
+        has(.namespaces) ? 3 : has(.customResourceDefinitions) ? 0 : has(.serviceAccounts) ? 1 : 2,
+        members[0]
+      )
+    }
+    let groups = Dictionary(grouping: order, by: representative).values.map { (rank($0), $0) }
+    return split(early) + groups.sorted { $0.0 < $1.0 }.flatMap { split($0.1) }
+  }
+
+  /// Splits a group into transactions. Each has at most one Service, because all Services write the same allocation records.
+  private func split(_ group: [Int]) -> [[Int]] {
+    var batches: [[Int]] = []
+    var (bytes, hasService) = (0, false)
+    for index in group {
+      let (size, isService) = (
+        items[index].past.record.value.count, items[index].past.type.isA(.services)
+      )
+      if batches.last?.count ?? .max >= Self.batchObjects || bytes + size > Self.batchBytes
+        || hasService && isService
+      {
+        batches.append([])
+        (bytes, hasService) = (0, false)
+      }
+      batches[batches.count - 1].append(index)
+      (bytes, hasService) = (bytes + size, hasService || isService)
+    }
+    return batches
+  }
+}
