@@ -34,9 +34,11 @@ extension RecoveryPlan {
       return record.isEncrypted || related.isCandidate(record)
         || tokenPrefixes.contains { record.key.starts(with: $0) }
     }
-    let candidates = records.compactMap { record in
+    var candidates = records.compactMap { record in
       search.table.type(ofKey: record.key).map { PastObject(record, of: $0) }
     }
+    // An overwritten object is only as safe as the owners that it gets.
+    if !collected.isEmpty { candidates += written.filter(\.mustStayLive).map(\.past) }
 
     var losses = (collected + Self.orphans(of: replaced, among: candidates))
       .filter { !RelatedObjects.derivedKinds.contains($0.type.qualifiedName) }.map(\.fullTitle)
@@ -44,7 +46,7 @@ extension RecoveryPlan {
       let volume = StoredValue(claim.record.value).object?.string("spec", "volumeName") ?? ""
       if !volume.isEmpty { losses.append("persistentvolume/\(volume) with its data") }
     }
-    losses = (losses + bindings).sorted()
+    losses = Set(losses + bindings).sorted()
     if records.contains(where: \.isEncrypted) {
       losses.append("encrypted objects, which only --encryption-provider-config can rule out")
     }

@@ -51,9 +51,7 @@ extension RecoveryPlan {
         let outcome: WriteOutcome
         do throws(StoreFailure) { outcome = try await store.commit(oversized: transaction) } catch {
           guard error.message == Self.tooManyOperations, batch.count > 1 else { throw error }
-          // The server has a lower `--max-txn-ops`. The half with the owners goes first.
-          let half = batch.count / 2
-          pending += [Array(batch[half...]), Array(batch[..<half])]
+          pending += try halves(of: batch).reversed()
           allocator = nil
           break
         }

@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
+internal import KeelsonStoredObjects
 
 extension RecoveryPlan {
   /// The size of one transaction, below the defaults of `--max-txn-ops` and `--max-request-bytes`.
@@ -8,7 +9,7 @@ extension RecoveryPlan {
   private static let batchBytes = 1 << 20
 
   /// Plans the transactions, so that a live object is overwritten before it loses its owners, or
-  /// in the same transaction. Those for which that is impossible become `endangered`.
+  /// in the same transaction. The others become `endangered`.
   mutating func orderWrites(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
     let replacements = items.filter(\.isReplacement)
     guard !replacements.isEmpty else {
@@ -25,8 +26,12 @@ extension RecoveryPlan {
       items[index].mayBeCollected = collectable.contains(items[index].past.record.key)
     }
 
-    let early = independentItems(
-      among: endangeredItems(in: makeBatches(startingWith: []), collector))
+    // An object that is written early must not refer to an owner that is missing at any time.
+    let unreliable =
+      objects.filter { collectable.contains($0.record.key) } + items.filter(\.isRevived).map(\.past)
+    let early = movableItems(
+      among: endangeredItems(in: makeBatches(startingWith: []), collector),
+      unreliableUIDs: Set(unreliable.compactMap(\.metadata?.uid)))
     batches = makeBatches(startingWith: early)
     endangered = endangeredItems(in: batches, collector)
   }
@@ -38,18 +43,31 @@ extension RecoveryPlan {
     }
   }
 
-  /// Returns the items that need no other write before theirs, with the replacements last.
-  private func independentItems(among candidates: [Int]) -> [Int] {
-    let revivedUIDs = Set(items.filter(\.isRevived).compactMap(\.past.metadata?.uid))
+  /// Returns the items that need no other write before theirs, and whose own write harms no other.
+  private func movableItems(among candidates: [Int], unreliableUIDs: Set<ByteString>) -> [Int] {
     let writtenKeys = Set(items.filter(\.isWritten).map(\.past.record.key))
-    let independent = candidates.filter { index in
+    return candidates.filter { index in
       let item = items[index]
+      if item.isReplacement || item.past.type.isA(.resourceQuotas) { return false }
       let neededKeys = [Self.crdKey(of: item), Self.claimKey(of: item)].compactMap(\.self)
-      return revivedUIDs.isDisjoint(with: item.past.parentUIDs)
-        && writtenKeys.isDisjoint(with: neededKeys) && !item.past.type.isA(.resourceQuotas)
+      return unreliableUIDs.isDisjoint(with: item.past.parentUIDs)
+        && writtenKeys.isDisjoint(with: neededKeys)
     }
-    return independent.filter { !items[$0].isReplacement }
-      + independent.filter { items[$0].isReplacement }
+  }
+
+  /// Splits a transaction for a server with a lower `--max-txn-ops`. The first half has the owners.
+  func halves(of batch: [Int]) throws(StoreFailure) -> [[Int]] {
+    let first = Array(batch.prefix(batch.count / 2))
+    let second = Array(batch.dropFirst(first.count))
+    if !acceptsLosses, first.contains(where: { items[$0].isReplacement }),
+      let index = second.first(where: { items[$0].mayBeCollected && items[$0].mustStayLive })
+    {
+      throw StoreFailure(
+        "the recovery has stopped, because \(items[index].past.fullTitle) does not fit in one transaction with its owner, and could be deleted: raise the server's --max-txn-ops, or add --force",
+        isFinal: true
+      )
+    }
+    return [first, second]
   }
 
   /// Returns the indexes of the items to write, by transaction and in order.

@@ -6,6 +6,7 @@ import unittest
 
 from harness import MAPS, PROGRAMS, Case, Member, named, run, until
 
+PODS = "/api/v1/namespaces/default/pods"
 ACCOUNTS = "/api/v1/namespaces/default/serviceaccounts"
 
 
@@ -32,6 +33,14 @@ class ReplacedOwners(Case):
     def orphan(self, name):
         self.member.must("DELETE", f"{MAPS}/{name}?propagationPolicy=Orphan")
         until(lambda: self.member.status(f"{MAPS}/{name}") == 404, "the collector")
+
+    def replace_boss(self, dependents, collection=MAPS):
+        """Creates "boss" again, and lets it adopt the dependents."""
+        self.orphan("boss")
+        successor = self.create("boss")
+        for each in dependents:
+            self.member.must("PATCH", f"{collection}/{each['name']}", {"metadata": {"ownerReferences": references(successor)}})
+        return successor
 
     def version(self, name):
         key = base64.b64encode(f"/registry/configmaps/default/{name}".encode()).decode()
@@ -120,10 +129,7 @@ class ReplacedOwners(Case):
     def test_more_adopted_objects_than_fit_in_a_transaction(self):
         boss = self.create("boss")
         workers = [self.create(f"worker-{number:03}", boss) for number in range(150)]
-        self.orphan("boss")
-        successor = self.create("boss")
-        for worker in workers:
-            self.set_owners(worker["name"], successor)
+        successor = self.replace_boss(workers)
         later = self.create("later", workers[-1])
         words = ["boss", "--revision", workers[-1]["resourceVersion"]]
 
@@ -138,6 +144,35 @@ class ReplacedOwners(Case):
         recreated = [worker["name"] for worker in workers if self.version(worker["name"]) == 1]
         self.assertCountEqual(re.findall(r"! configmap/(\S+) in default was deleted", result.stdout), recreated)
         self.assertEqual(result.returncode, 1 if recreated else 0, result.stderr)
+
+    def test_a_lower_limit_of_the_server_does_not_separate_adopted_objects(self):
+        self.member.restart("--max-txn-ops=16")
+        boss = self.create("boss")
+        workers = [self.create(f"worker-{number}", boss) for number in range(30)]
+        successor = self.replace_boss(workers)
+        words = ["boss", "--revision", workers[-1]["resourceVersion"]]
+
+        self.assertIn("raise the server's --max-txn-ops", self.recover(*words).stderr)
+        self.assertEqual(self.missing([successor, *workers]), [])
+
+        for worker in workers:
+            self.set_owners(worker["name"])
+        self.assert_recovers(*words, live=[boss, *workers])
+
+    def test_a_recovered_dependent_of_an_adopted_pod_counts_as_a_loss(self):
+        until(lambda: self.member.status(f"{ACCOUNTS}/default") == 200, "the default account")
+        owners = references(self.create("boss"))
+        spec = {"containers": [{"name": "main", "image": "pause"}]}
+        manifests = [{"metadata": {"name": f"pod-{number:02}", "ownerReferences": owners}, "spec": spec} for number in range(40)]
+        pods = [self.member.create(PODS, manifest)["metadata"] for manifest in manifests]
+        metadata = {"name": "scratch", "ownerReferences": [references(pods[-1])[0] | {"kind": "Pod"}]}
+        # A ServiceAccount sorts after the Pods, so it does not move its Pod into the first transaction.
+        revision = self.member.create(ACCOUNTS, {"metadata": metadata})["metadata"]["resourceVersion"]
+        self.member.must("PATCH", f"{ACCOUNTS}/scratch", {"metadata": {"labels": {"changed": "yes"}}})
+        successor = self.replace_boss(pods, PODS)
+
+        self.assertIn("could delete serviceaccount/scratch in default\n", self.recover("boss", "--revision", revision).stderr)
+        self.assertEqual(self.missing([successor]), [])
 
 
 if __name__ == "__main__":
