@@ -147,7 +147,6 @@ package struct StoreRecovery {
   package func execute(_ preparation: inout Preparation) async throws -> RecoveryReport {
     let stamp = RequestStamp(
       seconds: LinuxClock().wallTime().seconds, random: .random(in: 0 ... .max))
-    preparation.plan.acceptsLosses = request.isForced
     try await preparation.plan.execute(in: store, at: stamp)
     try await Task.sleep(for: Self.settleTime)
     try await preparation.plan.confirm(in: store)

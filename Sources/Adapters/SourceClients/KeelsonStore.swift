@@ -64,8 +64,7 @@ package struct KeelsonStore: WritableObjectStore {
       }
       let response: TransactionResponse
       do throws(KeelsonError) { response = try await client.commit(transaction) } catch {
-        // The etcd API does not tell a server's `--max-txn-ops`.
-        if error.message == "etcdserver: too many operations in txn request", part.count > 1 {
+        if error.message == Self.tooManyOperations, part.count > 1 {
           reads = part.count / 2
           continue
         }
@@ -95,10 +94,30 @@ package struct KeelsonStore: WritableObjectStore {
   /// The etcd API does not tell a server's limit, so a user who has raised it raises the client's too.
   package var transactionBytes: Int { client.configuration.maxRequestBytes }
 
+  package func transactionOperations(upTo count: Int, probing key: Bytes) async throws(StoreFailure)
+    -> Int
+  {
+    var probe = Transaction()
+    probe.conditions = Array(repeating: .modified(stored(key), .equal, .zero), count: count)
+    while probe.conditions.count > 1 {
+      do throws(KeelsonError) {
+        _ = try await client.commit(probe)
+        break
+      } catch {
+        guard error.message == Self.tooManyOperations else { throw StoreFailure(error) }
+        probe.conditions.removeLast()
+      }
+    }
+    return probe.conditions.count
+  }
+
   package func checkWriting(_ value: Bytes, at key: Bytes) async throws(StoreFailure) {
     _ = try await writing.encrypted(value, at: key)
     if mayHaveRetiredKeys { try await writing.checkWritingKeyIsInUse(at: key) }
   }
+
+  /// The etcd API tells a server's `--max-txn-ops` only through this error.
+  private static let tooManyOperations = "etcdserver: too many operations in txn request"
 
   /// The most reads per transaction, below the default of `--max-txn-ops`.
   private static let readsMax = 100

@@ -8,7 +8,6 @@ extension RecoveryPlan {
   private static let predictedBytesMax = 8 << 20
   /// The garbage collector can fail one attempt for each object.
   private static let attemptsMax = batchObjects + 16
-  private static let tooManyOperations = "etcdserver: too many operations in txn request"
 
   /// Writes the stored bytes of the past objects back, as new revisions. Admission does not run.
   ///
@@ -17,10 +16,7 @@ extension RecoveryPlan {
     async throws(StoreFailure)
   {
     var allocator: ServiceAllocator?
-    var pending = Array(batches.reversed())
-    var number = 0
-    while let batch = pending.popLast() {
-      defer { number += 1 }
+    for (number, batch) in batches.enumerated() {
       // Versions count for the storage budget of their namespace.
       if batch.contains(where: { items[$0].past.type.isA(.resourceQuotas) }) {
         await recoverVersions(in: store)
@@ -48,14 +44,7 @@ extension RecoveryPlan {
         transaction.add(records)
         // Watchers get the owners first.
         transaction.writes.append(transaction.writes.removeFirst())
-        let outcome: WriteOutcome
-        do throws(StoreFailure) { outcome = try await store.commit(oversized: transaction) } catch {
-          guard error.message == Self.tooManyOperations, batch.count > 1 else { throw error }
-          pending += try halves(of: batch).reversed()
-          allocator = nil
-          break
-        }
-        if case .written = outcome {
+        if case .written = try await store.commit(oversized: transaction) {
           for index in batch { items[index].isCommitted = items[index].isWritten }
           break
         }

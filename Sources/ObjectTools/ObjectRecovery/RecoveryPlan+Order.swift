@@ -7,10 +7,21 @@ extension RecoveryPlan {
   /// The size of one transaction, below the defaults of `--max-txn-ops` and `--max-request-bytes`.
   static let batchObjects = 32
   private static let batchBytes = 1 << 20
+  /// What a Service can write besides itself: three allocation records, and two new and two old IPAddresses.
+  private static let serviceRecords = 7
 
   /// Plans the transactions, so that a live object is overwritten before it loses its owners, or
   /// in the same transaction. The others become `endangered`.
-  mutating func orderWrites(_ live: [Bytes: StoredRecord], _ table: ResourceTable) {
+  mutating func orderWrites(
+    to store: some WritableObjectStore, _ live: [Bytes: StoredRecord], _ table: ResourceTable
+  ) async throws(StoreFailure) {
+    guard let first = items.first(where: \.isWritten) else { return }
+    let operationsMax = try await store.transactionOperations(
+      upTo: Self.batchObjects + Self.serviceRecords, probing: first.past.record.key)
+    func makeBatches(startingWith early: [Int]) -> [[Int]] {
+      ([early] + groups(without: early)).flatMap { split($0, operationsMax: operationsMax) }
+    }
+
     let replacements = items.filter(\.isReplacement)
     guard !replacements.isEmpty else {
       batches = makeBatches(startingWith: [])
@@ -55,26 +66,11 @@ extension RecoveryPlan {
     }
   }
 
-  /// Splits a transaction for a server with a lower `--max-txn-ops`. The first half has the owners.
-  func halves(of batch: [Int]) throws(StoreFailure) -> [[Int]] {
-    let first = Array(batch.prefix(batch.count / 2))
-    let second = Array(batch.dropFirst(first.count))
-    if !acceptsLosses, first.contains(where: { items[$0].isReplacement }),
-      let index = second.first(where: { items[$0].mayBeCollected && items[$0].mustStayLive })
-    {
-      throw StoreFailure(
-        "the recovery has stopped, because \(items[index].past.fullTitle) does not fit in one transaction with its owner, and could be deleted: raise the server's --max-txn-ops, or add --force",
-        isFinal: true
-      )
-    }
-    return [first, second]
-  }
-
-  /// Returns the indexes of the items to write, by transaction and in order.
+  /// Returns the indexes of the items to write, by group and in order.
   ///
   /// Objects that owner references connect go together, owners first, so that no controller sees one without the others.
   /// Namespaces follow their contents: until then, no controller can create a replacement for those.
-  private func makeBatches(startingWith early: [Int]) -> [[Int]] {
+  private func groups(without early: [Int]) -> [[Int]] {
     let written = Set(items.indices).subtracting(early).filter { items[$0].isWritten }.sorted()
     let byUID = Dictionary(written.map { (items[$0].past.metadata?.uid ?? "", $0) }) { first, _ in
       first
@@ -129,18 +125,20 @@ extension RecoveryPlan {
       )
     }
     let groups = Dictionary(grouping: order, by: representative).values.map { (rank($0), $0) }
-    return split(early) + groups.sorted { $0.0 < $1.0 }.flatMap { split($0.1) }
+    return groups.sorted { $0.0 < $1.0 }.map(\.1)
   }
 
   /// Splits a group into transactions. Each has at most one Service, because all Services write the same allocation records.
-  private func split(_ group: [Int]) -> [[Int]] {
+  private func split(_ group: [Int], operationsMax: Int) -> [[Int]] {
     var batches: [[Int]] = []
     var (bytes, hasService) = (0, false)
     for index in group {
       let (size, isService) = (
         items[index].past.record.value.count, items[index].past.type.isA(.services)
       )
-      if batches.last?.count ?? .max >= Self.batchObjects || bytes + size > Self.batchBytes
+      let reserved = hasService || isService ? Self.serviceRecords : 0
+      let objectsMax = min(Self.batchObjects, operationsMax - reserved)
+      if batches.last?.count ?? .max >= objectsMax || bytes + size > Self.batchBytes
         || hasService && isService
       {
         batches.append([])

@@ -65,8 +65,6 @@ public struct RecoveryPlan: Sendable {
   public internal(set) var notes: [ByteString] = []
   /// What is lost or left out, apart from the conflicts.
   package internal(set) var omissions: [ByteString] = []
-  /// Whether `execute` goes on if it finds that further objects could be deleted.
-  package var acceptsLosses = false
   /// The indexes of the items to write, by transaction.
   var batches: [[Int]] = []
   /// The indexes of the items that must stay live, but lose their owners before their transaction.
@@ -115,7 +113,7 @@ public struct RecoveryPlan: Sendable {
       }
     }
     checkDependencies(live, search.pastTable)
-    orderWrites(live, search.pastTable)
+    try await orderWrites(to: store, live, search.pastTable)
 
     let planned = records(afterWritingTo: live)
     let pending = PendingDeletions(among: planned, search.pastTable)

@@ -7,6 +7,10 @@ public protocol WritableObjectStore: ObjectStore {
   /// The size of the largest transaction that the store's own API server can commit.
   var transactionBytes: Int { get }
 
+  /// Returns how many operations a transaction may have, or `count` if it may have that many.
+  /// - Parameter key: one that the caller may read.
+  func transactionOperations(upTo count: Int, probing key: Bytes) async throws(StoreFailure) -> Int
+
   /// Returns the latest records at some keys. A key that ends with a slash is a prefix.
   func records(at keys: [Bytes]) async throws(StoreFailure) -> [StoredRecord]
 
@@ -31,6 +35,10 @@ let defaultTransactionBytes = ProtocolLimits.requestBytes + ProtocolLimits.messa
 
 extension WritableObjectStore {
   public var transactionBytes: Int { defaultTransactionBytes }
+
+  public func transactionOperations(upTo count: Int, probing key: Bytes) async throws(StoreFailure)
+    -> Int
+  { count }
 
   public func commit(ifSpace transaction: RecordTransaction) async throws(StoreFailure)
     -> WriteOutcome?

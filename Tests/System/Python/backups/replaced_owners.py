@@ -145,14 +145,15 @@ class ReplacedOwners(Case):
         self.assertCountEqual(re.findall(r"! configmap/(\S+) in default was deleted", result.stdout), recreated)
         self.assertEqual(result.returncode, 1 if recreated else 0, result.stderr)
 
-    def test_a_lower_limit_of_the_server_does_not_separate_adopted_objects(self):
+    def test_the_warning_follows_the_transaction_limit_of_the_server(self):
         self.member.restart("--max-txn-ops=16")
         boss = self.create("boss")
         workers = [self.create(f"worker-{number}", boss) for number in range(30)]
         successor = self.replace_boss(workers)
         words = ["boss", "--revision", workers[-1]["resourceVersion"]]
 
-        self.assertIn("raise the server's --max-txn-ops", self.recover(*words).stderr)
+        warning = self.recover(*words).stderr
+        self.assertEqual(re.findall(r"configmap/(\S+)", warning), sorted(worker["name"] for worker in workers)[15:])
         self.assertEqual(self.missing([successor, *workers]), [])
 
         for worker in workers:
