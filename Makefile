@@ -1,4 +1,4 @@
-# `make run` starts a member with sample objects. CI runs `make test` and `make test-release`.
+# `make run` starts a member with sample objects. CI runs `make test`, and on GitHub also `make test-release`.
 
 SHELL := /bin/bash
 DATA ?= data
