@@ -83,6 +83,44 @@ struct SnapshotReaderTests {
     }
   }
 
+  @Test("the record that etcd's revision bump leaves is no key, but counts in the hash as in etcd")
+  func revisionBump() throws {
+    func record(_ revision: Int64, _ stored: Bytes = []) -> SnapshotRecord {
+      SnapshotRecord(
+        revision: SubRevision(main: Revision(revision), sub: 0), isTombstone: false, stored: stored)
+    }
+    func snapshot(_ records: [SnapshotRecord], compacted: Int64) throws -> SnapshotReader {
+      var state = SnapshotState()
+      state.compacted = Revision(compacted)
+      return try SnapshotReader(BytesAccess(try file(makeWriter(state, records))))
+    }
+    func records(in reader: SnapshotReader) throws -> [SnapshotRecord] {
+      var found: [SnapshotRecord] = []
+      try reader.forEachRecord {
+        found.append($0)
+        return true
+      }
+      return found
+    }
+    let old = record(2, keyValue("a", create: 2, modified: 2, version: 1, [1]))
+    let new = record(201, keyValue("b", create: 201, modified: 201, version: 1, [2]))
+
+    let bumpedTwice = try snapshot([old, record(100), record(200), new], compacted: 200)
+    #expect(try records(in: bumpedTwice) == [old, new])
+
+    let hash = try SnapshotHash(of: bumpedTwice)
+    let withLastBump = try SnapshotHash(of: snapshot([old, record(200), new], compacted: 200))
+    let withoutBump = try SnapshotHash(of: snapshot([old, new], compacted: 200))
+    #expect(hash.keyCount == 2)
+    #expect(hash == withLastBump)
+    #expect(hash.hash != withoutBump.hash)
+
+    // No bump leaves its record above the compacted revision.
+    let damaged = try snapshot([old, record(100)], compacted: 99)
+    #expect(try records(in: damaged) == [old, record(100)])
+    #expect(throws: SnapshotError.self) { try SnapshotHash(of: damaged) }
+  }
+
   @Test("a file is read like memory, and a missing one is an error that names it")
   func files() throws {
     let path = "/tmp/keelson-snapshot-\(getpid())"

@@ -18,6 +18,10 @@ public struct SnapshotRecord: Hashable, Sendable {
   /// Returns the size of a key in the `key` bucket: 17 bytes, or 18 for a tombstone.
   static func keyCount(isTombstone: Bool) -> Int { isTombstone ? 18 : 17 }
 
+  /// Whether the record has the form in which `etcdutl snapshot restore --bump-revision` stores the
+  /// new revision. etcd takes it for a version of the empty key, so no compaction removes it.
+  var isRevisionBump: Bool { stored.isEmpty && !isTombstone && revision.sub == 0 }
+
   var key: Bytes {
     var writer = ByteWriter(capacity: 18)
     writer.appendRevision(revision)

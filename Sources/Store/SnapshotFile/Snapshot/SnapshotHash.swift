@@ -24,12 +24,15 @@ public struct SnapshotHash: Hashable, Sendable {
   /// per process, so ten million keys collide once in 300,000 runs.
   /// - Throws: `.corrupt` or `.noSuchRevision`.
   public init(of reader: SnapshotReader, at revision: Revision = .zero) throws {
-    try self.init(compacted: reader.state().compacted, at: revision, records: reader.forEachRecord)
+    // etcd also hashes the record of its last revision bump.
+    try self.init(
+      compacted: reader.state().compacted, at: revision, records: reader.forEachRecordOrBump)
   }
 
   /// Like `init(of:at:)`, for records from another source.
   public init(compacted floor: Revision, at revision: Revision = .zero, records: Records) throws {
-    var newest = try NewestVersions(records, through: revision == .zero ? nil : revision)
+    let end = revision == .zero ? nil : revision
+    var newest = try NewestVersions(records, through: end, compacted: floor)
     let target = revision == .zero ? newest.last : revision
     if revision > max(newest.last, floor), !newest.isCut {
       throw SnapshotError.noSuchRevision(detail: "required revision is a future revision")
@@ -37,9 +40,11 @@ public struct SnapshotHash: Hashable, Sendable {
     if revision > .zero, revision < floor {
       throw SnapshotError.noSuchRevision(detail: "required revision has been compacted")
     }
+    keyCount = newest.liveKeys - (newest.hasRevisionBump ? 1 : 0)
     // If no key is live, etcd hashes the versions that survived its compaction.
-    keyCount = newest.liveKeys
-    if keyCount == 0 { newest = try NewestVersions(records, through: floor) }
+    if newest.liveKeys == 0 {
+      newest = try NewestVersions(records, through: floor, compacted: floor)
+    }
     var crc = CRC32C.checksum(Bytes("key".utf8))
     var ordinal: UInt64 = 0
     try records { record in
@@ -69,8 +74,10 @@ private struct NewestVersions {
   private(set) var last = Revision.zero
   /// Whether the snapshot has records after the end revision.
   private(set) var isCut = false
+  private let compacted: Revision
 
-  init(_ records: SnapshotHash.Records, through end: Revision?) throws {
+  init(_ records: SnapshotHash.Records, through end: Revision?, compacted: Revision) throws {
+    self.compacted = compacted
     var ordinal: UInt64 = 0
     try records { record in
       if let end, record.revision.main > end {
@@ -78,7 +85,8 @@ private struct NewestVersions {
         return false
       }
       last = record.revision.main
-      places[try Self.hash(record)] = ordinal << 1 | (record.isTombstone ? 1 : 0)
+      let key = try hash(record)
+      places[key] = ordinal << 1 | (record.isTombstone ? 1 : 0)
       ordinal += 1
       return true
     }
@@ -86,11 +94,15 @@ private struct NewestVersions {
 
   var liveKeys: Int { places.values.count { $0 & 1 == 0 } }
 
+  /// Whether one of the live keys is the empty key of etcd's revision bumps.
+  var hasRevisionBump: Bool { places[Bytes().hashValue] != nil }
+
   func has(_ record: SnapshotRecord, _ ordinal: UInt64) throws -> Bool {
-    places[try Self.hash(record)] == ordinal << 1
+    places[try hash(record)] == ordinal << 1
   }
 
-  private static func hash(_ record: SnapshotRecord) throws(SnapshotError) -> Int {
+  private func hash(_ record: SnapshotRecord) throws(SnapshotError) -> Int {
+    if record.isRevisionBump, record.revision.main <= compacted { return Bytes().hashValue }
     guard let key = record.userKey else {
       throw .corrupt(detail: "bucket key: revision \(record.revision.main) has no key")
     }

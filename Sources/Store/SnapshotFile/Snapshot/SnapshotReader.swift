@@ -28,8 +28,24 @@ public struct SnapshotReader {
 
   /// Calls `body` with each record in revision order, until it returns false.
   ///
+  /// It leaves out the records without a key that etcd's revision bumps leave behind. A bump also
+  /// marks its revision as compacted, so `state()` still has that revision.
+  ///
   /// Throws `.corrupt` for a bucket key that is not a revision. The stored values are not validated.
   public func forEachRecord(_ body: (SnapshotRecord) throws -> Bool) throws {
+    var compacted: Revision?
+    try forEachRecordOrBump { record in
+      guard record.isRevisionBump else { return try body(record) }
+
+      // An empty record above the compacted revision is damage, which the caller reports.
+      let floor = try compacted ?? state().compacted
+      compacted = floor
+      return try record.revision.main <= floor || body(record)
+    }
+  }
+
+  /// Like `forEachRecord`, but with the records of revision bumps.
+  func forEachRecordOrBump(_ body: (SnapshotRecord) throws -> Bool) throws {
     try database.forEachPair(in: SnapshotBucket.key) { key, value in
       try body(try SnapshotRecord(key: key, value: value))
     }
