@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import KeelsonArchive
 internal import KeelsonClient
+internal import KeelsonEnvironment
 internal import KeelsonPrimitives
 internal import KeelsonRecovery
 internal import KeelsonS3
@@ -67,7 +68,9 @@ struct RestorePointOptions: ParsableArguments {
     help: "The state at this time, such as 2026-01-31T12:00:00Z, or so long ago, such as 10m.")
   var toTime: String?
 
-  @Option(valueName: "id", help: "Start from this full backup (default: the nearest).")
+  @Option(
+    valueName: "id",
+    help: "Start from this full backup (default: the nearest). Later changes are still applied.")
   var backup: String?
 
   /// Opens the target, and finds the objects that make up the state.
@@ -84,6 +87,13 @@ struct RestorePointOptions: ParsableArguments {
     let plan = try opened.plan(to: point, in: archive.timelineID(), from: backup)
     if let warning = plan.lagWarning {
       Output.writeError("warning: \(warning)\n")
+    }
+    // A user who names only a backup may expect its state, without a mistake that followed it.
+    if backup != nil, point == .latest, !plan.segments.isEmpty {
+      Output.writeError(
+        "warning: the changes after the full backup \(plan.base.id) are applied too, up to"
+          + " revision \(plan.end.revision) of \(plan.endTime.text). For the state of that backup,"
+          + " add --to-revision \(plan.base.position.revision)\n")
     }
     return (opened, plan)
   }

@@ -137,6 +137,21 @@ class Reports(Case):
             text = self.control("backup", *command, target, f"--to-revision={revision}")
             self.assertRegex(text, f"(?s)revision {revision} .*of {moment} in timeline {timeline}")
 
+    def test_named_backup(self) -> None:
+        target = f"--target=file://{self.folder}"
+        self.start_archiving(f"file://{self.folder}")
+        backup, revision = re.findall(r"backup (\S+) .* revision (\d+)", self.control("backup", "create", target))[0]
+        self.archive(b"a mistake")
+
+        advice = f"For the state of that backup, add --to-revision {revision}\n"
+        for command in (["export", self.folder / "newest.db"], ["restore", f"--data-dir={self.folder}/newest"]):
+            self.assertIn(advice, self.control("backup", *command, target, f"--backup={backup}"))
+        self.assertIn(b"a mistake", (self.folder / "newest.db").read_bytes())
+
+        text = self.control("backup", "export", self.folder / "named.db", target, f"--backup={backup}", f"--to-revision={revision}")
+        self.assertNotIn("warning", text)
+        self.assertNotIn(b"a mistake", (self.folder / "named.db").read_bytes())
+
     def test_leader_with_another_key(self) -> None:
         target = f"file://{self.folder}"
         members = [Member(self, "--unsafe-no-fsync", f"--backup-target={target}", "--backup-upload-interval=20ms", name=n) for n in "ab"]
