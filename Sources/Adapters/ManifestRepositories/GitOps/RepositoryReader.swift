@@ -70,6 +70,7 @@ final class RepositoryReader {
     readLooseFiles()
     reportUnusedLinks()
     reportUnaccountedInput()
+    reportUnreadSubfolders()
     result.outsideRules += index.policyFiles.subtracting(consumed).subtracting(selected).sorted()
       .filter { index.omission(of: $0) == nil }
   }
@@ -215,6 +216,25 @@ final class RepositoryReader {
         !PathFile(path: path).objects.isEmpty
       else { continue }
       result.warn(aboutFile: path, "none of its objects was checked, because no build outputs them")
+    }
+  }
+
+  /// Reports the subfolders with manifests that were left out because the search is not recursive.
+  private func reportUnreadSubfolders() {
+    if result.options.search.isRecursive { return }
+    let kustomizations = selection.files.compactMap(index.kustomization(at:))
+    let rendered = Set(kustomizations.flatMap { index.parts(of: $0).all })
+
+    for folder in selection.folders {
+      let written = selection.folderNames[folder] ?? folder
+      for file in result.options.search.files(inSubfoldersOf: written) {
+        guard let path = Paths.canonical(String(file.name)), !result.isSelected(path),
+          !result.accounted.contains(path), !rendered.contains(path),
+          index.kustomization(at: path) == nil, index.omission(of: path) == nil
+        else { continue }
+        let subfolder = Paths.parent(of: path)
+        result.skip(subfolder, Omission(.subfolder, result.name(of: subfolder)))
+      }
     }
   }
 

@@ -14,6 +14,7 @@ package struct Omission: Hashable, Sendable {
     case requested
     case remoteBase = "remote-base"
     case generator
+    case subfolder
     case otherSource = "other-source"
     case unusedComponent = "unused-component"
     case chart
@@ -28,7 +29,7 @@ package struct Omission: Hashable, Sendable {
     package var leavesGap: Bool {
       [
         .missingSchema, .unlistedField, .unusableConstraint, .unknownValue, .encrypted, .remoteBase,
-        .generator,
+        .generator, .subfolder,
       ].contains(self)
     }
 
@@ -42,6 +43,7 @@ package struct Omission: Hashable, Sendable {
       case .requested: "Objects that --skip names"
       case .remoteBase: "Remote bases"
       case .generator: "Parts that need Helm, Jsonnet or a plugin"
+      case .subfolder: "Subfolders that were not read"
       case .otherSource: "Sources that were not followed"
       case .unusedComponent: "Changes of components that nothing includes"
       case .chart: "Files of Helm charts"
@@ -58,6 +60,7 @@ package struct Omission: Hashable, Sendable {
       case .requested: "leave out that flag"
       case .remoteBase: "give --fetch-remote-bases, with access to them"
       case .generator: "render them, and pipe the output into validate -f -"
+      case .subfolder: "give -R, or leave them out with --exclude"
       case .otherSource: "validate them where they are"
       case .unusedComponent: "include or remove them"
       case .chart: "pipe the output of helm template into validate -f -"

@@ -75,6 +75,9 @@ struct Apply: AsyncParsableCommand {
     let files = try input.files(for: "apply")
     let suffix = dryRun ? " (dry run)" : ""
     let target = try await server.open(global.connection, for: dryRun ? nil : .unconfirmed)
+    try await input.skippedSubfolders(for: "apply", besides: files)?
+      .check(applying: files, query, to: target)
+
     let report = ApplyReport(suffix: suffix, files: files)
     if duration != nil { report.applied = [] }
     let hasOutcome = duration != nil && pruning.applyset != nil

@@ -42,6 +42,8 @@ struct Diff: AsyncParsableCommand {
     )
     let files = try input.files(for: "diff")
     let target = try await source.open(global.connection)
+    try await input.skippedSubfolders(for: "diff", besides: files)?
+      .check(applying: files, query, to: target)
 
     let report = ApplyReport(listsObjects: false, files: files)
     let summary = try await target.apply(files, query, report: report).summary

@@ -64,4 +64,11 @@ struct InputOptions: ParsableArguments {
     try ManifestFiles.find(names(for: command), isRecursive: recursive, excluding: exclude)
       + kustomize.map(ManifestFiles.rendered)
   }
+
+  func skippedSubfolders(for command: String, besides files: [any ManifestFile]) throws(Failure)
+    -> SkippedSubfolders?
+  {
+    SkippedSubfolders(
+      of: try names(for: command), isRecursive: recursive, excluding: exclude, besides: files)
+  }
 }

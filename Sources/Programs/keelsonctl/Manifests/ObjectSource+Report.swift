@@ -29,6 +29,11 @@ extension ObjectSource {
     return result
   }
 
+  /// Returns the result of a dry run, and prints nothing.
+  func preview(_ files: [any ManifestFile], _ query: Query) async throws -> ApplyResult {
+    try await reporting(query) { try await apply(files, query, concurrency: 16) { _ in } }
+  }
+
   /// Returns the versions of an apply set, oldest first.
   func versions(_ query: Query) async throws -> [ApplySetHistory.Version] {
     try await report(query).list("versions").map { .init($0) }

@@ -116,6 +116,7 @@ struct ManifestOptions: ParsableArguments {
       try ManifestFiles.find(filename, isRecursive: recursive)
       + kustomize.map(ManifestFiles.rendered)
     try checkInput(files)
+    SkippedSubfolders(of: filename, isRecursive: recursive, besides: files)?.warn()
     return try await Self.source(holding: files, in: namespace)
   }
 
@@ -138,20 +139,8 @@ struct ManifestOptions: ParsableArguments {
     return source
   }
 
-  /// Throws for empty input, and warns of subfolders that were not read.
+  /// Throws for empty input, which usually means that the tool which wrote it has failed.
   func checkInput(_ files: [any ManifestFile]) throws {
-    // Empty input usually means that the tool which wrote it has failed.
     if files.allSatisfy({ $0.byteCount == 0 }) { throw Failure(.error, "the manifests are empty") }
-    if recursive { return }
-    var search = ManifestSearch()
-    search.takesKustomizations = true
-    let read = filename.flatMap { (try? search.files(in: $0)) ?? [] }
-    search.isRecursive = true
-    let all = filename.flatMap { (try? search.files(in: $0)) ?? [] }
-    let skipped = Set(all.map(\.name)).subtracting(read.map(\.name) + files.map(\.name))
-    guard let first = skipped.min() else { return }
-    Output.writeError(
-      "Warning: files in subfolders are not read without -R, such as \(TerminalText.printable(first))\n"
-    )
   }
 }
