@@ -15,8 +15,8 @@ package struct BackupHistory: RecordHistory {
   /// Returns the compacted revision, and the users and roles.
   package let state: () throws -> SnapshotState
   private let compacted: () throws -> Revision
-
-  private static let slash = UInt8(ascii: "/")
+  /// An archive's whole history, which also has the changes before the plan's full backup.
+  package let archived: ArchiveHistory?
 
   package init(snapshot path: String) throws {
     func naming<Result>(_ body: () throws -> Result) throws -> Result {
@@ -28,6 +28,7 @@ package struct BackupHistory: RecordHistory {
     records = { body in try naming { try reader.forEachRecord { try body($0, nil) } } }
     state = { try naming(reader.state) }
     compacted = { try naming(reader.state).compacted }
+    archived = nil
   }
 
   package init(_ plan: RestorePlan, in archive: Archive) {
@@ -48,6 +49,7 @@ package struct BackupHistory: RecordHistory {
       _ = try reader.next()
       return reader.snapshotState.compacted
     }
+    archived = ArchiveHistory(upTo: plan, in: archive)
   }
 
   package func forEachVersion(of keys: [Bytes], _ body: (RecordVersion) throws -> Void) throws
@@ -111,29 +113,66 @@ package struct BackupHistory: RecordHistory {
     _ keys: [Bytes], through last: Revision?, compacted: Revision = .zero,
     _ body: (RecordVersion) throws -> Void
   ) throws {
-    let wanted = Set(keys.map { $0[...] })
-    let lengths = Array(Set(keys.filter { $0.last == Self.slash }.map(\.count)))
+    let selection = KeySelection(keys)
     try records { record, time in
       if let last, record.revision.main > last { return false }
-      let pair = try Mvccpb_KeyValue(serializedBytes: record.stored)
-      let key = Bytes(pair.key)
-      // A `StoredRecord` cannot show that this key came too late to make the store a mirror's copy.
-      if key == MirrorKeys.state, pair.createRevision > MirrorKeys.firstRevision.rawValue {
-        return true
-      }
-      let isBelowPrefix = lengths.contains {
-        $0 < key.count && key[$0 - 1] == Self.slash && wanted.contains(key[..<$0])
-      }
-      if isBelowPrefix || wanted.contains(key[...]) {
-        let found = StoredRecord(
-          key: key, value: Bytes(pair.value), modRevision: record.revision.main)
-        try body(
-          RecordVersion(
-            found, number: pair.version, isCompacted: found.modRevision <= compacted,
-            seconds: time?.seconds, author: record.author))
+      let isCompacted = record.revision.main <= compacted
+      if let version = try selection.version(of: record, at: time, isCompacted: isCompacted) {
+        try body(version)
       }
       return true
     }
+  }
+}
+
+extension ArchiveHistory {
+  /// Passes the versions of a key, or of the keys below a prefix, to `body` in revision order.
+  /// - Parameter since: the start of the period of interest, as the time since 1970.
+  package func forEachVersion(
+    of key: Bytes, since: Duration?, _ body: (RecordVersion) throws -> Void
+  ) throws -> Omissions {
+    let selection = KeySelection([key])
+    let start = since.map { WallTime(nanoseconds: $0.saturatingNanoseconds) }
+    return try forEachChange(since: start) { change in
+      let version = try selection.version(
+        of: change.record, at: change.time, isCompacted: change.isCompacted)
+      if let version { try body(version) }
+    }
+  }
+}
+
+/// Selects records by their keys. A key that ends with a slash is a prefix.
+private struct KeySelection {
+  private static let slash = UInt8(ascii: "/")
+
+  private let wanted: Set<ArraySlice<UInt8>>
+  private let prefixLengths: [Int]
+
+  init(_ keys: [Bytes]) {
+    wanted = Set(keys.map { $0[...] })
+    prefixLengths = Array(Set(keys.filter { $0.last == Self.slash }.map(\.count)))
+  }
+
+  /// Decodes a record, or returns nil if its key is not selected.
+  func version(of record: SnapshotRecord, at time: WallTime?, isCompacted: Bool) throws
+    -> RecordVersion?
+  {
+    let pair = try Mvccpb_KeyValue(serializedBytes: record.stored)
+    let key = Bytes(pair.key)
+    // A `StoredRecord` cannot show that this key came too late to make the store a mirror's copy.
+    if key == MirrorKeys.state, pair.createRevision > MirrorKeys.firstRevision.rawValue {
+      return nil
+    }
+
+    let isBelowPrefix = prefixLengths.contains {
+      $0 < key.count && key[$0 - 1] == Self.slash && wanted.contains(key[..<$0])
+    }
+    guard isBelowPrefix || wanted.contains(key[...]) else { return nil }
+
+    let found = StoredRecord(key: key, value: Bytes(pair.value), modRevision: record.revision.main)
+    return RecordVersion(
+      found, number: pair.version, isCompacted: isCompacted, seconds: time?.seconds,
+      author: record.author)
   }
 }
 

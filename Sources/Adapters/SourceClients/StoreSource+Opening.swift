@@ -65,6 +65,18 @@ extension StoreSource {
       StagedStore(holding: records.map(keys.readable)), at: revision ?? .zero)
     (source.history, source.traits.root) = (history, keys.prefix.root)
     source.traits.moment = revision.map(PastMoment.revision)
+    if let archived = backup.archived {
+      source.readArchivedVersions = { key, since, body in
+        let omissions = try archived.forEachVersion(of: keys.prefix.stored(key), since: since) {
+          var version = $0
+          version.record = keys.readable(version.record)
+          try body(version)
+        }
+        var gaps = HistoryGaps(compacted: omissions.compacted)
+        gaps.warnings = omissions.warnings.map { ByteString($0) }
+        return gaps
+      }
+    }
     source.readEtcdAccess = {
       guard revision == nil else { throw SourceFailure("they have no history") }
       let state = try backup.state()

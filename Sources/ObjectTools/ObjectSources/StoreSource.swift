@@ -24,11 +24,18 @@ package final class StoreSource: ObjectSource {
     ) { (self.user, self.now, self.random) = (user, now, random) }
   }
 
+  /// Passes the versions of a key or a prefix to `body`, at least those since a time.
+  package typealias VersionReader = (
+    _ key: Bytes, _ since: Duration?, _ body: (RecordVersion) throws -> Void
+  ) throws -> HistoryGaps
+
   package let store: any WritableObjectStore
   /// The revision being read. If none was requested, it is zero until the first list.
   package private(set) var revision: Revision
   package var traits = SourceTraits()
   package var history: (any RecordHistory)?
+  /// Reads versions from a backup target, which reaches further back than `history`.
+  package var readArchivedVersions: VersionReader?
   package var planning: Planning?
   package var readFeatureLevel: () async throws -> FeatureLevel = { .newest }
   package var readEtcdAccess: () async throws -> AccessState = {
@@ -120,6 +127,8 @@ package final class StoreSource: ObjectSource {
     if query.usesBackups {
       throw SourceFailure("--from-backups needs --kubeconfig; --target reads a backup directly")
     }
+    if let readArchivedVersions { return try readArchivedVersions(key, query.since, body) }
+
     let last = traits.moment == nil ? .zero : revision
     let compacted = try await history.forEachVersion(of: [key]) {
       if last == .zero || $0.record.modRevision <= last { try body($0) }
@@ -140,7 +149,7 @@ package final class StoreSource: ObjectSource {
     if request.isAtomic {
       var apply = AtomicApply(
         request, to: store, by: planning.user, now: planning.now, random: planning.random)
-      apply.admission = { [admission] _ in admission }
+      apply.admission = { [admission] _, _ in admission }
       return try await apply.run(files)
     }
 

@@ -114,6 +114,7 @@ struct KubeHistory: AsyncParsableCommand {
     let compacted = gaps.compacted
     unseen.report(since: selection.since, after: compacted)
     if count == 0 {
+      gaps.report(of: nil)
       let limit =
         ", and no trace of it after revision \(compacted), up to which history is compacted"
         + gaps.hint

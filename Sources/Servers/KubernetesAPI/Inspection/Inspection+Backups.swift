@@ -47,7 +47,10 @@ extension Inspection {
       let earlier = catalog.segments.filter { $0.start.revision < min(last, $0.end.revision) }
       guard let end = earlier.map({ min(last, $0.end.revision) }).max(),
         let segment = earlier.last(where: { $0.end.revision >= end })
-      else { return .object(["items": .array(items)]) }
+      else {
+        return Value.object(["items": .array(items)])
+          .with("gap", try gapAtStart(of: catalog, through: last))
+      }
       gap = Self.gap(after: end, through: last)
       if segment.time < since { return Value.object(["items": .array(items)]).with("gap", gap) }
 
@@ -128,6 +131,13 @@ extension Inspection {
     return try change(
       type, from: previous.map(Record.init), to: Record(version), stamp(version),
       lacksPrevious: previous == nil && version.number != 1)
+  }
+
+  /// Returns a warning if the requested period begins before the oldest segment.
+  private func gapAtStart(of catalog: TimelineCatalog, through last: Revision) throws -> Value? {
+    guard let since = try sinceTime() else { return nil }
+    let isCovered = catalog.backups.contains { $0.position.revision >= last && $0.time < since }
+    return isCovered ? nil : Self.gap(after: Revision(1), through: last)
   }
 
   private static func gap(after end: Revision, through last: Revision) -> Value? {

@@ -152,6 +152,26 @@ class Reports(Case):
         self.assertNotIn("warning", text)
         self.assertNotIn(b"a mistake", (self.folder / "named.db").read_bytes())
 
+    def test_history_before_the_last_full_backup(self) -> None:
+        target = f"--target=file://{self.folder}"
+        self.start_member().create(MAPS, named("early"))
+        self.member.restart(f"--backup-target=file://{self.folder}", "--backup-upload-interval=20ms", "--backup-drill=false")
+        self.archive()
+        created = self.member.create(MAPS, named("prices"))["metadata"]["resourceVersion"]
+        self.member.must("DELETE", MAPS + "/prices")
+        self.control("compaction", str(self.archive()))
+        self.control("backup", "create", target)
+
+        for source in (target, f"--kubeconfig={self.member.kubeconfig}"):
+            listed = run(PROGRAMS / "keelsonctl", "kube", "history", "--since=1h", source)
+            self.assertRegex(listed.stdout, r"\n\d{4}-\S+Z +\d+ +deleted +default +configmaps/prices")
+            # The period begins before the first backup.
+            self.assertRegex(listed.stderr, r"Warning: .* the revisions 2 to \d+")
+
+        versions = ["kube", "history", "configmap/prices", "-o", "table", target]
+        self.assertRegex(self.control(*versions), r"created +\d{4}-.*\n.* deleted +\d{4}-")
+        self.assertNotIn("deleted", self.control(*versions, f"--revision={created}"))
+
     def test_leader_with_another_key(self) -> None:
         target = f"file://{self.folder}"
         members = [Member(self, "--unsafe-no-fsync", f"--backup-target={target}", "--backup-upload-interval=20ms", name=n) for n in "ab"]
