@@ -6,6 +6,11 @@ struct ConformanceCase {
   /// Thrown for a case about a feature that Kubernetes' CEL lacks.
   struct OutOfScope: Error {}
 
+  /// The cases that expect an error from a presence test on a value without fields. Kubernetes reports none.
+  private static let strictPresenceTests: [ByteString] = [
+    "optionals/map_null_entry_no_such_key", "optionals/map_present_key_invalid_field",
+  ]
+
   let name: ByteString
   let source: ByteString
   let checking: Expression.Checking
@@ -21,6 +26,7 @@ struct ConformanceCase {
     source = test.text("expr") ?? ""
     checking = test.word("disable_check") == "true" ? .none : .language
     isCheckOnly = test.word("check_only") == "true"
+    if Self.strictPresenceTests.contains(name) { throw OutOfScope() }
     if test.text("container")?.contains("conformance") == true
       || source.contains("TestAllTypes")
       || source.contains("google.protobuf.")

@@ -42,10 +42,10 @@ struct ConformanceTests {
       held += counts.held
       print(
         "\(file.lastPathComponent): \(counts.held) of \(counts.all) hold, "
-          + "\(counts.outOfScope) are about protobuf messages or functions of their own")
+          + "\(counts.outOfScope) are about features that Kubernetes lacks")
     }
     // A case that cannot be read counts as out of scope, so the total guards the reader.
-    #expect(held >= 1_699)
+    #expect(held >= 1_697)
   }
 
   private static let timeZone: TimeZoneSource = { name in

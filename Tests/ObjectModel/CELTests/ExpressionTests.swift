@@ -77,6 +77,22 @@ struct ExpressionTests {
     ])
   func optionals(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
 
+  /// The results are those of kube-apiserver.
+  @Test(
+    "a value that is neither a list nor a map has no keys",
+    arguments: [
+      ("has(dyn(null).a)", "false"), ("has(dyn(1).a)", "false"), ("has(dyn('x').a)", "false"),
+      ("has(dyn(quantity('1')).a)", "false"), ("has(dyn(null).?a.b)", "false"),
+      ("dyn(null).?a.b", "optional()"), ("dyn(null)[?'a']", "optional()"),
+      ("dyn('x')[?0]", "optional()"), ("optional.of(dyn(null)).a", "optional()"),
+      ("{'a': dyn(null)}.?a.b", "optional()"), ("{true: dyn(0)}[?true].a", "optional()"),
+      ("dyn(null).a", "error: no such key: a"), ("dyn(null)['a']", "error: no such key: a"),
+      ("dyn('x')[0]", "error: no such key: 0"), ("has(dyn(null).a.b)", "error: no such key: a"),
+      ("has(dyn([1]).a)", "error: unsupported index type 'string' in list"),
+      ("dyn([1]).a", "error: unsupported index type 'string' in list"),
+    ])
+  func presence(source: ByteString, expected: ByteString) { #expect(outcome(source) == expected) }
+
   @Test(
     "errors are found before evaluation, with their position",
     arguments: [

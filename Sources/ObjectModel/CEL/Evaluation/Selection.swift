@@ -1,27 +1,23 @@
 internal import KeelsonPrimitives
 
-/// Field selection and indexing on lists, maps and optional values.
+/// Field selection and indexing. `value.name` is the same as `value["name"]`.
+///
+/// A value that is neither a list nor a map, such as null, has no keys. Testing for one is not an error, because
+/// Kubernetes leaves cel-go's `EnableErrorOnBadPresenceTest` off.
 enum Selection {
   /// Evaluates `value.name`. Selecting from an optional value gives an optional value.
   static func field(_ name: ByteString, of value: ExpressionValue) throws -> ExpressionValue {
-    switch value {
-    case .map(let map):
-      guard let found = try map.value(named: name) else { throw EvaluationError.noKey(name) }
-      return found
-    case .optional: return .optional(try optionalField(name, of: value))
-    default: throw EvaluationError.noKey(name)
-    }
+    if case .optional = value { return .optional(try optionalField(name, of: value)) }
+    guard let found = try optionalField(name, of: value) else { throw EvaluationError.noKey(name) }
+    return found
   }
 
   /// Evaluates `value.?name`, and returns nil if the field is absent.
   static func optionalField(_ name: ByteString, of value: ExpressionValue) throws
     -> ExpressionValue?
   {
-    switch value {
-    case .map(let map): return try map.value(named: name)
-    case .optional(let inner): return try inner.flatMap { try optionalField(name, of: $0) }
-    default: throw EvaluationError.noKey(name)
-    }
+    if case .map(let map) = value { return try map.value(named: name) }
+    return try optionalElement(.string(name), of: value)
   }
 
   /// Evaluates `value[key]`.
@@ -48,7 +44,7 @@ enum Selection {
       }
       return index >= 0 && index < list.count ? try list.element(at: Int(index)) : nil
     case .optional(let inner): return try inner.flatMap { try optionalElement(key, of: $0) }
-    default: throw EvaluationError.noOverload
+    default: return nil
     }
   }
 

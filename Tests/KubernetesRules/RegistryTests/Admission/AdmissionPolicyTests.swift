@@ -250,6 +250,16 @@ struct AdmissionPolicyTests {
     #expect(loose.post(Self.map("n", #""a": "y""#)).status == 422)
   }
 
+  @Test("a creation has no old object, whose fields are absent", arguments: ["Fail", "Ignore"])
+  func missingOldObject(failurePolicy: ByteString) throws {
+    let expression: ByteString = "has(oldObject.data) || oldObject.?data.a == object.?data.a"
+    var server = try Self.server(
+      #""validations": [{"expression": "\#(expression)"}], "failurePolicy": "\#(failurePolicy)","#)
+
+    #expect(server.post(Self.map("n", #""b": "1""#)).status == 201)
+    #expect(message(server.post(Self.map("m", #""a": "1""#))) == "failed expression: \(expression)")
+  }
+
   @Test("evaluation stops when a policy exceeds its cost limit")
   func cost() throws {
     let loops = "[0,1,2,3,4,5,6,7,8,9].all(a, [0,1,2,3,4,5,6,7,8,9].all(b, "
