@@ -27,8 +27,10 @@ struct RunningServer: Sendable {
   private let shutdownDelay: Duration
   /// The grace period for in-flight calls at shutdown.
   private static let graceSeconds = 3.0
-  /// The part of it for which watches and long lists go on, after a shutdown delay.
+  /// The part of it for which watches and long lists go on.
   private static let goAwaySeconds = 1.0
+  /// The time for sending the errors of the calls that have outlasted the grace period.
+  private static let lastResponseSeconds = 1.0
 
   /// Opens the data directory, and then the listeners; once the member has joined its cluster, logs the line that probes
   /// wait for, and calls `onJoined`.
@@ -222,25 +224,24 @@ struct RunningServer: Sendable {
     health.report([problem], from: .lifecycle)
     // The members may have changed within the last second.
     if member.isReady { recovery.check() }
-    // A member that has not joined was never ready, so no load balancer sends clients to it.
-    let drains = shutdownDelay > .zero && member.isReady
-    if drains {
-      services.announceShutdown()
-      await kubernetes.api?.withdrawEndpoint()
-      try? await Task.sleep(for: shutdownDelay)
-      // Clients must get GOAWAY before their watches end, or they would reopen them here and fail.
-      await server.drain(graceSeconds: Self.goAwaySeconds)
-    }
 
+    services.announceShutdown()
+    await kubernetes.api?.withdrawEndpoint()
+    // A member that has not joined was never ready, so no load balancer sends clients to it.
+    if member.isReady { try? await Task.sleep(for: shutdownDelay) }
+
+    // GOAWAY comes before anything stops. Clients do not repeat a write that has failed, and they would reopen their
+    // watches here.
+    await server.drain(graceSeconds: Self.goAwaySeconds)
     services.endStreams()
     await kubernetes.stop()
-    if drains { await server.drain(graceSeconds: Self.graceSeconds - Self.goAwaySeconds) }
+    await server.drain(graceSeconds: Self.graceSeconds - Self.goAwaySeconds)
+
     backups.stop()
-    // Stop the member first: it completes accepted requests and rejects the rest, and the event loops must still send
-    // those responses.
+    // The member completes or rejects the remaining requests, and the event loops must still send those responses.
     member.stop()
     await peers.close()
-    await server.shutdown(graceSeconds: Self.graceSeconds)
+    await server.shutdown(graceSeconds: Self.lastResponseSeconds)
     // Stop the audit log after the last response.
     auditLog?.stop()
   }

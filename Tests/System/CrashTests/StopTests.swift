@@ -1,6 +1,9 @@
 import Foundation
+import KeelsonEtcdProtocol
+import KeelsonHTTPTransport
 import KeelsonProcessHarness
 import KeelsonTestSupport
+import SwiftProtobuf
 import Testing
 
 @Suite("A server that gets a termination signal")
@@ -21,6 +24,30 @@ struct StopTests {
       child.signal(SIGTERM)
       #expect(try await child.wait(seconds: 30) == 0)
     }
+  }
+
+  @Test("sends GOAWAY while it still serves, and completes the write that it has accepted")
+  func goAwayComesFirst() async throws {
+    let server = try ServerProcess(.keelson)
+    defer { server.kill() }
+    try await server.start()
+    let child = try #require(server.process)
+
+    let client = try await WireClient(port: server.clientPort)
+    let put = try await client.stream("KV/Put")
+    // The response to a later call on the same connection shows that the server has accepted the first.
+    let earlier = try await client.put("earlier", "1")
+
+    child.signal(SIGTERM)
+    try await waitUntil("GOAWAY") { !client.connection.isOpen }
+
+    let request = Etcdserverpb_PutRequest.with { $0.key = Data("last".utf8) }
+    try await put.send(try request.serializedBytes())
+    put.halfClose()
+    let message = try #require(try await put.receive())
+    let response = try Etcdserverpb_PutResponse(serializedBytes: message)
+    #expect(response.header.revision == earlier.header.revision + 1)
+    #expect(try await child.wait(seconds: 30) == 0)
   }
 
   /// Wrappers send a second signal when they forward one that the whole process group received.

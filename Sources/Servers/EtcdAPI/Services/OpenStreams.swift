@@ -8,7 +8,7 @@ final class OpenStreams: Sendable {
     var call: ServerCall
     /// Runs on the call's event loop when users or roles have changed.
     var onAccessChange: (@Sendable () -> Void)?
-    /// Runs on the call's event loop when the shutdown delay starts.
+    /// Runs on the call's event loop when the shutdown starts.
     var onShutdown: (@Sendable () -> Void)?
   }
 
