@@ -105,7 +105,7 @@ extension KubernetesAccess {
 
   private mutating func read(cluster: Value, in file: KubeconfigFiles) throws(ConnectionError) {
     if server.path.hasSuffix("/") { server.path.removeLast() }
-    if let name = cluster.setting("tls-server-name"), name != server.host { serverName = name }
+    serverName = cluster.setting("tls-server-name")
     authorities = try file.data("certificate-authority", in: cluster) ?? []
     verifiesServer = cluster["insecure-skip-tls-verify"]?.boolValue != true
     guard verifiesServer || authorities.isEmpty else {

@@ -191,10 +191,15 @@ final class Certificate {
   /// The host names and addresses among the alternative names.
   var hosts: [String] { alternativeNames.hosts }
 
+  /// Returns whether an IP address is among the SANs of that type.
+  func hasAddress(_ address: String) -> Bool {
+    unsafe X509_check_ip_asc(pointer, address, 0) == 1
+  }
+
   /// Returns whether a host name or IP address matches a SAN. The common name is ignored.
   func names(_ host: String) -> Bool {
     let onlyAlternatives = UInt32(X509_CHECK_FLAG_NEVER_CHECK_SUBJECT)
-    return unsafe X509_check_ip_asc(pointer, host, onlyAlternatives) == 1
-      || X509_check_host(pointer, host, host.utf8.count, onlyAlternatives, nil) == 1
+    if hasAddress(host) { return true }
+    return unsafe X509_check_host(pointer, host, host.utf8.count, onlyAlternatives, nil) == 1
   }
 }

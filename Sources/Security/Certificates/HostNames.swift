@@ -10,6 +10,12 @@ public enum HostNames {
     return Certificate(der: certificate)?.names(name) ?? false
   }
 
+  /// Returns whether an IP address matches a SAN. A DNS name that looks like the address does not.
+  /// - Parameter certificate: in DER.
+  package static func include(address: String, in certificate: Bytes) -> Bool {
+    Certificate(der: certificate)?.hasAddress(address) ?? false
+  }
+
   /// Returns whether a certificate has SANs of any type.
   /// - Parameter certificate: in DER.
   public static func hasSANs(in certificate: Bytes) -> Bool {

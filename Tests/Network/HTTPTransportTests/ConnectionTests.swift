@@ -28,7 +28,7 @@ private struct Describe: HTTPHandler {
 }
 
 extension Endpoint {
-  fileprivate var port: Int {
+  var port: Int {
     if case .tcp(_, let port) = self { port } else { 0 }
   }
 }

@@ -74,6 +74,53 @@ struct HTTP1RequestTests {
     await server.server.shutdown()
   }
 
+  /// The bundle `far` holds the server's own certificate, so that another verifier than BoringSSL's runs.
+  @Test(
+    "through a proxy, the certificate must be for the server, and not for the proxy",
+    arguments: ["ca", "far"])
+  func proxy(bundle: String) async throws {
+    let certificates = try TestCertificates()
+    try certificates.leaf(
+      "far", by: "ca", names: "IP:127.0.0.2,IP:::1,DNS:127.0.0.4,DNS:far.test")
+    let far = try await EchoServer.start {
+      $0.http = Echo()
+      $0.tls = .server(
+        certificateFile: certificates.path("far.pem"), privateKeyFile: certificates.path("far.key"))
+    }
+    // This one's certificate has the address of the proxy.
+    let near = try await EchoServer.start {
+      $0.http = Echo()
+      $0.tls = certificates.server(.none)
+    }
+
+    func failure(_ server: Endpoint, as host: String, named name: String? = nil) async throws
+      -> TransportError.Code?
+    {
+      let trusted = server == near.endpoint && bundle == "far" ? "server" : bundle
+      var request = HTTP1Request("GET", "/")
+      request.proxy = try LoopbackTunnel(toPort: server.port).proxy
+      request.serverName = name
+      return Self.code(
+        await Self.send(
+          request, to: .tcp(host: host, port: 443), trusting: try Self.trust(certificates, trusted))
+      )
+    }
+
+    for host in ["127.0.0.2", "::1", "far.test"] {
+      #expect(try await failure(far.endpoint, as: host) == nil, "\(host)")
+    }
+    for host in ["127.0.0.3", "127.0.0.4", "other.test"] {
+      #expect(try await failure(far.endpoint, as: host) == .tls, "\(host)")
+      #expect(try await failure(near.endpoint, as: host) == .tls, "\(host)")
+    }
+
+    // A server name replaces the host, also if it is an address.
+    #expect(try await failure(far.endpoint, as: "127.0.0.3", named: "127.0.0.2") == nil)
+    #expect(try await failure(far.endpoint, as: "127.0.0.2", named: "127.0.0.3") == .tls)
+    await far.server.shutdown()
+    await near.server.shutdown()
+  }
+
   @Test(
     "a response is read in chunks, after 100 Continue, and until the server closes",
     arguments: [

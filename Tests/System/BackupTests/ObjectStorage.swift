@@ -29,7 +29,7 @@ final class ObjectStorage: Sendable {
     "AWS_ACCESS_KEY_ID": keyID, "AWS_SECRET_ACCESS_KEY": secret,
   ]) { $1 }
 
-  /// - Parameter usesTLS: whether MinIO has a certificate for `s3.test`, from the CA `ca.crt` in `folder`.
+  /// - Parameter usesTLS: whether MinIO has a certificate for `s3.test` and 192.0.2.1, from the CA `ca.crt` in `folder`.
   init(usesTLS: Bool = false) async throws {
     let folder = try TemporaryDirectory()
     self.folder = folder
@@ -38,7 +38,7 @@ final class ObjectStorage: Sendable {
         atPath: "\(folder.path)/\(path)", withIntermediateDirectories: true)
     }
     if usesTLS {
-      for words in [["ca"], ["server", "s3.test", "127.0.0.1"]] {
+      for words in [["ca"], ["server", "s3.test", "127.0.0.1", "192.0.2.1"]] {
         try await control(["pki"] + words + ["--dir", folder.path])
       }
       try FileManager.default.copyItem(

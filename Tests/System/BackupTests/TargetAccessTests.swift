@@ -131,13 +131,15 @@ struct TargetAccessTests {
     let storage = try await ObjectStorage(usesTLS: usesTLS)
     let cluster = try ArchivingCluster()
     try await cluster.start()
-    // Only the proxy knows the name s3.test.
-    func create(_ options: String, user: String = "ann:p%40ss") async throws -> Finished {
+    // Only the proxy knows these hosts.
+    func create(
+      _ options: String, host: String = "s3.test", user: String = "ann:p%40ss"
+    ) async throws -> Finished {
       let proxy = [
         usesTLS ? "HTTPS_PROXY" : "HTTP_PROXY": "http://\(user)@127.0.0.1:\(storage.proxyPort)"
       ]
       let target =
-        "s3://backups?region=home-1&endpoint=\(usesTLS ? "https" : "http")://s3.test:9000&"
+        "s3://backups?region=home-1&endpoint=\(usesTLS ? "https" : "http")://\(host):9000&"
         + options
       return try await attempt(
         cluster.endpoints + ["backup", "create", "--target", target],
@@ -148,6 +150,9 @@ struct TargetAccessTests {
     #expect(created.code == 0, "\(created.errors)")
     guard usesTLS else { return }
     #expect(try await create("").errors.contains("for a private CA"))
+    #expect(try await create(trusted, host: "192.0.2.1").code == 0)
+    // The certificate also has the address of the proxy.
+    #expect(try await create(trusted, host: "192.0.2.2").errors.contains("is for another name"))
     #expect(
       try await create(trusted, user: "bob:x").errors.contains(
         "the proxy refused the connection: 407"))

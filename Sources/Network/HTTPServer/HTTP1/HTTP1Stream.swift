@@ -38,8 +38,8 @@ package final class HTTP1Stream: @unchecked Sendable {
     _ request: HTTP1Request, to addresses: ArraySlice<String>, port: Int,
     trusting trust: ServerTrust?, connectSeconds: Double, on loop: CallLoop
   ) {
-    guard onEvent != nil, let eventLoop = loop.mailbox.eventLoop,
-      let address = try? SocketAddress(ipAddress: addresses.first ?? "", port: port)
+    guard onEvent != nil, let eventLoop = loop.mailbox.eventLoop, let host = addresses.first,
+      let address = try? SocketAddress(ipAddress: host, port: port)
     else { return end(TransportError(.connect, "there is no usable address")) }
 
     ClientBootstrap(group: eventLoop).connectTimeout(.lasting(connectSeconds))
@@ -55,7 +55,7 @@ package final class HTTP1Stream: @unchecked Sendable {
       .connect(to: address).whenComplete { result in
         switch result {
         case .success(let channel):
-          do { try self.send(request, on: channel, trust) } catch {
+          do { try self.send(request, to: host, on: channel, trust) } catch {
             channel.close(promise: nil)
             self.end(TransportError(of: error))
           }
@@ -68,11 +68,12 @@ package final class HTTP1Stream: @unchecked Sendable {
       }
   }
 
-  private func send(_ request: HTTP1Request, on channel: any Channel, _ trust: ServerTrust?) throws
-  {
+  private func send(
+    _ request: HTTP1Request, to host: String, on channel: any Channel, _ trust: ServerTrust?
+  ) throws {
     guard onEvent != nil else { return channel.close(promise: nil) }
     let pipeline = channel.pipeline.syncOperations
-    if let trust { try pipeline.addHandler(trust.handler(for: request.serverName)) }
+    if let trust { try pipeline.addHandler(trust.handler(for: request.serverName ?? host)) }
     try pipeline.addHandler(Input(self))
     try pipeline.addHTTPClientHandlers()
     try pipeline.addHandler(Response(self))

@@ -38,8 +38,7 @@ public final class ClientConnection: Sendable {
     let loop = (group ?? MultiThreadedEventLoopGroup.singleton).any()
     let mailbox = EventLoopMailbox(eventLoop: loop)
     let connectionState = ClientConnectionState()
-    let name = TLSFiles.serverName(endpoint, configuration.tls)
-    let host = name ?? endpoint.host
+    let host = configuration.tls?.serverName ?? TLSFiles.certifiedHost(of: endpoint)
     let bootstrap = ClientBootstrap(group: loop)
       .connectTimeout(.lasting(configuration.connectSeconds))
       .channelOption(
@@ -51,7 +50,7 @@ public final class ClientConnection: Sendable {
     let gate = bootstrap.channelInitializer { channel in
       channel.eventLoop.makeCompletedFuture {
         let pipeline = channel.pipeline.syncOperations
-        if let trust { try pipeline.addHandler(trust.handler(for: name)) }
+        if let trust { try pipeline.addHandler(trust.handler(for: host)) }
         try pipeline.addHandler(
           ClientHandshakeHandler(
             tls: configuration.tls, host: host, seconds: configuration.connectSeconds, ready: ready

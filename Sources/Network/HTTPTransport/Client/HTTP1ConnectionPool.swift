@@ -50,8 +50,8 @@ public final class HTTP1ConnectionPool: Sendable {
 /// The pool's key: an endpoint, and how its certificate is verified.
 struct HTTP1Server: Sendable {
   var endpoint: Endpoint
-  /// The name that the server's certificate must have, or nil for the endpoint's address.
-  var name: String?
+  /// The name or IP address that the server's certificate must have.
+  var name: String
   /// The CAs that verify the server, or nil for plain text.
   var trust: ServerTrust?
   var proxy: HTTPProxy?

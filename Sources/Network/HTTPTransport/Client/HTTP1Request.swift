@@ -11,7 +11,7 @@ public struct HTTP1Request: Sendable {
   public var path: String
   /// The `Host` header, or nil for the endpoint.
   public var host: String?
-  /// The name that the server's certificate must have, or nil for the endpoint's host.
+  /// The name or IP address that the server's certificate must have, or nil for the endpoint's host.
   public var serverName: String?
   /// The proxy through which the server is reached, if any.
   public var proxy: HTTPProxy?
@@ -45,7 +45,7 @@ public struct HTTP1Request: Sendable {
     completion: @escaping @Sendable (Result<HTTPResponse, TransportError>) -> Void
   ) {
     let server = HTTP1Server(
-      endpoint: endpoint, name: serverName ?? TLSFiles.serverName(endpoint, nil), trust: trust,
+      endpoint: endpoint, name: serverName ?? TLSFiles.certifiedHost(of: endpoint), trust: trust,
       proxy: proxy)
     let dispatch = HTTP1Dispatch(
       request: self, server: server, limit: limit, deadline: .now() + .lasting(seconds),

@@ -7,7 +7,8 @@ package import NIOSSL
 public struct ServerTrust: Sendable {
   private let context: NIOSSLContext
   private let isChecked: Bool
-  /// Whether the common name is accepted if a certificate has no subject alternative names.
+  /// Whether the common name is accepted if a certificate has no subject alternative names. NIOSSL's own check of the
+  /// host must then be on, because it compares that name.
   private let takesCommonNames: Bool
   /// Verifies in place of BoringSSL if the bundle has intermediate or leaf certificates, which it does not take as trust anchors.
   private let verifier: PeerCertificateVerifier?
@@ -24,7 +25,8 @@ public struct ServerTrust: Sendable {
       var configuration = NIOSSL.TLSConfiguration.makeClientConfiguration()
       configuration.applicationProtocols = ["http/1.1"]
       configuration.minimumTLSVersion = .tlsv12
-      if !verifies { configuration.certificateVerification = .none }
+      // NIOSSL would compare the certificate with the socket's peer, which may be a proxy. `handler` checks the host.
+      configuration.certificateVerification = verifies ? .noHostnameVerification : .none
       if !authorities.isEmpty {
         configuration.trustRoots = .certificates(try NIOSSLCertificate.fromPEMBytes(authorities))
       }
@@ -47,7 +49,7 @@ public struct ServerTrust: Sendable {
     }
   }
 
-  /// Loads the files in `options`.
+  /// Loads the files in `options`, for connections without a proxy.
   /// - Parameter protocols: the ALPN protocols to offer.
   package init(_ options: TLSConfiguration, protocols: [String] = ["http/1.1"])
     throws(TransportError)
@@ -64,30 +66,32 @@ public struct ServerTrust: Sendable {
   func isSame(as other: ServerTrust) -> Bool { context === other.context }
 
   /// Creates the TLS handler for one connection.
-  /// - Parameter name: the name that the server's certificate must have, or nil to check the IP address.
-  package func handler(for name: String?) throws -> NIOSSLClientHandler {
+  /// - Parameter host: the name or IP address that the server's certificate must have, whatever the socket's peer is.
+  package func handler(for host: String) throws -> NIOSSLClientHandler {
+    let address = (try? SocketAddress(ipAddress: host, port: 0))?.ipAddress
+    // SNI carries only names (RFC 6066, section 3).
+    let name = address == nil ? host : nil
+    guard isChecked else { return try NIOSSLClientHandler(context: context, serverHostname: name) }
+
+    let isForHost: @Sendable (Bytes) -> Bool = { certificate in
+      if let address { return HostNames.include(address: address, in: certificate) }
+      return HostNames.include(host, in: certificate)
+        || takesCommonNames && !HostNames.hasSANs(in: certificate)
+    }
+
     if let verifier {
       return try NIOSSLClientHandler(context: context, serverHostname: name) { presented, promise in
         let chain = try? verifier.verify(presented.map { try $0.toDERBytes() })
-        let isTrusted = chain?.first.map { leaf in name.map { matches($0, leaf) } ?? true }
+        let isTrusted = chain?.first.map(isForHost)
         promise.succeed(isTrusted == true ? .certificateVerified : .failed)
       }
     }
-    guard let name, isChecked else {
-      return try NIOSSLClientHandler(context: context, serverHostname: name)
-    }
-    // Check the name here, because NIOSSL also accepts a matching IP address, regardless of the requested name.
     return try NIOSSLClientHandler._makeSSLClientHandler(context: context, serverHostname: name) {
       certificate, channel in
-      (try? certificate.toDERBytes()).map { matches(name, $0) } == true
+      (try? certificate.toDERBytes()).map(isForHost) == true
         ? channel.eventLoop.makeSucceededVoidFuture()
         : channel.eventLoop.makeFailedFuture(TransportError.otherName)
     }
-  }
-
-  private func matches(_ name: String, _ certificate: Bytes) -> Bool {
-    HostNames.include(name, in: certificate)
-      || takesCommonNames && !HostNames.hasSANs(in: certificate)
   }
 }
 

@@ -1,7 +1,6 @@
 internal import Glibc
 package import KeelsonCertificates
 internal import KeelsonPrimitives
-internal import NIOCore
 package import NIOSSL
 internal import Synchronization
 
@@ -62,14 +61,15 @@ package enum TLSFiles {
     }
   }
 
-  /// Returns the name to expect in the server's certificate. It is nil for an IP address, which is verified but not
-  /// sent as SNI.
-  package static func serverName(_ endpoint: Endpoint, _ options: TLSConfiguration?) -> String? {
-    if let name = options?.serverName { return name }
-    guard case .tcp(let host, _) = endpoint,
-      (try? SocketAddress(ipAddress: host, port: 0)) == nil
-    else { return nil }
-    return host
+  /// Returns the name or IP address to expect in the certificate of the server at `endpoint`.
+  static func certifiedHost(of endpoint: Endpoint) -> String {
+    switch endpoint.host {
+    case nil: "localhost"
+    // A connection to the unspecified address reaches loopback.
+    case "0.0.0.0"?: "127.0.0.1"
+    case "::"?: "::1"
+    case let host?: host
+    }
   }
 
   /// Creates the verifier for client certificates, or returns nil if none are requested.

@@ -21,7 +21,7 @@ class MockServer(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", next(PORTS)), Handler)
         self.respond, self.url = respond, f"https://127.0.0.1:{self.server_port}"
         authority = Pair(case.folder / f"mock-ca-{self.server_port}")
-        pair = Pair(case.folder / f"mock-{self.server_port}", authority, "serverAuth", hosts="IP:127.0.0.1,DNS:mock.test")
+        pair = Pair(case.folder / f"mock-{self.server_port}", authority, "serverAuth", hosts="IP:127.0.0.1,IP:192.0.2.1,DNS:mock.test")
         self.ca = authority.certificate
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(pair.certificate, pair.key)

@@ -335,16 +335,31 @@ class SignIn(Case):
             client.get(core("configmaps?watch=true&timeoutSeconds=3&fieldSelector=metadata.name%3Dnew", "kube-public"))["type"], "ADDED"
         )
 
-    def test_proxy(self):
-        proxy, self.mock.url = MockProxy(self, self.mock), "https://mock.test"
-        self.make_keys()
+    def start_behind_proxy(self, host):
+        """Starts a member whose issuer and webhooks are at a host that only the proxy knows."""
+        proxy, self.mock.url = MockProxy(self, self.mock), f"https://{host}"
         self.configure(self.issuers()[:1])
-        member = Member(self, f"--authentication-config={self.config}", *self.webhook_flags("RBAC,Webhook"))
+        member = Member(self, f"--authentication-config={self.config}", *self.webhook_flags("RBAC,Webhook"), name=host)
         member.wrapper = ["env", f"HTTPS_PROXY={proxy.url}", "NO_PROXY=other.test"]
-        member.start()
-        until(lambda: self.user(member, self.token("staff", STAFF)), "the issuer", 0.5)
-        self.assertEqual(Client(member.port, "good").status(core("configmaps/allowed")), 404)
-        self.assertEqual(set(proxy.requests), {"CONNECT mock.test:443 HTTP/1.1"})
+        return member.start(), proxy
+
+    def test_proxy(self):
+        self.make_keys()
+        for host in "mock.test", "192.0.2.1":
+            member, proxy = self.start_behind_proxy(host)
+            until(lambda member=member: self.user(member, self.token("staff", STAFF)), "the issuer", 0.5)
+            self.assertEqual(Client(member.port, "good").status(core("configmaps/allowed")), 404)
+            self.assertEqual(set(proxy.requests), {f"CONNECT {host}:443 HTTP/1.1"})
+
+    def test_certificate_for_the_proxy_is_refused(self):
+        self.make_keys()
+        member, _ = self.start_behind_proxy("192.0.2.2")
+        self.assertEqual(Client(member.port, "good").status(core("configmaps/allowed")), 401)
+        self.assertEqual(self.reviews, [])
+
+        self.assertIsNone(self.user(member, self.token("staff", STAFF)))
+        refusal = "openid-configuration: the certificate is for another name"
+        until(lambda: refusal in member.process.log.read_text(), "the log")
 
     def test_mistakes_stop_the_start(self):
         staff = self.issuers()[0]
