@@ -285,6 +285,8 @@ let package = Package(
 
     // ObjectTools: manifests, recovery and the access review, without I/O.
     module(
+      "ObjectTools/Dependencies", ["APIMachinery", "Documents", "Primitives", "Serialization"]),
+    module(
       "ObjectTools/StoredObjects",
       [
         "APIMachinery", "Admission", "Controllers", "Documents", "Kinds", "Primitives", "Registry",
@@ -296,8 +298,8 @@ let package = Package(
     module(
       "ObjectTools/ObjectRecovery",
       [
-        "APIMachinery", "Documents", "Kinds", "StoredObjects", "ObjectPrinting", "Primitives",
-        "Registry", "Serialization",
+        "APIMachinery", "Dependencies", "Documents", "Kinds", "StoredObjects", "ObjectPrinting",
+        "Primitives", "Registry", "Serialization",
       ]),
     module(
       "ObjectTools/TakeoverPreflight",
@@ -308,9 +310,9 @@ let package = Package(
     module(
       "ObjectTools/Manifests",
       [
-        "APIMachinery", "Admission", "Authorization", "CEL", "Certificates", "Documents",
-        "FieldManager", "Kinds", "StoredObjects", "ObjectPrinting", "Primitives", "Registry",
-        "Requests", "Serialization",
+        "APIMachinery", "Admission", "Authorization", "CEL", "Certificates", "Dependencies",
+        "Documents", "FieldManager", "Kinds", "StoredObjects", "ObjectPrinting", "Primitives",
+        "Registry", "Requests", "Serialization",
       ]),
     module(
       "ObjectTools/ObjectSources",
@@ -694,7 +696,8 @@ let package = Package(
       "KubernetesRules/Registry",
       [
         "APIMachinery", "Admission", "Audit", "Authentication", "Authorization", "Certificates",
-        "Controllers", "CoreKinds", "Documents", "Encoding", "FieldManager", "Kinds",
+        "Controllers", "CoreKinds", "Dependencies", "Documents", "Encoding", "FieldManager",
+        "Kinds",
         "KubernetesRecordings", "StoredObjects", "Primitives", "Registry", "Requests",
         "Serialization", "TakeoverPreflight",
       ]),

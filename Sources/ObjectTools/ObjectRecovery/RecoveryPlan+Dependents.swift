@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
 internal import KeelsonDocuments
 package import KeelsonPrimitives
 internal import KeelsonSerialization
@@ -25,39 +26,66 @@ extension RecoveryPlan {
     }
     replaced += collected
 
-    let writtenKeys = Set(written.map(\.past.record.key))
-    let related = RelatedObjects(to: replaced, in: search.table)
-    let tokenPrefixes = replaced.filter { $0.type.isA(.serviceAccounts) }
-      .map { ResourceType.secrets.prefix(namespace: $0.namespace) }
-    let records = try await history.records(at: related.scope, revision: nil) { record in
-      if writtenKeys.contains(record.key) { return false }
-      return record.isEncrypted || related.isCandidate(record)
-        || tokenPrefixes.contains { record.key.starts(with: $0) }
+    let candidates = try await Self.candidates(
+      dependingOn: replaced, besides: written, search.table, in: history)
+    var graph = DependencyGraph(search.table)
+    for record in candidates + written.compactMap(\.live) {
+      graph.insert(record)
     }
-    var candidates = records.compactMap { record in
-      search.table.type(ofKey: record.key).map { PastObject(record, of: $0) }
-    }
-    // An overwritten object is only as safe as the owners that it gets.
-    if !collected.isEmpty { candidates += written.filter(\.mustStayLive).map(\.past) }
+    let forecast = graph.forecast(
+      after: written.map { .write($0.past.record) } + collected.map { .delete($0.record.key) })
 
-    var losses = (collected + Self.orphans(of: replaced, among: candidates))
-      .filter { !RelatedObjects.derivedKinds.contains($0.type.qualifiedName) }.map(\.fullTitle)
-    for claim in replaced where claim.type.isA(.persistentVolumeClaims) {
-      let volume = StoredValue(claim.record.value).object?.string("spec", "volumeName") ?? ""
-      if !volume.isEmpty { losses.append("persistentvolume/\(volume) with its data") }
+    // An overwritten object is only as safe as the owners that it gets. The others are written anew.
+    let rewritten = Set(written.filter { !$0.mustStayLive }.map(\.past.record.key))
+    let deleted = forecast.consequences.filter {
+      forecast.deletion(of: $0.key) != nil && !rewritten.contains($0.key)
     }
-    losses = Set(losses + bindings).sorted()
-    if records.contains(where: \.isEncrypted) {
-      losses.append("encrypted objects, which only --encryption-provider-config can rule out")
+    var losses = Set(bindings)
+    for node in deleted + collected.compactMap({ forecast.graph.nodes[$0.record.key] })
+    where node.type?.isDerived != true {
+      losses.insert(node.type?.isVolume == true ? "\(node.title) with its data" : node.place)
     }
-    return losses
+    // Even a retained volume stays bound to the UID of the claim that is gone.
+    for claim in replaced {
+      guard let key = Self.volumeKey(ofClaim: claim), let volume = Volume.type.identity(ofKey: key)
+      else { continue }
+      losses.insert("\(Volume.type.title(of: volume.name)) with its data")
+    }
+
+    let unreadable: ByteString =
+      "encrypted objects, which only --encryption-provider-config can rule out"
+    return losses.sorted() + (candidates.contains(where: \.isEncrypted) ? [unreadable] : [])
+  }
+
+  /// Reads the live objects that may depend on some others, directly or not.
+  private static func candidates(
+    dependingOn roots: [PastObject], besides written: [Item], _ table: ResourceTable,
+    in history: some RecordHistory
+  ) async throws -> [StoredRecord] {
+    let writtenKeys = Set(written.map(\.past.record.key))
+    let related = RelatedObjects(to: roots, in: table)
+    let records = try await history.records(at: related.scope, revision: nil) { record in
+      guard !writtenKeys.contains(record.key), let type = table.type(ofKey: record.key) else {
+        return false
+      }
+      return record.isEncrypted || related.isCandidate(record)
+        || DependencyNode.mayHaveParents(record, type)
+    }
+
+    // Volumes are cluster-scoped, and so outside the scope of their claims.
+    let volumeKeys = records.compactMap { record in
+      table.type(ofKey: record.key).flatMap { volumeKey(ofClaim: PastObject(record, of: $0)) }
+    }
+    if volumeKeys.isEmpty { return records }
+    return try await records
+      + history.records(at: volumeKeys, revision: nil) { !writtenKeys.contains($0.key) }
   }
 
   /// Returns the keys of the revived objects' owners, which an earlier command may have recovered.
   package func ownerKeys(after search: RecoverySearch) -> Set<Bytes> {
     let keys = items.filter(\.isRevived).flatMap { item in
       (item.past.metadata?.owners ?? []).compactMap {
-        Self.key(of: $0, in: item.namespace, search.table)
+        Dependency(on: $0, in: item.namespace, search.table).key
       }
     }
     return Set(keys)
@@ -69,20 +97,5 @@ extension RecoveryPlan {
       $0.past.metadata == nil ? $0.isWritten : $0.isRevived && search.hasEarlierStates
     }
     return Set(unknown.map(\.past.record.key))
-  }
-
-  private static func orphans(of replaced: [PastObject], among candidates: [PastObject])
-    -> [PastObject]
-  {
-    var goneUIDs = Set(replaced.compactMap(\.metadata?.uid))
-    // Only its dependents show the UID of an encrypted object.
-    let unreadable = Set(replaced.filter { $0.metadata == nil }.map { [$0.type.kind, $0.name] })
-    for owner in candidates.flatMap({ $0.metadata?.owners ?? [] })
-    where unreadable.contains([owner.kind, owner.name]) {
-      goneUIDs.insert(owner.uid)
-    }
-
-    let keys = CollectorModel(candidates).deletions(afterRemoving: Array(goneUIDs))
-    return candidates.filter { keys.contains($0.record.key) }
   }
 }

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
@@ -28,41 +29,60 @@ extension RecoveryPlan {
       return
     }
 
-    let objects = live.values.compactMap { record in
-      table.type(ofKey: record.key).map { PastObject(record, of: $0) }
-    }
-    let collector = CollectorModel(objects)
-    let collectable = collector.deletions(afterRemoving: replacements.compactMap(\.liveUID))
+    let graph = DependencyGraph(complete: live.values, table)
+    let unchanged = graph.forecast()
+    let collectable = Self.collectableKeys(afterWriting: replacements, unchanged)
     for index in items.indices {
       items[index].mayBeCollected = collectable.contains(items[index].past.record.key)
     }
 
     // An object that is written early must not refer to an owner that is missing at any time.
-    let unreliable =
-      objects.filter { collectable.contains($0.record.key) } + items.filter(\.isRevived).map(\.past)
+    let unreliableUIDs =
+      collectable.compactMap { graph.nodes[$0]?.uid }
+      + items.filter(\.isRevived).compactMap(\.past.metadata?.uid)
     let early = movableItems(
-      among: endangeredItems(in: makeBatches(startingWith: []), collector),
-      unreliableUIDs: Set(unreliable.compactMap(\.metadata?.uid)))
+      among: endangeredItems(in: makeBatches(startingWith: []), after: unchanged),
+      unreliableUIDs: Set(unreliableUIDs), table)
     batches = makeBatches(startingWith: early)
-    endangered = endangeredItems(in: batches, collector)
+    endangered = endangeredItems(in: batches, after: unchanged)
   }
 
-  private func endangeredItems(in batches: [[Int]], _ collector: CollectorModel) -> [Int] {
-    let deleted = collector.deletions(during: batches.map { batch in batch.map { items[$0] } })
+  /// Returns the keys of the live objects that controllers may delete because others are replaced.
+  private static func collectableKeys(afterWriting replacements: [Item], _ start: Forecast)
+    -> Set<Bytes>
+  {
+    var forecast = start
+    let collected = forecast.apply(replacements.map { .write($0.past.record) })
+
+    // A replaced object can itself be collected before its turn.
+    let replaced = replacements.compactMap { start.graph.nodes[$0.past.record.key] }
+    let dependents = start.graph.descendants(of: replaced) { $0.uid != nil && $0.uid == $1.uid }
+    return dependents.intersection(replaced.map(\.key)).union(collected)
+  }
+
+  /// Returns the items that must stay live, but are deleted if controllers react to each transaction at once.
+  private func endangeredItems(in batches: [[Int]], after start: Forecast) -> [Int] {
+    var forecast = start
+    var deleted: Set<Bytes> = []
+    for batch in batches {
+      deleted.formUnion(forecast.apply(batch.map { .write(items[$0].past.record) }))
+    }
     return items.indices.filter {
       items[$0].mustStayLive && deleted.contains(items[$0].past.record.key)
     }
   }
 
   /// Returns the items that need no other write before theirs, and whose own write harms no other.
-  private func movableItems(among candidates: [Int], unreliableUIDs: Set<ByteString>) -> [Int] {
+  private func movableItems(
+    among candidates: [Int], unreliableUIDs: Set<ByteString>, _ table: ResourceTable
+  ) -> [Int] {
     let writtenKeys = Set(items.filter(\.isWritten).map(\.past.record.key))
     return candidates.filter { index in
       let item = items[index]
       if item.isReplacement || item.past.type.isA(.resourceQuotas) { return false }
       let neededKeys = [Self.crdKey(of: item), Self.claimKey(of: item)].compactMap(\.self)
-      return unreliableUIDs.isDisjoint(with: item.past.parentUIDs)
-        && writtenKeys.isDisjoint(with: neededKeys)
+      let parentUIDs = DependencyNode(item.past.record, table)?.dependencies.compactMap(\.uid) ?? []
+      return unreliableUIDs.isDisjoint(with: parentUIDs) && writtenKeys.isDisjoint(with: neededKeys)
     }
   }
 

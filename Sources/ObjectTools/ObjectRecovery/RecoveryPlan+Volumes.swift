@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
@@ -8,7 +9,7 @@ extension RecoveryPlan.Item {
 
   /// Gives a volume the policy `Retain`, because controllers erase one whose claim is absent even for
   /// a moment. Returns false if that is impossible.
-  mutating func retainVolume(among records: [Bytes: StoredRecord], _ pending: PendingDeletions)
+  mutating func retainVolume(among records: [Bytes: StoredRecord], _ pending: Forecast)
     -> Bool
   {
     guard isVolume, live?.value != past.record.value else { return true }
@@ -39,7 +40,7 @@ extension RecoveryPlan.Item {
 }
 
 extension RecoveryPlan {
-  mutating func noteRetainedVolumes(_ planned: [Bytes: StoredRecord], _ pending: PendingDeletions) {
+  mutating func noteRetainedVolumes(_ planned: [Bytes: StoredRecord], _ pending: Forecast) {
     for item in items where item.isWritten && item.past.type.isA(Volume.type) {
       if let policy = item.formerReclaimPolicy {
         let hasClaim = Volume(item.past.record)?.hasLastingClaim(among: planned, pending) == true
@@ -60,7 +61,7 @@ extension RecoveryPlan {
   }
 
   /// Reports the claims that do not get their data back.
-  mutating func checkClaims(_ planned: [Bytes: StoredRecord], _ pending: PendingDeletions) {
+  mutating func checkClaims(_ planned: [Bytes: StoredRecord], _ pending: Forecast) {
     for item in items where item.isWritten || item.action == .unchanged || item.action == .keep {
       guard let key = Self.volumeKey(of: item) else { continue }
       let name = Volume.type.identity(ofKey: key)?.name ?? ""
@@ -82,7 +83,10 @@ extension RecoveryPlan {
         omissions.append("\(title) cannot be checked without --encryption-provider-config")
         continue
       }
-      guard pending.causes[key] == nil else {
+      // A volume that lacks another claim is reported below.
+      if let deletion = pending.deletion(of: key),
+        deletion.cause == .request || deletion.through != nil
+      {
         omissions.append("\(title) is being deleted; recover that too, with --overwrite")
         continue
       }
@@ -106,9 +110,11 @@ extension RecoveryPlan {
     item.past.type.isA(Volume.type) ? Volume(item.past.record)?.claimKey : nil
   }
 
-  static func volumeKey(of item: Item) -> Bytes? {
-    guard item.past.type.isA(.persistentVolumeClaims) else { return nil }
-    let name = StoredValue(item.past.record.value).object?.string("spec", "volumeName") ?? ""
+  static func volumeKey(of item: Item) -> Bytes? { volumeKey(ofClaim: item.past) }
+
+  static func volumeKey(ofClaim claim: PastObject) -> Bytes? {
+    guard claim.type.isA(.persistentVolumeClaims) else { return nil }
+    let name = StoredValue(claim.record.value).object?.string("spec", "volumeName") ?? ""
     return name.isEmpty || name.hasSuffix("/") ? nil : Volume.type.key(namespace: nil, name: name)
   }
 }

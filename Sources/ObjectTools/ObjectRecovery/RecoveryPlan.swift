@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
 internal import KeelsonDocuments
 internal import KeelsonObjectPrinting
 public import KeelsonPrimitives
@@ -87,7 +88,7 @@ public struct RecoveryPlan: Sendable {
       Item(past: $0, deletedBy: search.deleters[$0.record.key])
     }
     let live = try await liveRecords(in: store, search.pastTable)
-    let alreadyPending = PendingDeletions(among: live, search.pastTable)
+    let alreadyPending = DependencyGraph(complete: live.values, search.pastTable).forecast()
     for index in items.indices {
       items[index].live = live[items[index].past.record.key]
       let isHarmless = items[index].retainVolume(among: live, alreadyPending)
@@ -116,10 +117,10 @@ public struct RecoveryPlan: Sendable {
     try await orderWrites(to: store, live, search.pastTable)
 
     let planned = records(afterWritingTo: live)
-    let pending = PendingDeletions(among: planned, search.pastTable)
+    let pending = DependencyGraph(complete: planned.values, search.pastTable).forecast()
     noteRetainedVolumes(planned, pending)
     checkClaims(planned, pending)
-    note(pending, search.pastTable)
+    note(pending)
     noteReusedNamespaces(planned)
     noteLifetimes(search.pastTable)
     omissions += search.lostCRDs.sorted().map {
@@ -127,19 +128,23 @@ public struct RecoveryPlan: Sendable {
     }
   }
 
-  /// Reads the items' keys, their volumes and claims, and their owners and containers at any depth.
+  /// Reads the items' keys, their volumes and claims, and all that these depend on at any depth.
   private func liveRecords(in store: some WritableObjectStore, _ table: ResourceTable)
     async throws(StoreFailure) -> [Bytes: StoredRecord]
   {
+    func parents(of record: StoredRecord) -> [Bytes] {
+      DependencyNode(record, table)?.dependencies.compactMap(\.key) ?? []
+    }
+
     let past = items.map(\.past.record)
     var live = try await store.recordsByKey(at: past.map(\.key))
     var read = Set(past.map(\.key))
     var wanted = items.compactMap(Self.volumeKey) + items.compactMap(Self.claimKey)
-    wanted += (past + live.values).flatMap { PendingDeletions.parents(of: $0, table) }
+    wanted += (past + live.values).flatMap(parents)
     while !wanted.isEmpty {
       let records = try await store.admissionRecords(wanted.filter { read.insert($0).inserted })
       live.merge(records) { first, _ in first }
-      wanted = records.values.flatMap { PendingDeletions.parents(of: $0, table) }
+      wanted = records.values.flatMap(parents)
     }
     return live
   }
@@ -239,7 +244,7 @@ public struct RecoveryPlan: Sendable {
     for item in items where item.isWritten {
       let owners = item.past.metadata?.owners ?? []
       guard let owner = owners.first,
-        owners.allSatisfy({ Self.key(of: $0, in: item.namespace, table) == nil })
+        owners.allSatisfy({ Dependency(on: $0, in: item.namespace, table).key == nil })
       else { continue }
       notes.append(
         "\(item.title) has an owner of the unknown kind \(owner.kind), and may be collected when that kind is installed"
@@ -248,18 +253,6 @@ public struct RecoveryPlan: Sendable {
     if items.contains(where: { $0.isWritten && $0.past.type.isEvent }) {
       notes.append("a kube-apiserver does not let recovered Events expire")
     }
-  }
-
-  /// Returns an owner's key, or nil if the garbage collector cannot resolve it either.
-  static func key(
-    of owner: ObjectMetadata.Owner, in namespace: ByteString?, _ table: ResourceTable
-  ) -> Bytes? {
-    let group = ResourceTable.groupAndVersion(owner.apiVersion).group
-    guard let type = table.types(inGroup: group).first(where: { $0.kind == owner.kind }),
-      !type.isNamespaced || namespace != nil,
-      !owner.name.isEmpty, !owner.name.hasSuffix("/")
-    else { return nil }
-    return type.key(namespace: namespace, name: owner.name)
   }
 }
 

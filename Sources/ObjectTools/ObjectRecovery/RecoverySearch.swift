@@ -1,4 +1,5 @@
 public import KeelsonAPIMachinery
+internal import KeelsonDependencies
 public import KeelsonDocuments
 internal import KeelsonKinds
 public import KeelsonPrimitives
@@ -20,7 +21,7 @@ public struct PastObject: Sendable {
     (self.type, self.record, metadata) = (type, record, ObjectMetadata(record.value))
   }
 
-  var isContainer: Bool { type.isA(.namespaces) || type.isA(.customResourceDefinitions) }
+  var isContainer: Bool { type.isContainer }
   var name: ByteString { type.identity(ofKey: record.key)?.name ?? "" }
   var namespace: ByteString? { type.identity(ofKey: record.key)?.namespace }
 
@@ -271,13 +272,13 @@ public struct RecoverySearch {
       try await source.forEachChange(below: Bytes("/registry/".utf8), in: start.next...end) {
         change in
         while let root = rest.first, root.revision ?? end < change.modRevision {
-          found += state.family(of: rest.removeFirst().object).map { ($0, root.revision) }
+          found += state.dependents(of: rest.removeFirst().object).map { ($0, root.revision) }
         }
         state.apply(change)
         namespaces.apply(change)
       }
     }
-    for root in rest { found += state.family(of: root.object).map { ($0, root.revision) } }
+    for root in rest { found += state.dependents(of: root.object).map { ($0, root.revision) } }
 
     // An owned Namespace or CRD has taken its contents along, and only those of roots were read.
     let rootRevisions = Dictionary(grouping: roots, by: \.object.record.key)

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
 internal import KeelsonKinds
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
@@ -13,17 +14,11 @@ struct RelatedObjects {
   /// The namespaces and the names of the CRDs among the roots.
   private let containers: Set<ByteString>
   private var objects: [Bytes: PastObject] = [:]
-  /// The keys that have been in each container, or had each owner's UID.
-  private var members: [ByteString: Set<Bytes>] = [:]
+  private var graph: DependencyGraph
   /// The objects outside the containers whose owners are unknown, because they are encrypted.
   private(set) var encrypted: Set<Bytes> = []
   /// The namespaces of the roots; nil if a root can own objects anywhere.
   private let namespaces: Set<ByteString>?
-
-  /// The kinds that hold no data, and that controllers create again for a recovered owner.
-  static let derivedKinds: Set<ByteString> = [
-    "pods", "replicasets.apps", "controllerrevisions.apps", "endpointslices.discovery.k8s.io",
-  ]
 
   init(to roots: [PastObject], in table: ResourceTable) {
     let places = Set(roots.map { $0.type.isA(.namespaces) ? $0.name : $0.namespace })
@@ -31,9 +26,7 @@ struct RelatedObjects {
     let prefixes = table.types.filter(Self.isRecovered).flatMap { type -> [Bytes] in
       // A cluster-scoped object can own any object, and only it can own another cluster-scoped one.
       // But the recovery of a Namespace must not read all pods of a cluster.
-      if places.contains(nil)
-        || hasClusterScopedRoot && !Self.derivedKinds.contains(type.qualifiedName)
-      {
+      if places.contains(nil) || hasClusterScopedRoot && !type.isDerived {
         return [type.prefix()]
       }
       return type.isNamespaced ? places.map { type.prefix(namespace: $0) } : []
@@ -41,6 +34,7 @@ struct RelatedObjects {
     scope = Set(prefixes).sorted { isOrdered($0, before: $1) }
     namespaces = places.contains(nil) ? nil : Set(places.compactMap(\.self))
     self.table = table
+    graph = DependencyGraph(table)
     containers = Set(roots.compactMap(Self.container))
   }
 
@@ -81,6 +75,7 @@ struct RelatedObjects {
   /// Applies a version, or a deletion.
   mutating func apply(_ record: StoredRecord) {
     objects[record.key] = nil
+    graph.remove(record.key)
     guard let (type, containers) = place(of: record) else { return }
     if containers.isEmpty, record.isEncrypted,
       scope.contains(where: { record.key.starts(with: $0) })
@@ -90,27 +85,21 @@ struct RelatedObjects {
     let object = PastObject(record, of: type)
     if object.metadata?.isDeleted == true { return }
     objects[record.key] = object
-    for group in containers + (object.metadata?.owners ?? []).map(\.uid) {
-      members[group, default: []].insert(record.key)
-    }
+    graph.insert(record)
   }
 
   /// Returns the contents of a root, and everything that it or those contents own.
-  func family(of root: PastObject) -> [PastObject] {
-    var found = (Self.container(root).flatMap { members[$0] } ?? []).compactMap { objects[$0] }
-    var owners = [root] + found
-    var visited = Set(owners.map(\.record.key))
-    while let owner = owners.popLast() {
-      guard let uid = owner.metadata?.uid else { continue }
-      for key in members[uid] ?? [] {
-        guard let object = objects[key],
-          object.metadata?.owners.contains(where: { $0.uid == uid }) == true,
-          visited.insert(key).inserted
-        else { continue }
-        found.append(object)
-        owners.append(object)
+  func dependents(of root: PastObject) -> [PastObject] {
+    guard let node = DependencyNode(root.record, table) else { return [] }
+    let keys = graph.descendants(of: [node]) { dependency, parent in
+      switch dependency.relation {
+      case .owner: dependency.uid == parent.uid
+      // Only the contents of the roots have been read.
+      case .container: parent.key == node.key
+      case .account, .claim, .service: false
       }
     }
-    return found
+    return keys.subtracting([node.key]).sorted { isOrdered($0, before: $1) }
+      .compactMap { objects[$0] }
   }
 }

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
@@ -29,8 +30,8 @@ struct Volume {
   }
 
   /// The status cannot tell this, because it may say `Bound` after the claim is gone.
-  func hasLastingClaim(among records: [Bytes: StoredRecord], _ pending: PendingDeletions) -> Bool {
-    guard let key = claimKey, pending.causes[key] == nil, let claim = records[key] else {
+  func hasLastingClaim(among records: [Bytes: StoredRecord], _ pending: Forecast) -> Bool {
+    guard let key = claimKey, pending.deletion(of: key) == nil, let claim = records[key] else {
       return false
     }
     return ObjectMetadata(claim.value)?.uid == claimUID

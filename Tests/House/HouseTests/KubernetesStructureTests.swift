@@ -36,7 +36,7 @@ struct KubernetesStructureTests {
   private static let resourceSpecificModules =
     kindModules + [
       "Admission", "Audit", "Authentication", "Authorization", "Controllers", "Manifests",
-      "AccessReview", "StoredObjects",
+      "AccessReview", "Dependencies", "StoredObjects",
       "ObjectPrinting", "ObjectRecovery", "TakeoverPreflight",
     ]
 
