@@ -92,6 +92,8 @@ kube:
 manifests: []
 # Deletes the objects that have left "manifests". An empty list deletes nothing.
 pruneManifests: false
+# Removes the fields that kubectl and similar tools have added to these objects.
+removeManifestDrift: false
 
 backup:
   # The leader archives full backups and all changes here: s3://BUCKET/PREFIX, with options such as ?endpoint=URL&region=NAME&sse=AES256.

@@ -41,10 +41,15 @@ async function list(namespace) {
 
 async function members(set) {
   const report = await get("sets", { ...set, view: "status" });
-  return table(["Name", "Kind", "Namespace", "Drift", "Readiness"], report.members.map((member) => [
-    objectLink(member), [member.kind, member.hook && element("span.muted", " (hook)")], member.namespace, badge(member.drift),
-    [badge(member.readiness), member.reason && element("span.muted", ` ${member.reason}`)],
-  ]));
+  const added = ({ field, manager }) => element("div.muted", `${manager} added ${field}`);
+  return [
+    report.set.folder && element("p", `Manifests folder: ${report.set.folder}`),
+    table(["Name", "Kind", "Namespace", "Drift", "Readiness"], report.members.map((member) => [
+      objectLink(member), [member.kind, member.hook && element("span.muted", " (hook)")], member.namespace,
+      [badge(member.drift), ...(member.added ?? []).map(added)],
+      [badge(member.readiness), member.reason && element("span.muted", ` ${member.reason}`)],
+    ])),
+  ];
 }
 
 async function versions(set) {

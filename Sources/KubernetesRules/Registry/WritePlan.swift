@@ -104,6 +104,7 @@ public struct WritePlan: Sendable {
   var claims: ServiceAllocations { ServiceAllocations(object) }
 
   public var annotations: Value? { object[path: "metadata", "annotations"] }
+  package var managedFields: [Value] { object.list("metadata", "managedFields") }
   package var isTerminating: Bool { object[path: "metadata", "deletionTimestamp"] != nil }
 
   /// Returns the response body. `revision` is that of the write, and is ignored if nothing changes.

@@ -123,6 +123,9 @@ public struct WriteRequest: Sendable {
 
   public var key: Bytes { target.key }
 
+  /// The kind's schema in the request's version; nil if it is unknown.
+  package var schema: SchemaType? { target.schema }
+
   package var author: ChangeAuthor {
     builtInAuthor.map(ChangeAuthor.init(builtIn:)) ?? target.options.author
   }

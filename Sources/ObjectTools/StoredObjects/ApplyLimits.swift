@@ -7,6 +7,9 @@ public enum ApplyLimits {
   public static let applyParsingSteps = 480_000_000
   /// The number of versions that an apply set keeps.
   public static let applySetVersions = 10
+  /// The number of objects that a plan reads to find what its deletions take along. Beyond it, a
+  /// warning says that the list is incomplete, and no Namespace or CRD is pruned.
+  public static let surveyedObjects = 500_000
   /// The maximum number of errors, and of warnings, that an atomic apply lists.
   public static let applyMessages = 1_000
 }

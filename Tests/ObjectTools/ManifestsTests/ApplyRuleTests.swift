@@ -277,7 +277,7 @@ struct RollbackTests {
     let entries: ByteString =
       #"[{"outcome":"ready"},{"outcome":"failed"},{"outcome":"unknown"},{}]"#
     let versions = try Value(json: Bytes(entries.utf8)).elements?.map {
-      ApplySetHistory.Version($0)
+      ApplySetVersion($0)
     }
     #expect(versions?.map(\.outcome) == [.ready, .failed, .unknown, .unknown])
   }
@@ -295,9 +295,9 @@ struct RollbackTests {
       "time":"2026-01-01T00:00:00Z","user":"ann","version":11}
       """
     let entry = try Value(json: Bytes(text.utf8))
-    let version = ApplySetHistory.Version(entry)
+    let version = ApplySetVersion(entry)
     #expect(version.value == entry)
-    #expect((ApplySetHistory.lastWithoutFailure(among: [version]) != nil) == isGood)
+    #expect((ApplySetVersion.lastWithoutFailure(among: [version]) != nil) == isGood)
   }
 
   @Test("reads and writes the entry of a version whose members were pruned without a new one")
@@ -307,10 +307,10 @@ struct RollbackTests {
       "time":"2027-01-01T01:12:02Z","user":"ann","version":1}
       """
     let entry = try Value(json: Bytes(text.utf8))
-    let version = ApplySetHistory.Version(entry)
+    let version = ApplySetVersion(entry)
     #expect(version.isPruned)
     #expect(version.value == entry.with("chunks", nil))
-    #expect(!ApplySetHistory.Version(entry.with("pruned", nil)).isPruned)
+    #expect(!ApplySetVersion(entry.with("pruned", nil)).isPruned)
   }
 
   /// Replaces the last line of version 1, and the user of all versions.

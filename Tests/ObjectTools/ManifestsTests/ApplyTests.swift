@@ -32,13 +32,17 @@ func crd(_ kind: ByteString, size: ByteString = "") -> ByteString {
 /// A store to which tests send the parameters of the apply request.
 struct Target {
   let store = FakeStore()
+  /// Supplies the bits of UIDs.
+  var random: @Sendable () -> UInt64 = { .random(in: 0 ... .max) }
 
   @discardableResult
   func apply(_ text: ByteString, _ query: ByteString = "") async throws -> ApplyResult {
-    try await AtomicApply(
-      AtomicRequest(QueryParameters(query).all), to: store, by: "ann", now: { 1_700_000_000 },
-      random: { .random(in: 0 ... .max) }
-    ).run([MemoryFile(text)])
+    try await apply(text, AtomicRequest(QueryParameters(query).all))
+  }
+
+  func apply(_ text: ByteString, _ request: AtomicRequest) async throws -> ApplyResult {
+    try await AtomicApply(request, to: store, by: "ann", now: { 1_700_000_000 }, random: random)
+      .run(request.hasBody ? [MemoryFile(text)] : [])
   }
 
   /// Returns a line for each object, error and warning.

@@ -5,7 +5,8 @@ import KeelsonPrimitives
 import Testing
 
 func validating(
-  _ text: ByteString, with context: ByteString = "", options: ImportOptions = ImportOptions()
+  _ text: ByteString, with context: ByteString = "",
+  options: ValidationOptions = ValidationOptions()
 ) async throws -> ManifestValidation.Findings {
   let validation = ManifestValidation(options, now: { 1_700_000_000 }, random: { 2 })
   #expect(try await validation.assume([MemoryFile(context)]) == [])
@@ -35,7 +36,7 @@ struct ValidationTests {
     let text = manifest(
       "Pod", "a",
       "spec: {containers: [{name: c, image: i}], volumes: [{name: v, emptyDir: {mode: 448}}]}")
-    var options = ImportOptions()
+    var options = ValidationOptions()
     #expect(try await validating(text, options: options).errors == [])
     options.release = .v1dot36
     let errors = try await validating(text, options: options).errors
@@ -85,7 +86,7 @@ struct ValidationTests {
   func units() async throws {
     let cake = manifest("Cake", "a", "size: 9", in: "example.test/v1")
     let texts = [cake, crd("Cake", size: "maximum: 5") + cake, crd("Cake") + cake]
-    let findings = try await ManifestValidation(ImportOptions(), now: { 1 }, random: { 2 })
+    let findings = try await ManifestValidation(ValidationOptions(), now: { 1 }, random: { 2 })
       .validate(texts.map { ClusterManifests([MemoryFile($0)]) })
     #expect(findings.summary.applied == 4)
     #expect(findings.summary.failed == 1)
@@ -112,7 +113,7 @@ struct ValidationTests {
 
   @Test("skips on request only what could be a custom resource without its CRD")
   func missingSchemas() async throws {
-    var options = ImportOptions()
+    var options = ValidationOptions()
     options.ignoresMissingSchemas = true
     let versions = [
       "other.test/v1", "example.test/v2", "extensions/v1beta1", "networking.k8s.io/v1",

@@ -16,6 +16,9 @@
 {{- if $.Values.pruneManifests }}
 - --manifests-prune
 {{- end }}
+{{- if $.Values.removeManifestDrift }}
+- --manifests-remove-drift
+{{- end }}
 {{- end }}
 {{- if ne .controllers "*" }}
 - --kube-controllers={{ .controllers }}

@@ -40,10 +40,12 @@ package struct ApplyResult: Sendable {
   package var earlierHooks: [Object] = []
   /// If the input is that of a rollback, its hooks whose end no wait has seen.
   package var unseenHooks: [Object] = []
-  /// Whether an unchanged input lacks a hook that counts for the last version's outcome.
+  /// Whether a hook counts for the last version's outcome, and the request cannot tell its end.
   package var lacksHooks = false
-  /// The members that were not pruned because of `AtomicRequest.prunable`. No response has them.
+  /// The members that have left the manifests folder, and are not pruned yet. No response has them.
   package var postponed: [ObjectReference] = []
+  /// Why objects of the manifests folder were left out. No response has them.
+  package var leftOut: [ManifestError] = []
 
   init() {}
 

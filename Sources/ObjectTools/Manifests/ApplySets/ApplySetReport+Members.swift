@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
+internal import KeelsonFieldManager
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
@@ -20,11 +21,11 @@ extension ApplySetReport {
   func members(of set: ApplySet, _ history: ApplySetHistory) async throws -> [Value] {
     guard let last = history.versions.last else { return [] }
     let manifests = try await history.contents(of: last).manifests
-    try AtomicApply.checkReading(manifests, admission)
+    try ApplySetHistory.checkReading(manifests, admission)
     let staged = StagedStore(over: store, bytesMax: 4 * BatchLimits.bytesMax)
     let records = try await staged.recordsByKey(at: Array(manifests.keys))
     let compared = manifests.filter { records[$0.key] != nil && ReleaseHook($0.value) == nil }
-    let drifts = try await drifts(of: compared, in: set, staged)
+    let (drifts, additions) = try await drifts(of: compared, in: set, staged)
 
     return manifests.sorted { isOrdered($0.key, before: $1.key) }.map { key, manifest in
       let member = ObjectReference(member: manifest, at: key)
@@ -34,6 +35,7 @@ extension ApplySetReport {
           "drift", .string(drift.rawValue)
         )
         .with("reason", reason.map(Value.string)).with("hook", isHook ? .bool(true) : nil)
+        .with("added", additions[key].map { .array($0.map(Self.description)) })
       }
       guard let record = records[key] else {
         let mayGo = isHook || ApplyRule.createOnce.mark(on: manifest) != nil
@@ -55,16 +57,23 @@ extension ApplySetReport {
     }
   }
 
+  private static func description(of field: OwnedField) -> Value {
+    Value.object(["field": .string(field.title), "manager": .string(field.writer.manager)])
+      .with("time", field.writer.time.map(Value.string))
+  }
+
   /// Plans the manifests again, and returns the results by key. A reader must need no right to write
   /// and cause no webhook call, so the plan has no policies, and none of its messages is shown.
   private func drifts(of manifests: [Bytes: Value], in set: ApplySet, _ staged: StagedStore)
-    async throws -> [ByteString: Drift]
+    async throws -> (drifts: [ByteString: Drift], additions: [Bytes: [OwnedField]])
   {
     var options = ImportOptions()
     options.isDryRun = true
     options.showsDifferences = true
-    options.membership = Membership(
-      id: set.id, parent: set.parent, author: "", previous: manifests, isRollback: true)
+    options.mode = .applySet(
+      Membership(
+        set: set, author: "", operation: .rollback(Rollback()),
+        last: VersionContents(manifests: manifests)))
     var direct = DirectAdmission()
     direct.policies = AdmissionPolicies()
     var planner = ManifestImport(
@@ -78,12 +87,15 @@ extension ApplySetReport {
       case .imported(let manifest, _, let difference):
         drifts[manifest.file] = difference.isEmpty ? .matching : .changed
       case .skipped(let notice): drifts[notice.file] = .changed
-      // An immutable field differs, or the object has joined another set.
+      // An immutable field differs.
       case .failed(let error) where error.cause != nil || error.code == 409:
         drifts[error.file] = .changed
       default: break
       }
     }
-    return drifts
+    for key in planner.additions.keys {
+      drifts[ByteString(decoding: key)] = .changed
+    }
+    return (drifts, planner.additions)
   }
 }

@@ -8,14 +8,14 @@ package import KeelsonStoredObjects
 
 /// Describes apply sets in JSON, as far as a user may read them.
 package struct ApplySetReport {
-  enum View: ByteString {
-    case versions
+  /// What a GET returns in place of a set's versions.
+  package enum View: Sendable {
     /// The sets of the request's `namespace`, or of all namespaces.
     case sets
     /// The versions, and each member's readiness and drift.
     case status
     /// How the manifests of a version differ from those of the version before.
-    case changes
+    case changes(Int64)
   }
 
   let store: any WritableObjectStore
@@ -35,14 +35,16 @@ package struct ApplySetReport {
 
   package func response(to request: AtomicRequest) async throws(APIError) -> Value {
     do {
-      if request.view == .sets { return try await sets(in: request.options.namespace) }
+      if case .view(.sets) = request.operation {
+        return try await sets(in: request.options.namespace)
+      }
       guard let set = request.applySet else { throw APIError.badRequest("GET needs applySet") }
       let history = try await ApplySetHistory(of: set, in: store, for: admission)
       let response = ApplyResult.success.with("versions", .array(history.versions.map(\.value)))
-      if request.view == .versions { return response }
+      guard case .view(let view) = request.operation else { return response }
 
       try history.requireParent()
-      if let number = request.version {
+      if case .changes(let number) = view {
         return response.with("changes", .array(try await changes(in: number, history)))
       }
       return response.with("set", Self.summary(of: set, history.versions.last))
@@ -52,7 +54,7 @@ package struct ApplySetReport {
     } catch { throw error as? APIError ?? .internalError("\(error)") }
   }
 
-  private static func summary(of set: ApplySet, _ version: ApplySetHistory.Version?) -> Value {
+  private static func summary(of set: ApplySet, _ version: ApplySetVersion?) -> Value {
     (version?.value ?? .emptyObject)
       .with("name", .string(set.name))
       .with("namespace", set.parent.namespace.map(Value.string))
@@ -68,9 +70,7 @@ package struct ApplySetReport {
   // MARK: Sets
 
   private func sets(in namespace: ByteString?) async throws -> Value {
-    let parents = [ResourceType.secrets, .configMaps].map {
-      ObjectReference($0, namespace: namespace, name: "")
-    }
+    let parents = ApplySet.parentCollections(in: namespace)
     let denied = try parents.filter { try !admission.allows("list", $0) }
     if denied == parents {
       try admission.authorize("list", parents[0])
@@ -81,7 +81,7 @@ package struct ApplySetReport {
       "the sets in \($0.type.plural), which you may not list"
     }
     for collection in parents where !denied.contains(collection) {
-      for set in try await sets(withParentsIn: collection) {
+      for set in try await ApplySet.all(withParentsIn: collection, root: root, in: store) {
         do throws(APIError) {
           // The versions of a deleted parent remain for a while.
           if let last = try await ApplySetHistory(of: set, in: store, for: admission).versions.last
@@ -98,33 +98,6 @@ package struct ApplySetReport {
       .with("omitted", omitted.isEmpty ? nil : .string(omitted.joined(separator: ", and ")))
   }
 
-  /// Reads one key of each set, and no object.
-  private func sets(withParentsIn collection: ObjectReference) async throws -> [ApplySet] {
-    let usualRoot = Bytes(ResourceType.root.utf8)
-    let path = collection.type.prefix(namespace: collection.namespace).dropFirst(usualRoot.count)
-    let prefix = ApplySetKeys.prefix(ofParent: root + path.dropLast())
-    var sets: [ApplySet] = []
-    var start = prefix
-    while let record = try await store.records(
-      prefix: prefix, from: start, limit: 1, revision: .zero
-    ).records.first {
-      let parent = ApplySetKeys.parent(of: record.key)
-      start = record.key + [0]
-      guard
-        let identity = collection.type.identity(ofKey: usualRoot + parent.dropFirst(root.count)),
-        var set = ApplySet(
-          parent: collection.type, namespace: identity.namespace, name: identity.name)
-      else { continue }
-      guard sets.count < ApplyLimits.appliedObjects else {
-        throw APIError.badRequest("there are too many apply sets to list")
-      }
-      set.root = root
-      sets.append(set)
-      start = KeyRange.prefix(ApplySetKeys.prefix(ofParent: parent)).end
-    }
-    return sets
-  }
-
   // MARK: Changes
 
   private func changes(in number: Int64, _ history: ApplySetHistory) async throws -> [Value] {
@@ -138,7 +111,7 @@ package struct ApplySetReport {
       old = try await history.contents(of: before).manifests
     }
     let changed = old.merging(new) { $1 }.filter { old[$0.key] != new[$0.key] }
-    try AtomicApply.checkReading(changed, admission)
+    try ApplySetHistory.checkReading(changed, admission)
 
     return try changed.sorted { isOrdered($0.key, before: $1.key) }.map { key, manifest in
       let member = ObjectReference(member: manifest, at: key)

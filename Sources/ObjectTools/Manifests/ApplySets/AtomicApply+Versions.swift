@@ -1,222 +1,172 @@
 internal import KeelsonAPIMachinery
-internal import KeelsonAdmission
 internal import KeelsonDocuments
-internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 
-/// Reads and writes the versions of the request's apply set.
+/// Tells `ApplySetState` what a plan does, and stages the effects.
 extension AtomicApply {
-  func membership(
-    in set: ApplySet, _ history: ApplySetHistory
-  ) async throws(APIError) -> Membership {
-    let current = history.nextNumber - 1
-    if let expected = request.expectedVersion, expected != current {
-      throw APIError(
-        409, "Conflict",
-        "nothing was written, because the apply set is at version \(current), not \(expected)")
-    }
-    var membership = Membership(id: set.id, parent: set.parent, author: author)
-    if let last = history.versions.last {
-      let contents = try await history.contents(of: last)
-      membership.previous = contents.manifests
-      membership.adopted = contents.adopted ?? []
-      membership.restricted = await history.restrictions(in: contents)
-      membership.hooks = contents.hooks
-    }
-    membership.isInstallation = !history.hasParent
-    if request.deletesSet {
-      try history.requireParent()
-      membership.isRemoval = true
-      membership.earliestCreations = try await history.earliestCreations(since: 0)
-    }
-    if let prunable = request.prunable { membership.postpones = { !prunable.contains($0) } }
-    return membership
-  }
+  var stamp: ApplySetState.Stamp { .init(user: author, seconds: now()) }
 
-  /// Returns the input of a rollback, and adds to `membership` what the rollback must spare.
-  func files(
-    ofVersion number: Int64, _ history: ApplySetHistory, _ membership: inout Membership,
-    _ admission: any WriteAdmission
-  ) async throws(APIError) -> [LoadedFile] {
-    let version = try history.version(number)
-    let contents = try await history.contents(of: version)
-    var manifests = contents.manifests
-    try Self.checkReading(manifests, admission)
-    membership.isRollback = true
-    membership.restrictedInput = await history.restrictions(in: contents)
-    membership.isInputUnchecked = contents.restricted == nil
-    if request.prunesSet {
-      membership.earliestCreations = try await history.earliestCreations(since: number)
-    }
+  /// Plans what follows the input: the upgrade hooks, the moves from other sets, or the set's deletion.
+  func finishMembers(_ attempt: inout Attempt, hasSpace: Bool) async throws {
+    guard let set = attempt.set else { return }
+    let membership = set.membership
+    switch membership.operation {
+    case .delete:
+      try await attempt.planner.removeParent(membership.parent) { attempt.plan.add($0) }
+      try await step(.deleted, &attempt)
 
-    var skipped: Set<Bytes> = []
-    for title in request.skipped {
-      let matches = manifests.merging(membership.previous) { $1 }.filter { key, manifest in
-        ObjectReference(member: manifest, at: key).isNamed(title)
+    case .rollback(let rollback):
+      for warning in rollback.formerHookWarnings(after: membership.previous) {
+        attempt.plan.add(.warned(warning))
       }
-      if matches.isEmpty { throw .badRequest("skip: neither version has the object \(title)") }
-      skipped.formUnion(matches.keys)
-    }
-    membership.skipped = skipped
-    if let restorable = request.restorable {
-      skipped.formUnion(Set(manifests.keys).subtracting(restorable))
-    }
-    // A rollback runs no hook.
-    skipped.formUnion(manifests.filter { ReleaseHook($0.value) != nil }.keys)
-    membership.restoredManifests = contents.manifests
-    membership.restoredHooks = contents.hooks.restored(wasReady: version.wasReady)
-    for key in skipped { manifests[key] = nil }
-    for (key, manifest) in manifests
-    where ![manifest, membership.previous[key] ?? manifest].contains(
-      where: ApplyRule.mayWithholdValues)
-    {
-      membership.restored.insert(key)
-    }
-    membership.postpones = { [skipped] in skipped.contains($0) }
 
-    return manifests.sorted { isOrdered($0.key, before: $1.key) }.map { _, manifest in
-      let title = manifest.string("kind") + " " + manifest.string("metadata", "name")
-      return LoadedFile(
-        name: "version \(number), \(TerminalText.printable(title))", bytes: manifest.json)
-    }
-  }
-
-  /// Throws unless the user may read all members of a version, whose errors would quote them.
-  static func checkReading(
-    _ manifests: [Bytes: Value], _ admission: any WriteAdmission
-  ) throws(APIError) {
-    for (key, manifest) in manifests {
-      guard try admission.allows("get", ObjectReference(member: manifest, at: key)) else {
-        throw APIError(403, "Forbidden", "the apply set has objects that this user cannot get")
+    case .apply, .sync:
+      if !hasSpace {
+        attempt.planner.skipHooks(because: "no space is left") { attempt.plan.add($0) }
+      } else if attempt.planner.hooks.postponed.isEmpty {
+        break
+      } else if set.state.isUpgrade(Self.plannedInput(of: attempt)) {
+        try await attempt.planner.runUpgradeHooks { attempt.plan.add($0) }
+      } else {
+        attempt.planner.skipHooks(because: "the input has not changed") { attempt.plan.add($0) }
       }
     }
+
+    try await resolveClaims(&attempt)
+    if set.history.hasParent, set.history.versions.isEmpty {
+      let text = "its versions are missing, so objects that were applied earlier are not pruned"
+      attempt.plan.add(.warned(ManifestError(membership.parent, text)))
+    }
   }
 
-  /// Stages the set's parent, and a new version unless the manifests equal the last ones.
-  func addVersion(
-    to history: ApplySetHistory, after last: Membership, _ plan: inout Plan,
-    _ planner: inout ManifestImport, _ staged: StagedStore
+  /// Stages the set's parent, and a new version if the last one does not cover the plan.
+  func recordVersion(_ attempt: inout Attempt, hasSpace: Bool) async throws {
+    guard let set = attempt.set else { return }
+    switch set.membership.operation {
+    case .delete: return
+
+    case _ where !hasSpace:
+      if !attempt.plan.pruned.isEmpty {
+        try await step(.prunedWithoutSpace, &attempt)
+      }
+      Self.report(earlierHooks: set.state.contents.hooks, in: &attempt)
+      let text =
+        "no space is left for a new version, so a rollback returns to version \(set.state.number)"
+      attempt.plan.add(.warned(ManifestError(set.membership.parent, text)))
+
+    case .rollback(let rollback):
+      let members = try await plannedMembers(of: &attempt, set.membership)
+      try await step(.rolledBack(rollback, members, stamp), &attempt)
+      let hooks = attempt.set?.state.contents.hooks ?? HookRecord()
+      attempt.plan.result.lacksHooks = !hooks.ran.isEmpty || !hooks.unseen.isEmpty
+
+    case .apply, .sync:
+      let members = try await plannedMembers(of: &attempt, set.membership)
+      for warning in await RegeneratedSecrets(set).warnings(about: members.applied) {
+        attempt.plan.add(.warned(warning))
+      }
+      try await step(.applied(members, stamp), &attempt)
+    }
+
+    attempt.plan.recordsVersion = hasSpace
+    attempt.plan.result.version = attempt.set?.state.number
+  }
+
+  /// Gives an event to the request's set, and stages the effects.
+  func step(_ event: ApplySetState.Event, _ attempt: inout Attempt) async throws {
+    guard var set = attempt.set else { return }
+    let effects = set.state.step(event)
+    attempt.set = set
+    for case .reportEarlierHooks(let hooks) in effects {
+      Self.report(earlierHooks: hooks, in: &attempt)
+    }
+    try await stage(effects, of: set.membership.set, set.state, set.history, &attempt)
+  }
+
+  func stage(
+    _ effects: [ApplySetState.Effect], of set: ApplySet, _ state: ApplySetState,
+    _ history: ApplySetHistory, _ attempt: inout Attempt
   ) async throws {
-    guard let set = request.applySet, let selector = set.selector else { return }
-    // Members that were not pruned are part of the new version, so that a rollback keeps them.
-    let previous = last.previous
-    var members = plan.members
-    let absent = previous.keys.filter { members[$0] == nil && !plan.pruned.contains($0) }
-    var vanished = Set(absent)
-    for record in try await store.records(at: absent) {
-      // The plan may have removed the set's label from an object that is kept.
-      let live = StoredValue((staged.knownRecord(record.key) ?? record).value).object
-      if live?.isTerminating != true {
-        vanished.remove(record.key)
-      }
-      if live.map({ selector.matches($0) && !$0.isTerminating }) ?? true {
-        members[record.key] = previous[record.key]
+    if effects.contains(.writeParent) {
+      let parent = set.parentManifest(for: state.contents.manifests.values, version: state.number)
+      guard try await attempt.planner.apply([parent], report: { attempt.plan.add($0) }) == 0 else {
+        return
       }
     }
+    try await history.write(effects)
+  }
 
-    // A file that is still being written must not make the set forget what it has created once.
-    for key in absent where members[key] == nil {
-      guard let manifest = previous[key], ApplyRule.createOnce.mark(on: manifest) != nil,
-        !request.prunesSet || last.postpones(key)
-      else { continue }
-      members[key] = manifest
-      if request.prunesSet { plan.result.postponed.append(.init(member: manifest, at: key)) }
-    }
+  // MARK: Describing a plan
 
-    // A hook that has gone is no change. It leaves the set with the next version.
-    let goneHooks = vanished.filter {
-      members[$0] == nil && previous[$0].flatMap(ReleaseHook.init) != nil
-    }
-    let adopted = planner.adopted.intersection(members.keys)
-    let restricted = planner.restricted.filter { members[$0.key] != nil }
-    let current = history.versions.last
-    // The same input must not get past its failed hook, even if it is recorded as a new version.
-    let isRepetition =
-      last.isRollback
-      ? request.rollbackTo == current?.number
-      : !planner.hooks.hasChanged && !isUpgrade(plan, after: last)
+  private static func plannedInput(of attempt: Attempt) -> ApplySetState.PlannedMembers {
+    let planner = attempt.planner
+    // A folder prunes a while after its change, whose hooks must not run a second time.
+    let prunes = !attempt.plan.pruned.isEmpty && attempt.set?.membership.delaysPrunes != true
+    return .init(
+      applied: attempt.plan.members, prunes: prunes, adopted: planner.adopted,
+      restricted: planner.restricted, hooks: planner.hooks.record)
+  }
 
-    var hooks = planner.hooks.record
-    if last.isRollback {
-      hooks =
-        isRepetition
-        ? last.hooks : last.hooksAfterRollback(to: members, wasReady: current?.wasReady)
-    } else {
-      let earlier = last.hooks.inherited(wasReady: current?.outcome == .ready)
-      hooks.digests.merge(earlier.digests.filter { members[$0.key] != nil }) { new, _ in new }
+  /// Also finds out what has become of the members that the input lacks.
+  private func plannedMembers(of attempt: inout Attempt, _ membership: Membership)
+    async throws -> ApplySetState.PlannedMembers
+  {
+    var members = Self.plannedInput(of: attempt)
+    let absent = membership.previous.filter {
+      members.applied[$0.key] == nil && !attempt.plan.pruned.contains($0.key)
     }
+    let records = try await store.recordsByKey(at: Array(absent.keys))
 
-    // A rollback leaves hooks and some CRDs as they are, but must still end a failed version.
-    let leavesFailure = last.isRollback && !isRepetition && current?.outcome == .failed
-    // An input that drops the failed hook needs a version of its own, which can become ready.
-    let dropsHook = last.hooks.digests.keys.contains {
-      members[$0] == nil && hooks.digests[$0] == nil
-    }
-    let changesHooks =
-      last.isRollback
-      ? hooks.digests != last.hooks.digests : dropsHook && current?.hasFailed == true
-    let isNew =
-      members != previous.filter { !goneHooks.contains($0.key) }
-      || adopted != last.adopted.subtracting(goneHooks)
-      || Set(restricted.keys) != Set(last.restricted.keys).subtracting(goneHooks)
-      || current?.isPruned == true || planner.hooks.hasChanged || leavesFailure || changesHooks
-    if !isNew {
-      members = previous
-    }
-    if !isNew || isRepetition {
-      hooks.ran.formUnion(last.hooks.ran)
-      hooks.unseen = last.hooks.unseen.intersection(hooks.digests.keys)
-      Self.reportEarlierHooks(of: planner.hooks, after: last, in: &plan.result)
-    }
+    for (key, manifest) in absent where !attempt.planner.released.contains(key) {
+      let live = records[key].map { StoredValue($0.value).object ?? .emptyObject }
+      if let live, !live.isTerminating {
+        if !membership.isInOtherSet(live) {
+          members.staying.insert(key)
+        }
+        continue
+      }
 
-    let number = history.nextNumber - (isNew ? 0 : 1)
-    let parent = set.parentManifest(for: members.values, version: number)
-    let failed = try await planner.apply([parent]) { plan.add($0) }
-    plan.result.summary.failed = failed
-    plan.result.version = number
-    if isNew, failed == 0 {
-      try await history.append(
-        .init(manifests: members, adopted: adopted, restricted: restricted, hooks: hooks),
-        by: author, at: now(),
-        restoring: request.rollbackTo)
+      members.vanished.insert(key)
+      // A file that is still being written must not make the set forget what it has created once.
+      guard ApplyRule.createOnce.mark(on: manifest) != nil else { continue }
+      if membership.prunes, membership.postpones(key) {
+        attempt.plan.result.postponed.append(ObjectReference(member: manifest, at: key))
+      }
+      if !membership.prunes || membership.postpones(key) {
+        members.staying.insert(key)
+      }
     }
+    return members
   }
 
   /// Reports the hooks of an unchanged input that count for the outcome of the last version.
-  static func reportEarlierHooks(
-    of hooks: HookSchedule, after last: Membership, in result: inout ApplyResult
-  ) {
+  private static func report(earlierHooks hooks: HookRecord, in attempt: inout Attempt) {
+    let given = attempt.planner.hooks.postponed + attempt.planner.hooks.skipped
     func objects(at keys: Set<Bytes>) -> [ApplyResult.Object] {
-      (hooks.postponed + hooks.skipped)
-        .filter { keys.contains($0.key) }
+      given.filter { keys.contains($0.key) }
         .map { .init(title: $0.title, namespace: $0.namespace, action: .unchanged, difference: "") }
     }
-    result.earlierHooks = objects(at: last.hooks.ran)
-    result.unseenHooks = objects(at: last.hooks.unseen)
 
-    if last.isRollback { return }
-    let given = (hooks.postponed + hooks.skipped).map(\.key)
-    result.lacksHooks = last.hooks.ran.union(last.hooks.unseen).subtracting(given).contains {
-      last.hooks.digests[$0] != nil || last.previous[$0] != nil
+    let previous = attempt.set?.membership.previous ?? [:]
+    let lacking = hooks.ran.union(hooks.unseen).subtracting(given.map(\.key))
+    attempt.plan.result.earlierHooks = objects(at: hooks.ran)
+    attempt.plan.result.unseenHooks = objects(at: hooks.unseen)
+    attempt.plan.result.lacksHooks = lacking.contains {
+      hooks.digests[$0] != nil || previous[$0] != nil
     }
   }
 
-  /// Whether a plan changes what the set should hold. Undoing drift does not.
-  func isUpgrade(_ plan: Plan, after last: Membership) -> Bool {
-    // A folder prunes a while after its change, whose hooks must not run a second time.
-    let prunes = request.prunable == nil && !plan.pruned.isEmpty
-    return prunes
-      || plan.members.contains { !Membership.isSame($0.value, as: last.previous[$0.key]) }
-  }
+  // MARK: Outcomes
 
-  /// Records how the wait for a version has ended. Returns nil after a conflict.
+  /// Records how the wait for a version has ended.
   func record(
-    _ outcome: ApplySetHistory.Outcome, _ staged: StagedStore, _ admission: any WriteAdmission
-  ) async throws -> ApplyResult? {
-    guard let set = request.applySet, let number = request.version else { return ApplyResult() }
+    _ outcome: ApplySetVersion.Outcome, of number: Int64, _ staged: StagedStore,
+    _ admission: any WriteAdmission
+  ) async throws -> Outcome {
+    guard let set = request.applySet else { return .done(ApplyResult()) }
     let history = try await ApplySetHistory(of: set, in: staged, for: admission)
     try admission.authorize("patch", set.parent)
     let version = try history.version(number)
@@ -231,20 +181,19 @@ extension AtomicApply {
       }
     }
 
+    var state = ApplySetState(versions: history.versions)
     var result = ApplyResult()
-    result.version = history.nextNumber - 1
-    // A later outage does not make a version bad that has worked.
-    if version.outcome == .ready || version.outcome == outcome || request.options.isDryRun {
-      return result
-    }
-    // The wait may have succeeded only because a later change has repaired or removed a member.
-    if outcome == .ready, version.isPruned || number != result.version {
-      let text = "version \(number) is not recorded as ready, because the set has changed since"
+    result.version = state.number
+    if request.options.isDryRun { return .done(result) }
+
+    let effects = state.step(.waited(for: number, outcome))
+    for case .warn(let text) in effects {
       result.warnings.append(ManifestError(set.parent, text))
-      return result
     }
-    try await history.record(outcome, of: version)
-    guard case .written = try await store.commit(staged.transaction()) else { return nil }
-    return result
+    try await history.write(effects)
+    let transaction = try staged.transaction()
+    if transaction.writes.isEmpty { return .done(result) }
+    guard case .written = try await store.commit(transaction) else { return .conflict }
+    return .done(result)
   }
 }

@@ -12,111 +12,147 @@ package struct AtomicRequest: Sendable {
   /// The media type of a body with several named files.
   package static let filesType = "application/vnd.keelson.files+json"
 
+  package enum Operation: Sendable {
+    /// Writes the valid objects, although others have errors.
+    case applyEach
+    /// - Parameter prunes: whether the members of the set that are not in the input are deleted.
+    /// - Parameter takesOwnership: whether the members of other sets move to this one.
+    case apply(prunes: Bool, takesOwnership: Bool)
+    /// Applies the manifests folder.
+    /// - Parameter due: the members that may be pruned now; nil for all.
+    case sync(prunes: Bool, due: Set<Bytes>?)
+    /// - Parameter skipping: the objects to leave as they are, as `KIND/NAME`.
+    case rollBack(to: Int64, skipping: [ByteString], prunes: Bool)
+    /// Undoes the drift of some members, while the manifests folder is broken.
+    case repair(version: Int64, keys: Set<Bytes>)
+    /// Prunes all members, and deletes the set.
+    case delete
+    case record(ApplySetVersion.Outcome, version: Int64)
+    case view(ApplySetReport.View)
+
+    var prunesMembers: Bool {
+      switch self {
+      case .apply(let prunes, _), .sync(let prunes, _), .rollBack(_, _, let prunes): prunes
+      case .delete: true
+      case .applyEach, .repair, .record, .view: false
+      }
+    }
+
+    /// Whether an object that fails because of the store's state is left out. No user is there to
+    /// repair it, and it must not hold up the objects of others.
+    var leavesOutBlockedObjects: Bool {
+      switch self {
+      case .sync, .repair: true
+      default: false
+      }
+    }
+  }
+
   package var options = ImportOptions()
-  /// If false, the valid objects are written although others have errors.
-  package private(set) var isAtomic = true
+  package var operation = Operation.apply(prunes: false, takesOwnership: false)
   package var applySet: ApplySet?
-  /// Whether the members of the set that are not in the input are deleted.
-  package var prunesSet = false
-  /// If set, only the members with these keys are pruned. The others stay in the set.
-  package var prunable: Set<Bytes>?
-  /// The version of the set that takes the place of the input.
-  package var rollbackTo: Int64?
-  /// The objects that a rollback leaves as they are, as `KIND/NAME`.
-  private(set) var skipped: [ByteString] = []
-  /// If set, a rollback writes only the members with these keys.
-  package var restorable: Set<Bytes>?
   /// The version that the set must have.
   package var expectedVersion: Int64?
-  /// Whether all members are pruned, and the set is deleted.
-  package private(set) var deletesSet = false
-  /// An outcome to record for `version`, in place of an apply.
-  package private(set) var outcome: ApplySetHistory.Outcome?
-  private(set) var version: Int64?
-  /// What a GET returns.
-  private(set) var view = ApplySetReport.View.versions
+
+  package var isAtomic: Bool { if case .applyEach = operation { false } else { true } }
 
   /// Whether the request has manifests.
-  package var hasBody: Bool { rollbackTo == nil && !deletesSet && outcome == nil }
+  package var hasBody: Bool {
+    switch operation {
+    case .applyEach, .apply, .sync, .view: true
+    case .rollBack, .repair, .delete, .record: false
+    }
+  }
 
   private static let parameters = [
     "applySet", "atomic", "defaultNamespace", "delete", "diff", "dryRun", "expectedVersion",
     "fieldValidation", "labelSelector", "namespace", "outcome", "pretty", "prune", "pruneContents",
-    "rollbackTo", "skip", "timeout", "version", "view",
+    "removeDrift", "rollbackTo", "skip", "takeOwnership", "timeout", "version", "view",
   ]
 
   package init() {}
 
   /// Parses the query. It is strict, because a misspelt `dryRun` must not write.
   package init(_ query: [QueryParameters.Parameter]) throws(APIError) {
-    var values: [ByteString: ByteString] = [:]
-    for parameter in query {
-      guard Self.parameters.contains(parameter.name), !parameter.value.isEmpty,
-        values.updateValue(parameter.value, forKey: parameter.name) == nil
-      else { throw .badRequest("the parameter \(parameter.name) is unknown, empty or repeated") }
-    }
-    func value<Parsed>(
-      _ name: ByteString, _ expected: ByteString, _ parse: (ByteString) -> Parsed?
-    ) throws(APIError) -> Parsed? {
-      guard let text = values[name] else { return nil }
-      guard let parsed = parse(text) else { throw .badRequest("\(name) must be \(expected)") }
-      return parsed
-    }
-    func flag(_ name: ByteString) throws(APIError) -> Bool? {
-      try value(name, "true or false") { Bool($0) }
-    }
-    func namespace(_ name: ByteString) throws(APIError) -> ByteString? {
-      try value(name, "a DNS label") { NamespaceName.errorMessage($0) == nil ? $0 : nil }
-    }
-
-    options.namespace = try namespace("namespace")
-    options.defaultNamespace = try namespace("defaultNamespace") ?? "default"
-    options.isDryRun = try value("dryRun", "All") { $0 == "All" ? true : nil } ?? false
-    options.showsDifferences = try flag("diff") ?? false
-    options.prunesContents = try flag("pruneContents") ?? false
+    let values = try Parameters(query, among: Self.parameters)
+    options.namespace = try values.namespace("namespace")
+    options.defaultNamespace = try values.namespace("defaultNamespace") ?? "default"
+    options.isDryRun = try values.parse("dryRun", "All") { $0 == "All" ? true : nil } ?? false
+    options.showsDifferences = try values.flag("diff") ?? false
+    options.prunesContents = try values.flag("pruneContents") ?? false
+    options.removesDrift = try values.flag("removeDrift") ?? false
     options.validation =
-      try value("fieldValidation", "Strict, Warn or Ignore") {
+      try values.parse("fieldValidation", "Strict, Warn or Ignore") {
         ValidationMode(rawValue: $0.lowercased())
       } ?? .strict
-    options.prune = try value("labelSelector", "a label selector that is not empty") {
+    options.prune = try values.parse("labelSelector", "a label selector that is not empty") {
       (try? LabelSelector($0)).flatMap { $0.requirements.isEmpty ? nil : $0 }
     }
-    isAtomic = try flag("atomic") ?? true
-    rollbackTo = try value("rollbackTo", "a number") { Int64($0) }
-    expectedVersion = try value("expectedVersion", "a number") { Int64($0) }
-    skipped = values["skip"]?.split(separator: ",").map { ByteString($0) } ?? []
-    if rollbackTo == nil, !skipped.isEmpty { throw .badRequest("skip needs rollbackTo") }
+    expectedVersion = try values.number("expectedVersion")
+    operation = try Self.operation(values)
 
-    deletesSet = try flag("delete") ?? false
-    version = try value("version", "a number") { Int64($0) }
-    outcome = try value("outcome", "ready or failed") {
-      $0 == "unknown" ? nil : ApplySetHistory.Outcome(rawValue: $0)
+    guard let name = values.texts["applySet"] else {
+      try checkWithoutSet(values)
+      return
     }
-    view =
-      try value("view", "versions, sets, status or changes", ApplySetReport.View.init) ?? .versions
-    guard
-      [rollbackTo != nil, deletesSet, outcome != nil, view != .versions].count(where: \.self) <= 1
-    else {
-      throw .badRequest("rollbackTo, delete, outcome and view exclude each other")
-    }
-    guard (version != nil) == (outcome != nil || view == .changes) else {
-      throw .badRequest("outcome and view=changes need version, and nothing else takes it")
-    }
-
-    let prunes = try flag("prune") ?? (rollbackTo != nil || deletesSet)
-    if deletesSet, !prunes { throw .badRequest("delete always prunes") }
-    guard let name = values["applySet"] else {
-      if !hasBody || expectedVersion != nil { throw .badRequest("versions need applySet") }
-      if prunes == (options.prune != nil) { return }
-      throw .badRequest("prune needs applySet or labelSelector, and labelSelector needs prune")
-    }
-    guard isAtomic, options.prune == nil else {
+    guard try values.flag("atomic") != false, options.prune == nil else {
       throw .badRequest("an apply set is always atomic, and takes no labelSelector")
     }
     applySet = try ApplySet(name, namespace: options.namespace ?? options.defaultNamespace)
-    prunesSet = prunes
     // A version may span namespaces, so here the namespace only locates the set.
-    if rollbackTo != nil { options.namespace = nil }
+    if case .rollBack = operation {
+      options.namespace = nil
+    }
+  }
+
+  private func checkWithoutSet(_ values: Parameters) throws(APIError) {
+    if !hasBody || expectedVersion != nil { throw .badRequest("versions need applySet") }
+    let takesOwnership = try values.flag("takeOwnership") == true
+    if options.removesDrift || takesOwnership {
+      throw .badRequest("removeDrift and takeOwnership need applySet")
+    }
+    guard (try values.flag("prune") ?? false) == (options.prune != nil) else {
+      throw .badRequest("prune needs applySet or labelSelector, and labelSelector needs prune")
+    }
+  }
+
+  private static func operation(_ values: Parameters) throws(APIError) -> Operation {
+    let prunes = try values.flag("prune")
+    let takesOwnership = try values.flag("takeOwnership") ?? false
+    let rollbackTo = try values.number("rollbackTo")
+    let skipped = values.texts["skip"]?.split(separator: ",").map { ByteString($0) } ?? []
+    let deletes = try values.flag("delete") ?? false
+    let version = try values.number("version")
+    let outcome = try values.parse("outcome", "ready or failed") {
+      $0 == "unknown" ? nil : ApplySetVersion.Outcome(rawValue: $0)
+    }
+    let view = values.texts["view"] ?? "versions"
+
+    let others = [rollbackTo != nil, deletes, outcome != nil, view != "versions", takesOwnership]
+    guard others.count(where: \.self) <= 1 else {
+      throw .badRequest("rollbackTo, delete, outcome, view and takeOwnership exclude each other")
+    }
+    if rollbackTo == nil, !skipped.isEmpty { throw .badRequest("skip needs rollbackTo") }
+    if deletes, prunes == false { throw .badRequest("delete always prunes") }
+    guard (version != nil) == (outcome != nil || view == "changes") else {
+      throw .badRequest("outcome and view=changes need version, and nothing else takes it")
+    }
+
+    if let rollbackTo {
+      return .rollBack(to: rollbackTo, skipping: skipped, prunes: prunes ?? true)
+    }
+    if deletes { return .delete }
+    if let version {
+      return outcome.map { .record($0, version: version) } ?? .view(.changes(version))
+    }
+    switch view {
+    case "sets": return .view(.sets)
+    case "status": return .view(.status)
+    case "versions":
+      if try values.flag("atomic") == false { return .applyEach }
+      return .apply(prunes: prunes ?? false, takesOwnership: takesOwnership)
+    default: throw .badRequest("view must be versions, sets, status or changes")
+    }
   }
 
   /// Encodes files as a body of `filesType`.
@@ -147,4 +183,37 @@ package struct AtomicRequest: Sendable {
 
   /// Linux's `PATH_MAX`. Every error repeats its file's name.
   private static let pathBytesMax = 4_096
+}
+
+/// The values of a query in which each parameter is known, and occurs once.
+private struct Parameters {
+  private(set) var texts: [ByteString: ByteString] = [:]
+
+  init(_ query: [QueryParameters.Parameter], among known: [ByteString]) throws(APIError) {
+    for parameter in query {
+      guard known.contains(parameter.name), !parameter.value.isEmpty,
+        texts.updateValue(parameter.value, forKey: parameter.name) == nil
+      else { throw .badRequest("the parameter \(parameter.name) is unknown, empty or repeated") }
+    }
+  }
+
+  func parse<Parsed>(
+    _ name: ByteString, _ expected: ByteString, _ parse: (ByteString) -> Parsed?
+  ) throws(APIError) -> Parsed? {
+    guard let text = texts[name] else { return nil }
+    guard let parsed = parse(text) else { throw .badRequest("\(name) must be \(expected)") }
+    return parsed
+  }
+
+  func flag(_ name: ByteString) throws(APIError) -> Bool? {
+    try parse(name, "true or false") { Bool($0) }
+  }
+
+  func number(_ name: ByteString) throws(APIError) -> Int64? {
+    try parse(name, "a number") { Int64($0) }
+  }
+
+  func namespace(_ name: ByteString) throws(APIError) -> ByteString? {
+    try parse(name, "a DNS label") { NamespaceName.errorMessage($0) == nil ? $0 : nil }
+  }
 }

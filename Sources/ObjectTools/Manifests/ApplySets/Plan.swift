@@ -13,6 +13,8 @@ struct Plan {
   private(set) var isDeletion = false
   /// Whether the set's parent and its version are planned.
   var recordsVersion = false
+  /// The first error of each object that fails because of the store's state, by key.
+  private(set) var blocked: [Bytes: ManifestError] = [:]
 
   var isEssential: Bool { isDeletion && !recordsVersion }
 
@@ -37,7 +39,7 @@ struct Plan {
     var rejected = rejected
     rejected.summary.failed = 1
     if let manifest = applied[denial.key]?.manifest {
-      rejected.errors = manifest.errorMessages(about: .rejected(denial.error))
+      rejected.errors = manifest.errorMessages(about: .rejected(denial.error), isBlocked: true)
     } else {
       // The only object that is created without being in the input is the set's parent.
       rejected.errors = [
@@ -69,6 +71,9 @@ struct Plan {
       pruned.insert(object.key)
       add(object, .pruned, difference)
     case .failed(let error):
+      if let key = error.blockedObject?.key, blocked[key] == nil {
+        blocked[key] = error
+      }
       if result.errors.count < ApplyLimits.applyMessages { result.errors.append(error) }
     case .warned(let warning), .skipped(let warning):
       if result.warnings.count < ApplyLimits.applyMessages { result.warnings.append(warning) }
@@ -82,6 +87,8 @@ struct Plan {
     result.objects.append(
       .init(title: object.title, namespace: object.namespace, action: action, difference: diff))
   }
+
+  func manifest(at key: Bytes) -> Manifest? { applied[key]?.manifest }
 
   /// Returns an object's manifest if the plans of other objects do not depend on it.
   func repeatable(_ key: Bytes) -> Manifest? {

@@ -2,6 +2,7 @@ public import KeelsonAPIMachinery
 public import KeelsonDocuments
 internal import KeelsonObjectPrinting
 public import KeelsonPrimitives
+package import KeelsonStoredObjects
 
 public struct ManifestError: Error, Hashable, Sendable, ByteStringConvertible {
   /// The file name as given; `-` for standard input.
@@ -17,6 +18,8 @@ public struct ManifestError: Error, Hashable, Sendable, ByteStringConvertible {
   package var omission: Omission?
   /// Whether the object is left out on purpose.
   var isSkipped = false
+  /// The object, if it fails because of the store's state, and not because of its manifest.
+  package var blockedObject: ObjectReference?
 
   public init(file: ByteString, position: Position?, message: ByteString) {
     self.file = file

@@ -11,8 +11,6 @@ struct HookSchedule {
   }
 
   var record = HookRecord()
-  /// Whether an upgrade hook differs from that in the last version's input.
-  private(set) var hasChanged = false
   private(set) var postponed: [Manifest] = []
   private(set) var skipped: [Manifest] = []
 
@@ -29,8 +27,7 @@ struct HookSchedule {
     }
     if membership.isInstallation { return .apply }
 
-    let isChanged = record.digests[key] != membership.hooks.digests[key]
-    hasChanged = hasChanged || isChanged
+    let isChanged = record.digests[key] != membership.last.hooks.digests[key]
     // Other objects may need a new Namespace, CRD or account.
     if isChanged, ImportPass(of: manifest) != .remaining { return .apply }
     postponed.append(manifest)

@@ -15,16 +15,20 @@ struct IgnoredFields: Sendable {
   /// Parses paths such as `spec.replicas, webhooks[*].clientConfig.caBundle`. Returns nil if the
   /// manifest has none.
   init?(of manifest: Manifest) throws(APIError) {
+    try self.init(of: manifest.object, manifest.type, manifest.schema)
+  }
+
+  init?(of manifest: Value, _ type: ResourceType, _ schema: SchemaType?) throws(APIError) {
     // The server computes the rules of an aggregated role.
-    if manifest.type.isA(.clusterRoles), manifest.object["aggregationRule"]?.object != nil {
+    if type.isA(.clusterRoles), manifest["aggregationRule"]?.object != nil {
       paths.append([.field("rules")])
     }
-    if let name = ApplyRule.ignoreFields.mark(on: manifest.object) {
-      let list = manifest.object.string("metadata", "annotations", name)
+    if let name = ApplyRule.ignoreFields.mark(on: manifest) {
+      let list = manifest.string("metadata", "annotations", name)
       for text in list.split(whereSeparator: { $0 == "," || $0 == " " || $0 == "\n" }) {
         guard let path = Self.path(ByteString(text)),
-          Self.exists(path[...], in: manifest.schema.map(FieldType.structure) ?? .any)
-        else { throw .badRequest("\(name): a \(manifest.type.kind) has no field \(text)") }
+          Self.exists(path[...], in: schema.map(FieldType.structure) ?? .any)
+        else { throw .badRequest("\(name): a \(type.kind) has no field \(text)") }
         paths.append(path)
       }
     }

@@ -1,12 +1,24 @@
 package import KeelsonAPIMachinery
 internal import KeelsonAuthorization
 package import KeelsonDocuments
-package import KeelsonKinds
+internal import KeelsonKinds
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
 package import KeelsonStoredObjects
 
 package struct ImportOptions: Sendable {
+  enum Mode: Sendable {
+    /// Each valid object is written, whatever becomes of the others.
+    case eachObject
+    /// Any error discards the whole plan, so prunes need not wait for the input.
+    case atomic
+    /// An atomic import whose objects join an apply set.
+    case applySet(Membership)
+    /// There is no cluster, so the objects which the input refers to are assumed.
+    case validation(ValidationOptions)
+  }
+
+  var mode = Mode.eachObject
   /// The only namespace that objects may have, if any.
   package var namespace: ByteString?
   /// The namespace of objects that name none, unless `namespace` is set.
@@ -20,33 +32,25 @@ package struct ImportOptions: Sendable {
   package var prune: LabelSelector?
   /// Whether a Namespace or a CRD is pruned although it holds other objects.
   package var prunesContents = false
-  /// Whether custom resources without a CRD are skipped.
-  package var ignoresMissingSchemas = false
-  /// For validation, the release whose kinds and fields exist.
-  package var release = KubernetesRelease.newest
-  /// For validation, the kinds to leave out: `KIND` or `APIVERSION/KIND`.
-  package var skippedKinds: [ByteString] = []
-  /// For validation, whether strings may contain `UnknownValues.marker`.
-  package var hasUnknownValues = false
-  /// For validation, the files whose objects are in the cluster, but are not reported.
-  package var contextFiles: Set<ByteString> = []
-  package var limits = DocumentLimits()
-
-  /// The kinds that are known before the store's and the input's CRDs are read.
-  var kinds = ResourceTable.kubernetes
-  /// For validation, the kinds whose schemas were looked up in catalogs.
-  var kindsWithoutCRD: Set<GroupVersionKind> = []
-  /// For validation, the CEL source of each admission policy, by its name.
-  var policySources: [ByteString: ByteString] = [:]
-  var membership: Membership?
-  /// Whether any error discards the whole plan, so that prunes need not wait for the input.
-  var isAllOrNothing = false
+  /// Whether the fields that people's tools have added to the members of a set are removed.
+  package var removesDrift = false
   var objectsMax = Int.max
   var parsingStepsMax = Int.max
-  /// Whether there is no cluster, so that the objects which the input refers to are assumed.
-  var isOffline = false
 
   package init() {}
+
+  var membership: Membership? { if case .applySet(let set) = mode { set } else { nil } }
+  var offline: ValidationOptions? { if case .validation(let own) = mode { own } else { nil } }
+  var isOffline: Bool { if case .validation = mode { true } else { false } }
+
+  var isAllOrNothing: Bool {
+    switch mode {
+    case .atomic, .applySet: true
+    case .eachObject, .validation: false
+    }
+  }
+
+  var prunes: Bool { prune != nil || membership?.prunes == true }
 }
 
 package enum ImportEvent: Sendable {

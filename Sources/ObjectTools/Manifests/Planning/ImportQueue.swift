@@ -8,7 +8,7 @@ internal import KeelsonStoredObjects
 
 /// Writes objects concurrently, never the same key twice at once, and reports the results in input order.
 struct ImportQueue {
-  typealias Outcome = Result<ImportResult, WriteFailure>
+  typealias Outcome = Result<ImportResult, ImportFailure>
 
   enum Slot {
     case done(Manifest, Outcome)

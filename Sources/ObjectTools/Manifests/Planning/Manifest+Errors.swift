@@ -6,7 +6,8 @@ internal import KeelsonStoredObjects
 
 extension Manifest {
   /// Converts a write failure to errors with source positions.
-  func errorMessages(about failure: WriteFailure) -> [ManifestError] {
+  /// - Parameter isBlocked: whether the failure is due to the store's state.
+  func errorMessages(about failure: WriteFailure, isBlocked: Bool = false) -> [ManifestError] {
     let errors =
       if case .rejected(let error) = failure { errorMessages(about: error) } else {
         [errorMessage(failure.explanation)]
@@ -14,6 +15,7 @@ extension Manifest {
     return errors.map { error in
       var error = error
       error.code = failure.code
+      error.blockedObject = isBlocked ? reference : nil
       return error
     }
   }
@@ -70,6 +72,10 @@ extension Manifest {
     let field = FieldError(.unexpected, ByteString(text.prefix { $0 != ":" }), "")
     return ManifestError(
       file: file, position: root.map(field.position) ?? position, message: text)
+  }
+
+  var terminating: ManifestError {
+    errorMessage("it is being deleted; repeat this when it has gone")
   }
 
   /// The warning for an object that is too large for the last-applied annotation.

@@ -12,6 +12,8 @@ extension ManifestImport {
     fileprivate(set) var areLoaded = false
     /// Whether the current pass has applied a CRD.
     var wereImported = false
+    /// The input's CRDs that are not applied. They only serve to identify their objects.
+    var leftOut: [Value] = []
     fileprivate var hasTriedOwnerKinds = false
     /// The CRDs whose kind or plural another one claims, with the name of that one.
     fileprivate var rivals: [ByteString: ByteString] = [:]
@@ -34,6 +36,9 @@ extension ManifestImport {
     }
     for crd in StoredCRDs.served(stored) where !isSuperseded(crd) {
       checker.define(options.isOffline ? crd.with(path: ["spec", "conversion"], nil) : crd)
+    }
+    for crd in crds.leftOut {
+      checker.define(crd)
     }
   }
 
@@ -61,8 +66,8 @@ extension ManifestImport {
 
   /// Whether a validation knows the kind already, perhaps from a newer CRD elsewhere in its input.
   private func isSuperseded(_ crd: Value) -> Bool {
-    guard options.isOffline else { return false }
-    let known = options.kinds.type(
+    guard let kinds = options.offline?.kinds else { return false }
+    let known = kinds.type(
       group: crd.string("spec", "group"), plural: crd.string("spec", "names", "plural"))
     let key = ResourceType.customResourceDefinitions.key(
       namespace: nil, name: crd.string("metadata", "name"))

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonSerialization
@@ -6,13 +7,13 @@ internal import KeelsonStoredObjects
 internal import Synchronization
 
 extension ManifestImport {
-  /// Plans the upgrade hooks, once it is known whether the rest of the input changes the set.
-  mutating func finishHooks(isUpgrade: Bool, _ report: Report) async throws(StoreFailure) {
-    guard isUpgrade || hooks.hasChanged else {
-      return skipHooks(because: "the input has not changed", report)
+  /// Plans the upgrade hooks, once it is known that the rest of the input changes the set.
+  mutating func runUpgradeHooks(_ report: Report) async throws(StoreFailure) {
+    try await loadCRDs()
+    let needed = try await DependencySurvey.ancestors(of: remainingKeys, in: store, table) { _, _ in
+      true
     }
-    let owners = try await ownerGraph(of: remainingKeys).ownerKeys
-    objects.linkedOwners.withLock { $0.formUnion(owners) }
+    objects.linkedOwners.withLock { $0.formUnion(needed.keys) }
 
     for pass in ImportPass.initial {
       var manifests: [Manifest] = []

@@ -4,6 +4,13 @@ internal import KeelsonPrimitives
 internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 
+/// An object of the input whose label assigns it to another apply set.
+struct MemberClaim {
+  var manifest: Manifest
+  /// The ID of the other set.
+  var setID: ByteString
+}
+
 /// What the next version of an apply set records about each member.
 extension ManifestImport {
   /// Notes whether the manifest is restricted in the apply set's next version.
@@ -14,8 +21,9 @@ extension ManifestImport {
     let key = manifest.key
     guard let denial = result.creationDenial else {
       // A rollback that only carries a manifest along does not vouch for it.
-      let inherited = result.action.isCreation ? nil : membership.restrictedInput[key]
-      restricted[key] = inherited ?? (Membership.namesCreator(at: key) ? membership.author : nil)
+      let inherited = result.action.isCreation ? nil : membership.rollback?.restricted[key]
+      restricted[key] =
+        inherited ?? (VersionContents.namesCreator(at: key) ? membership.author : nil)
       return
     }
 
@@ -25,6 +33,8 @@ extension ManifestImport {
       + "and patch its object: \(denial.message)"
     report(.warned(manifest.errorMessage(text)))
   }
+
+  mutating func takeClaims() -> [MemberClaim] { exchange(&claims, with: []) }
 
   /// Notes whether the apply set has created an object, or taken it over.
   mutating func noteOrigin(of manifest: Manifest, _ result: ImportResult, _ report: Report) {
@@ -36,6 +46,9 @@ extension ManifestImport {
       membership.adopts(stored, at: key)
     else { return }
     adopted.insert(key)
+    if result.action != .unchanged, membership.isInOtherSet(stored) {
+      claims.append(MemberClaim(manifest: manifest, setID: ApplySetLabel.set(of: stored) ?? ""))
+    }
     if let tool = ApplyRule.otherTool(managing: stored) {
       let text = "the apply set takes it over from \(tool), which may still change or delete it"
       report(.warned(manifest.errorMessage(text)))

@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
+internal import KeelsonDependencies
 internal import KeelsonDocuments
 internal import KeelsonObjectPrinting
 internal import KeelsonPrimitives
@@ -28,8 +29,8 @@ extension ManifestImport {
       return
     }
 
-    let found = try await pruning(besides: input).find(among: isFirst)
-    postponed = found.postponed
+    let found = try await pruning(besides: input).find()
+    postponed = found.postponed.filter { isFirst($0.key) }
     // The last prune reports the errors.
     for type in Self.prunedFirst where found.errors.isEmpty {
       for object in found.objects where object.type.isA(type) {
@@ -50,40 +51,120 @@ extension ManifestImport {
 
   /// Prunes all that has left the input.
   mutating func prune(besides input: AppliedSet, _ report: Report) async throws(StoreFailure) {
-    let found = try await pruning(besides: input).find()
+    var found = try await pruning(besides: input).find()
     guard found.errors.isEmpty else { return fail(found.errors, report) }
     postponed = found.postponed
     spared = found.spared
+    try await spareContainers(among: &found)
+
+    // A container goes last, because admission reads it for the deletion of its contents.
+    let doomed =
+      found.objects.filter { !$0.type.isContainer } + found.objects.filter(\.type.isContainer)
     // An atomic apply checks all its deletions at the end.
-    if !options.isAllOrNothing, !found.objects.isEmpty {
-      let errors = try await errors(deleting: found.uids, keeping: spared, report)
-      guard errors.isEmpty else { return fail(errors, report) }
+    if !options.isAllOrNothing, !doomed.isEmpty {
+      guard try await checkDeletions(adding: doomed.map(\.key), report) else { return }
     }
 
-    for warning in found.warnings { report(.warned(warning)) }
-    let leaving = Set(found.kept.map(\.object.key)).union(found.uids.keys)
+    for warning in found.warnings {
+      report(.warned(warning))
+    }
+    for object in found.moved {
+      released.insert(object.key)
+      report(.warned(ManifestError(object, "not pruned, because another apply set has taken it")))
+    }
     // The write of a CRD can change its stored form, which would fail those of its objects.
     let keptCRDs = found.kept.filter { $0.object.type.isA(.customResourceDefinitions) }
     let keptOthers = found.kept.filter { !$0.object.type.isA(.customResourceDefinitions) }
     for (object, reason) in keptOthers + keptCRDs {
-      var message = "not pruned, because \(reason)"
-      if options.membership != nil {
-        do throws(WriteFailure) {
-          try await objects.release(object, table, recordCache.policies)
-        } catch {
-          try fail(object, "it is kept, but cannot leave the apply set", error, report)
-          continue
-        }
-        message += "; it leaves the apply set"
-      }
-      if try await isOwnedByMember(object, besides: leaving) {
-        message +=
-          ", but will be deleted when its owner is pruned, unless you remove that reference"
-      }
-      report(.warned(ManifestError(object, message)))
+      try await keep(object, because: reason, report)
     }
-    for object in found.objects { try await prune(object, report) }
+    for object in doomed {
+      try await prune(object, report)
+    }
   }
+
+  private mutating func keep(
+    _ object: ObjectReference, because reason: ByteString, _ report: Report
+  )
+    async throws(StoreFailure)
+  {
+    guard options.membership != nil else {
+      return report(.warned(ManifestError(object, "not pruned, because \(reason)")))
+    }
+    do throws(WriteFailure) {
+      try await objects.release(object, table, recordCache.policies)
+    } catch {
+      return try fail(object, "it is kept, but cannot leave the apply set", error, report)
+    }
+    released.insert(object.key)
+    report(.warned(ManifestError(object, "not pruned, because \(reason); it leaves the apply set")))
+  }
+
+  // MARK: Containers
+
+  /// Takes the Namespaces and CRDs off the list whose deletion would delete more than was asked for.
+  private mutating func spareContainers(among found: inout ObjectPruning.Findings)
+    async throws(StoreFailure)
+  {
+    let others = found.objects.filter { !$0.type.isContainer }.map(\.key)
+    var containers = found.objects.filter(\.type.isContainer)
+    let all = containers
+    var reasons: [Bytes: ByteString] = [:]
+
+    // An object can be in two of them, and is found in the second when the first is spared.
+    while !containers.isEmpty {
+      let findings = try await findings(deleting: [others, containers.map(\.key)])
+      let contents = Dictionary(
+        grouping: findings.losses.filter { $0.dependency.relation == .container },
+        by: \.dependency.key)
+      for container in containers {
+        reasons[container.key] =
+          survey?.hasAllContents == false
+          ? "not all of its contents could be checked"
+          : reasonToSpare(container, holding: contents[container.key] ?? [])
+      }
+      guard containers.contains(where: { reasons[$0.key] != nil }) else { break }
+      containers.removeAll { reasons[$0.key] != nil }
+    }
+
+    found.objects.removeAll { reasons[$0.key] != nil }
+    for container in all {
+      guard let reason = reasons[container.key] else { continue }
+      spared.insert(container.key)
+      if options.membership?.isRemoval == true {
+        found.kept.append((container, reason))
+      } else {
+        found.warnings.append(ManifestError(container, "not pruned, because \(reason)"))
+      }
+    }
+  }
+
+  private func reasonToSpare(_ container: ObjectReference, holding contents: [Loss]) -> ByteString?
+  {
+    let isNamespace = container.type.isA(.namespaces)
+    if isNamespace, container.name == options.membership?.parent.namespace {
+      return "it holds the apply set"
+    }
+    if contents.contains(where: { applied.contains($0.object.key) }) {
+      return "it holds objects of the input"
+    }
+    if let kept = contents.first(where: \.isKept) {
+      return "it holds \(kept.object.resource) that are marked to be kept"
+    }
+    let staying = contents.first {
+      spared.contains($0.object.key) || options.membership?.retainsHook(at: $0.object.key) == true
+    }
+    if let staying { return "it holds \(staying.object.resource) that are not pruned" }
+
+    let others = contents.filter { !$0.isAutomatic }.map(\.object)
+    guard !options.prunesContents, let other = others.first(where: \.owners.isEmpty) ?? others.first
+    else { return nil }
+    // The objects of a CRD may be those of any team, so no message suggests their deletion.
+    let advice: ByteString = isNamespace ? "; --prune-contents deletes them too" : ""
+    return "it holds other \(other.resource)" + advice
+  }
+
+  // MARK: Deleting
 
   /// Deletes the parent of the apply set.
   mutating func removeParent(_ parent: ObjectReference, _ report: Report) async throws(StoreFailure)
@@ -95,7 +176,7 @@ extension ManifestImport {
         throw .rejected(APIError(409, "Conflict", "\(mark) keeps it"))
       }
       _ = try await objects.writer.execute(write, replacing: .found(record))
-      noteDeletion(of: record)
+      hasDeleted = true
     } catch {
       try fail(parent, "the apply set cannot be deleted", error, report)
     }
@@ -109,7 +190,8 @@ extension ManifestImport {
       try await loadCRDs()
     }
     return ObjectPruning(
-      store: store, admission: objects.admission, table: table, options: options, applied: input)
+      store: store, admission: objects.admission, table: table, options: options, applied: input,
+      postponedCollections: incompleteCollections)
   }
 
   private mutating func prune(_ object: ObjectReference, _ report: Report)
@@ -118,7 +200,7 @@ extension ManifestImport {
     do throws(WriteFailure) {
       guard let last = try await objects.prune(object, table, recordCache.policies) else { return }
       summary.add(1, to: .pruned)
-      deleted[object.key] = last.string("metadata", "uid")
+      hasDeleted = true
       let difference = options.showsDifferences ? ObjectDifference.text(object, last, nil) : ""
       report(.pruned(object, difference: difference))
       if !difference.isEmpty, let event = ImportEvent(changingAccess: object, to: nil) {
@@ -136,6 +218,7 @@ extension ManifestImport {
     if case .store(let failure) = error { throw failure }
     var message = ManifestError(object, "\(consequence): \(error.explanation)")
     message.code = error.code
+    message.blockedObject = object
     fail([message], report)
   }
 }

@@ -1,6 +1,7 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
 internal import KeelsonDocuments
+internal import KeelsonFieldManager
 internal import KeelsonKinds
 internal import KeelsonObjectPrinting
 package import KeelsonPrimitives
@@ -33,19 +34,29 @@ package struct ManifestImport {
   package private(set) var revision: Revision?
   /// The members of the apply set that existed before they joined it.
   var adopted: Set<Bytes>
-  /// `Membership.restricted` after the import.
+  /// `VersionContents.restricted` after the import.
   var restricted: [Bytes: ByteString]
+  /// The objects of the input that another apply set has.
+  var claims: [MemberClaim] = []
+  /// The fields that people's tools have added to the members, by key.
+  private(set) var additions: [Bytes: [OwnedField]] = [:]
   /// The members that have left the input, and stay in the apply set for now.
   var postponed: [ObjectReference] = []
-  /// The keys of objects that a prune has left, and that must keep their owners.
+  /// The members that leave the apply set without being deleted.
+  var released: Set<Bytes> = []
+  /// The keys of objects that a prune has left, and that must keep what they depend on.
   var spared: Set<Bytes> = []
-  /// The UIDs of the pruned and the replaced objects, by key.
-  var deleted: [Bytes: ByteString] = [:]
+  /// The objects that are left out, with those of the input that depend on them.
+  var leftOut: Set<Bytes>
+  /// What has been read to find the consequences of deletions.
+  var survey: DependencySurvey?
+  /// Whether an object has been pruned or replaced.
+  var hasDeleted = false
   /// The webhook configurations that drop a webhook. They are applied before all other objects.
   private var withdrawals: [Bytes: Manifest] = [:]
   private var owners = OwnerLinks()
   var summary = ImportSummary()
-  /// The first error of each invalid object in `ImportOptions.contextFiles`, by file.
+  /// The first error of each invalid object in `ValidationOptions.contextFiles`, by file.
   private(set) var contextErrors: [ByteString: [ManifestError]] = [:]
   var crds = CRDState()
   private var bytesRead = 0
@@ -59,7 +70,8 @@ package struct ManifestImport {
 
   /// Whether the input says what the store should hold. A failed renderer leaves an empty one.
   var hasInput: Bool {
-    summary.applied > 0 || !hooks.postponed.isEmpty || options.membership?.needsNoInput == true
+    summary.applied > 0 || !hooks.postponed.isEmpty || !leftOut.isEmpty
+      || options.membership?.needsNoInput == true
   }
 
   /// Creates an import. `now` returns seconds since 1970, and `random` supplies the bits of UIDs.
@@ -70,20 +82,10 @@ package struct ManifestImport {
   ) {
     let store = options.isDryRun && !(store is StagedStore) ? StagedStore(over: store) : store
     objects = ObjectImport(store, admission, options, now: now, random: random)
-    checker = ManifestChecker(
-      table: options.kinds, defaultNamespace: options.namespace ?? options.defaultNamespace,
-      requiresNamespace: options.namespace != nil, mode: options.validation)
-    checker.allowsRatcheting = true
-    checker.hasUnknownValues = options.hasUnknownValues
-    checker.kindsWithoutCRD = options.kindsWithoutCRD
-    checker.ignoresMissingSchemas = options.ignoresMissingSchemas
-    checker.isOffline = options.isOffline
-    checker.skipsHooks = !options.isOffline
-    // A version's manifest was admitted as one object. Its field `items` is only data.
-    checker.expandsLists = options.membership?.isRollback != true
-    checker.skippedKinds = Set(options.skippedKinds.map { $0.lowercased() })
-    adopted = options.membership?.adopted ?? []
-    restricted = options.membership?.restricted ?? [:]
+    checker = ManifestChecker(for: options)
+    adopted = options.membership?.last.adopted ?? []
+    restricted = options.membership?.last.restricted ?? [:]
+    leftOut = options.membership?.leftOut ?? []
     recordCache = ImportRecordCache(store, policies: admission.policies, now: now)
     queue = ImportQueue(objects, concurrency: 1)
   }
@@ -93,7 +95,7 @@ package struct ManifestImport {
   package mutating func run(
     _ files: [any ManifestFile], report: Report
   ) async throws(StoreFailure) -> ImportSummary {
-    if options.prune != nil { summary.pruned = 0 }
+    if options.prunes { summary.pruned = 0 }
     if options.isAllOrNothing { try await removeObstacles(to: files, report) }
     var passes = ImportPass.initial[...]
     while let pass = passes.popFirst() ?? (owners.beginRound() ? .dependents : nil) {
@@ -104,7 +106,7 @@ package struct ManifestImport {
       applied.insert(hook)
     }
     // Failed input may contain objects that must be kept.
-    if options.prune != nil, summary.failed == 0, hasInput {
+    if options.prunes, summary.failed == 0, hasInput {
       try await prune(besides: applied, report)
     }
     return summary
@@ -115,10 +117,10 @@ package struct ManifestImport {
     to files: [any ManifestFile], _ report: Report
   ) async throws(StoreFailure) {
     if recordCache.policies == nil { recordCache.policies = try await store.policies() }
-    guard options.prune != nil || recordCache.policies?.isEmpty == false else { return }
+    guard options.prunes || recordCache.policies?.isEmpty == false else { return }
     try await run(.survey, over: files, report)
     let surveyed = exchange(&applied, with: AppliedSet())
-    if options.prune != nil { try await pruneFirst(besides: surveyed, report) }
+    if options.prunes { try await pruneFirst(besides: surveyed, report) }
 
     for (key, manifest) in withdrawals.sorted(by: { isOrdered($0.key, before: $1.key) })
     where try await apply([manifest], report: report) == 0 {
@@ -166,13 +168,13 @@ package struct ManifestImport {
   {
     var reader: DocumentReader
     do throws(SourceError) {
-      if options.membership != nil, options.prune != nil, try file.open().read(upTo: 1).isEmpty {
+      if options.membership?.prunes == true, try file.open().read(upTo: 1).isEmpty {
         // A failed `render > file` leaves this, and all its objects would be pruned.
         throw SourceError("the file is empty; to prune its objects, remove it")
       }
       checker.isExport = try file.isExport()
       reader = DocumentReader(
-        try file.open(), limits: options.limits, splitsLists: checker.expandsLists,
+        try file.open(), limits: DocumentLimits(), splitsLists: checker.expandsLists,
         mentioning: pass.keywords)
     } catch {
       return reject([ManifestError(file: file.name, position: nil, message: error.message)])
@@ -241,7 +243,8 @@ package struct ManifestImport {
           applied.insert(owner)
         }
       }
-      if manifest.owners.isEmpty, options.membership == nil || ReleaseHook(manifest.object) == nil,
+      if manifest.owners.isEmpty, !leftOut.contains(manifest.key),
+        options.membership == nil || ReleaseHook(manifest.object) == nil,
         recordCache.policies?.hasWebhooks(at: manifest.key, missingFrom: manifest.object) == true
       {
         withdrawals[manifest.key] = manifest
@@ -249,43 +252,19 @@ package struct ManifestImport {
 
     case .manifest(var manifest, _) where pass == .dependents:
       guard !manifest.owners.isEmpty, owners.start(manifest, checker.table) else { return }
+      if isLeftOut(manifest) { return leaveOut(manifest) }
       do throws(WriteFailure) {
         queue.add(
           warnings: try await OwnerLinks.link(&manifest, to: applied, checker.table, objects))
-      } catch { return queue.add(.done(manifest, .failure(error))) }
+      } catch { return queue.add(.done(manifest, .failure(ImportFailure(error)))) }
       // Its owners are now known by their stored UIDs.
       applied.insert(manifest)
       await start(manifest, &group, report)
 
-    case .manifest(var manifest, let warnings):
+    case .manifest(let manifest, let warnings):
       guard ImportPass(of: manifest) == pass else { return }
       queue.add(warnings: warnings + ApplyRule.mistakes(in: manifest.object).map(manifest.warning))
-      let decision = hooks.decide(manifest, in: options.membership)
-      if case .skip(let reason) = decision {
-        return queue.add(.skipped(manifest.errorMessage("skipped, because \(reason)")))
-      }
-      if !options.isOffline {
-        queue.add(warnings: unsupported.warnings(for: manifest, isInSet: options.membership != nil))
-      }
-      if options.isOffline { makeGeneratedNameUnique(&manifest) }
-      if options.isOffline || options.membership != nil, applied.contains(manifest.key) {
-        let notice = [manifest.errorMessage("it occurs more than once in the input")]
-        guard options.isOffline else { return queue.add(.rejected(notice)) }
-        if manifest.object[path: "metadata", "name"] != nil { queue.add(warnings: notice) }
-      }
-      applied.insert(manifest)
-      if withdrawals.removeValue(forKey: manifest.key) != nil { return }
-      if !manifest.errorsIfNew.isEmpty, (try? await objects.uid(of: manifest.reference)) == nil {
-        return reject(manifest.errorsIfNew)
-      }
-      if let notice = await objects.noticeIfForeign(manifest) { return queue.add(.skipped(notice)) }
-      if case .postpone = decision { return }
-      if !manifest.owners.isEmpty {
-        owners.postpone(manifest)
-        if pass == .remaining { return }
-        (manifest.owners, manifest.purpose) = ([], .placeholder)
-      }
-      await start(manifest, &group, report)
+      await schedule(manifest, &group, report)
 
     case .errors(var errors, let manifest):
       if pass == .remaining, let manifest {
@@ -298,13 +277,56 @@ package struct ManifestImport {
       reject(errors.sorted { $0.position ?? .start < $1.position ?? .start })
 
     case .unknown(var error)
-    where options.ignoresMissingSchemas && error.omission?.cause == .missingSchema:
+    where checker.ignoresMissingSchemas && error.omission?.cause == .missingSchema:
       error.message = "skipped, because \(error.message)"
       if pass == .remaining { queue.add(.skipped(error)) }
     case .unknown(let notice) where notice.isSkipped:
       if pass == .remaining { queue.add(.skipped(notice)) }
     case .unknown(let error): reject([error])
     }
+  }
+
+  /// Writes a valid manifest now, leaves it to a later pass, or skips it.
+  private mutating func schedule(_ manifest: Manifest, _ group: inout Group, _ report: Report) async
+  {
+    var manifest = manifest
+    let isLeftOut = isLeftOut(manifest)
+    let decision = isLeftOut ? .apply : hooks.decide(manifest, in: options.membership)
+    if case .skip(let reason) = decision {
+      return queue.add(.skipped(manifest.errorMessage("skipped, because \(reason)")))
+    }
+    if options.isOffline {
+      makeGeneratedNameUnique(&manifest)
+    } else {
+      queue.add(warnings: unsupported.warnings(for: manifest, isInSet: options.membership != nil))
+    }
+
+    if options.isOffline || options.membership != nil, applied.contains(manifest.key) {
+      let notice = [manifest.errorMessage("it occurs more than once in the input")]
+      guard options.isOffline else { return queue.add(.rejected(notice)) }
+      if manifest.object[path: "metadata", "name"] != nil { queue.add(warnings: notice) }
+    }
+    applied.insert(manifest)
+    if isLeftOut { return leaveOut(manifest) }
+    if withdrawals.removeValue(forKey: manifest.key) != nil { return }
+
+    if !manifest.errorsIfNew.isEmpty, (try? await objects.uid(of: manifest.reference)) == nil {
+      return reject(manifest.errorsIfNew)
+    }
+    if let notice = await objects.noticeIfForeign(manifest) { return queue.add(.skipped(notice)) }
+    if case .postpone = decision { return }
+
+    if !manifest.owners.isEmpty {
+      owners.postpone(manifest)
+      if pass == .remaining { return }
+      manifest.owners = []
+      manifest.purpose = .placeholder
+    }
+    await start(manifest, &group, report)
+  }
+
+  private mutating func leaveOut(_ manifest: Manifest) {
+    queue.add(.skipped(noteLeftOut(manifest)))
   }
 
   /// Numbers the objects that share a `generateName`, because a server would create each of them.
@@ -342,7 +364,7 @@ package struct ManifestImport {
         queue.start(manifest, write, among: records, &group)
       }
     } catch {
-      if !isFinal(error) { queue.add(.done(manifest, .failure(error))) }
+      if !isFinal(error) { queue.add(.done(manifest, .failure(ImportFailure(error)))) }
     }
   }
 
@@ -398,12 +420,13 @@ package struct ManifestImport {
       case .done(let manifest, .success(let result)): settle(manifest, result, report)
       case .done(let manifest, .failure(let error)):
         // The real manifest follows its placeholder, and reports the error.
-        if isFinal(error) || manifest.purpose == .placeholder { continue }
-        if let notice = manifest.noticeIfUndecided(error, policies: options.policySources) {
+        if isFinal(error.cause) || manifest.purpose == .placeholder { continue }
+        let policies = options.offline?.policySources ?? [:]
+        if let notice = manifest.noticeIfUndecided(error.cause, policies: policies) {
           summary.skipped += 1
           report(.skipped(notice))
         } else {
-          fail(manifest.errorMessages(about: error), report)
+          fail(manifest.errorMessages(about: error.cause, isBlocked: error.isBlocked), report)
         }
       case .warned(let warnings): for warning in warnings { report(.warned(warning)) }
       case .skipped(let notice):
@@ -416,7 +439,7 @@ package struct ManifestImport {
   }
 
   mutating func fail(_ errors: [ManifestError], _ report: Report) {
-    if let first = errors.first, options.contextFiles.contains(first.file) {
+    if let first = errors.first, options.offline?.contextFiles.contains(first.file) == true {
       if first.omission == nil { contextErrors[first.file, default: []].append(first) }
       return
     }
@@ -449,15 +472,13 @@ package struct ManifestImport {
       hooks.record.ran.insert(manifest.key)
     }
 
+    if let error = objects.rollbackError(for: manifest, result) { return fail([error], report) }
     if result.isTerminating {
-      let notice = manifest.errorMessage("it is being deleted; repeat this when it has gone")
-      // A rollback must not claim to have restored what is about to vanish.
-      if options.membership?.isRollback == true { return fail([notice], report) }
-      report(.warned(notice))
+      report(.warned(manifest.terminating))
     }
-    if let error = objects.restrictionError(for: manifest, result) { return fail([error], report) }
     summary.add(1, to: result.action)
-    if result.action == .replaced { noteDeletion(of: result.former) }
+    hasDeleted = hasDeleted || result.action == .replaced
+    additions[manifest.key] = result.additions.isEmpty ? nil : result.additions
     noteOrigin(of: manifest, result, report)
     noteRestriction(of: manifest, result, report)
     // Leaving it out would drop objects from an export that is applied to another store.
@@ -482,5 +503,25 @@ package struct ManifestImport {
     {
       report(event)
     }
+  }
+}
+
+extension ManifestChecker {
+  fileprivate init(for options: ImportOptions) {
+    self.init(
+      table: options.offline?.kinds ?? .kubernetes,
+      defaultNamespace: options.namespace ?? options.defaultNamespace,
+      requiresNamespace: options.namespace != nil, mode: options.validation)
+    allowsRatcheting = true
+    // A version's manifest was admitted as one object. Its field `items` is only data.
+    expandsLists = options.membership?.rollback == nil
+    skipsHooks = !options.isOffline
+
+    guard let offline = options.offline else { return }
+    isOffline = true
+    hasUnknownValues = offline.hasUnknownValues
+    kindsWithoutCRD = offline.kindsWithoutCRD
+    ignoresMissingSchemas = offline.ignoresMissingSchemas
+    skippedKinds = Set(offline.skippedKinds.map { $0.lowercased() })
   }
 }

@@ -20,7 +20,7 @@ extension ObjectImport {
   func reasonNotToRollBack(crd record: StoredRecord?, _ write: ObjectWrite)
     async throws(WriteFailure) -> ByteString?
   {
-    guard let membership = options.membership, membership.isRollback,
+    guard let membership = options.membership, let rollback = membership.rollback,
       let live = Self.changedCRD(record, write)
     else { return nil }
     let versions = write.body?.list("spec", "versions").map { $0["name"] } ?? []
@@ -40,8 +40,9 @@ extension ObjectImport {
       }
       var lost = Set(change.lostFields(of: object))
       // The rollback itself removes the fields that a member has from its newer manifest.
-      if membership.restored.contains(reference.key), ApplyRule.suspend.mark(on: object) == nil,
-        let manifest = membership.previous[reference.key]
+      if let manifest = membership.previous[reference.key],
+        rollback.restoresAllFields(at: reference.key, after: manifest),
+        ApplyRule.suspend.mark(on: object) == nil
       {
         lost.subtract(change.lostFields(of: manifest))
       }
@@ -73,7 +74,7 @@ extension ObjectImport {
       return visible[reference.namespace] == true
     }
     // A rollback has got here only because it loses no field.
-    let checksFields = options.membership?.isRollback != true
+    let checksFields = options.membership?.rollback == nil
     var isComplete = false
     do throws(WriteFailure) {
       isComplete = try await forEachObject(of: live, write, for: .warnings) {

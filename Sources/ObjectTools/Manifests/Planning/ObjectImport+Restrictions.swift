@@ -19,12 +19,13 @@ extension ObjectImport {
   {
     let key = write.request.key
     // No user has a right that an administrator could borrow.
-    guard let membership = options.membership, !membership.isRollback, key != membership.parent.key,
+    guard let membership = options.membership, membership.rollback == nil,
+      key != membership.parent.key,
       !admission.user.isAdministrator
     else { return nil }
 
     let isUnchanged = membership.previous[key].map(membership.labeled) == write.body
-    if isUnchanged, membership.restricted[key] == nil { return nil }
+    if isUnchanged, membership.last.restricted?[key] == nil { return nil }
 
     do throws(APIError) {
       try await admitCreation(write, among: others)
@@ -70,15 +71,24 @@ extension ObjectImport {
     }
   }
 
-  /// Returns an error if a rollback would write another user's restricted manifest.
-  func restrictionError(for manifest: Manifest, _ result: ImportResult) -> ManifestError? {
-    guard let membership = options.membership, result.action != .unchanged,
-      let author = membership.restrictedInput[manifest.key],
+  /// Returns an error if a rollback must not count a write as done.
+  func rollbackError(for manifest: Manifest, _ result: ImportResult) -> ManifestError? {
+    guard let membership = options.membership, let rollback = membership.rollback else {
+      return nil
+    }
+    // A rollback must not claim to have restored what is about to vanish.
+    guard !result.isTerminating else {
+      var error = manifest.terminating
+      error.blockedObject = manifest.reference
+      return error
+    }
+
+    guard result.action != .unchanged, let author = rollback.restricted[manifest.key],
       author.isEmpty || author != membership.author
     else { return nil }
 
     // Earlier releases did authorize and admit the fields that an update has written.
-    if membership.isInputUnchecked, result.action == .configured {
+    if rollback.isUnchecked, result.action == .configured {
       guard let ignored = try? IgnoredFields(of: manifest) else { return nil }
       let stored = result.former.flatMap { StoredValue($0.value).object } ?? .emptyObject
       if !ignored.mayHideChanges, !ignored.takeValues(from: manifest.object, over: stored) {

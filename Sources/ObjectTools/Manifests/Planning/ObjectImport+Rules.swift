@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
+internal import KeelsonDependencies
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 internal import KeelsonRegistry
@@ -45,7 +46,7 @@ extension ObjectImport {
   }
 
   /// Returns nil unless the stored object has a mark that forbids all changes.
-  private func resultIfSuspended(_ record: StoredRecord?) -> ImportResult? {
+  func resultIfSuspended(_ record: StoredRecord?) -> ImportResult? {
     // The search spares most objects a further decoding.
     guard let record, !options.isOffline, record.key != options.membership?.parent.key,
       ByteString(decoding: record.value).contains(ApplyRule.flux),
@@ -62,9 +63,7 @@ extension ObjectImport {
     if let keep = [live, write.body ?? .emptyObject].lazy.compactMap(ApplyRule.keep.mark).first {
       return "\(keep) keeps it"
     }
-    let holdsData = ["namespaces", "persistentvolumeclaims", "persistentvolumes"]
-      .contains(write.object.type.qualifiedName)
-    if holdsData { return "it holds data" }
+    if write.object.type.holdsData { return "it holds data" }
     // The garbage collector would delete them.
     if linkedOwners.withLock({ $0.contains(record.key) }) { return "it owns objects of the input" }
     if !hook.isTask {
@@ -82,7 +81,7 @@ extension ObjectImport {
     guard let membership = options.membership, let manifest = write.body else { return nil }
     let key = write.request.key
     if membership.adopts(live, at: key) { return "it existed before it joined the apply set" }
-    if let reason = membership.reasonToKeep(live, at: key) { return reason }
+    if let reason = membership.reasonNotToDelete(live, at: key) { return reason }
     if let mark = ApplyRule.ignoreFields.mark(on: manifest) {
       return "\(mark) leaves fields to another writer"
     }
@@ -94,50 +93,6 @@ extension ObjectImport {
     }
     let applied = dataKeys(manifest).union(dataKeys(membership.lastApplied(at: key)))
     return dataKeys(live).isSubset(of: applied) ? nil : "it holds keys of another writer"
-  }
-
-  /// Creates or updates an object, and replaces it if that is needed and allowed.
-  private func update(
-    _ write: ObjectWrite, replacing current: WriteMachine.CurrentRecord,
-    among others: [Bytes: StoredRecord]
-  ) async throws(WriteFailure) -> ImportResult {
-    // Without a stage, the object may be read only after a conflict.
-    var guarded = write
-    if !isStaged {
-      guarded.confirm = { [confirm = write.confirm] plan, record, request throws(APIError) in
-        if self.resultIfSuspended(record) != nil { return false }
-        return try confirm?(plan, record, request) ?? true
-      }
-    }
-
-    do throws(WriteFailure) {
-      let done = try await writer.execute(guarded, replacing: current, among: others)
-      return resultIfSuspended(isStaged ? nil : done.former) ?? result(of: done, write)
-    } catch {
-      guard case .rejected(let rejection) = error, rejection.isAboutFields,
-        let record = try await writer.record(write.request.key),
-        let live = StoredValue(record.value).object, Self.isValidAsNew(write, among: others)
-      else { throw error }
-      if let result = resultIfSuspended(record) { return result }
-
-      // A rollback may return to a version from before the annotation.
-      let isRollback = options.membership?.isRollback == true
-      let marked = [write.body ?? .emptyObject] + (isRollback ? [live] : [])
-      let alternative = isRollback ? "; --skip \(write.object.title) leaves it as it is" : ""
-      if write.object.type.isA(.customResourceDefinitions) {
-        let reason = "an apply never replaces a CRD, because all its objects would be lost"
-        throw .rejected(rejection.advising(reason + alternative))
-      }
-      if let keep = (marked + [live]).lazy.compactMap(ApplyRule.keep.mark).first {
-        throw .rejected(
-          rejection.advising("it cannot be replaced, because \(keep) keeps it" + alternative))
-      }
-      guard marked.contains(where: { ApplyRule.replace.mark(on: $0) != nil }) else {
-        let advice = "to delete and create it, set the annotation \(ApplyRule.replace.annotation)"
-        throw .rejected(rejection.advising(advice + ": \"true\"" + alternative))
-      }
-      return try await replace(record, by: write, among: others)
-    }
   }
 
   /// Returns nil unless a rule forbids the update, or the second creation, of the object.
@@ -153,55 +108,6 @@ extension ObjectImport {
     result.warnings = ["\(write.object.title): not created again, because of \(once)"]
     return result
   }
-
-  /// Whether only the stored object makes a write invalid, as when an immutable field changes.
-  private static func isValidAsNew(_ write: ObjectWrite, among others: [Bytes: StoredRecord])
-    -> Bool
-  {
-    do throws(APIError) { _ = try write.request.plan(nil, others) } catch {
-      return !error.isAboutFields
-    }
-    return true
-  }
-
-  /// Deletes and creates an object in one transaction. Both are admitted like any other write.
-  private func replace(
-    _ record: StoredRecord, by write: ObjectWrite, among others: [Bytes: StoredRecord]
-  ) async throws(WriteFailure) -> ImportResult {
-    let type = write.object.type
-    let name = write.object.name
-    var removal = try deletion(of: write.object, write.request.kinds, write.request.policies)
-    removal.confirm = { plan, current, _ throws(APIError) in
-      // The write's own conditions, such as that of its apply set, hold for the deletion too.
-      guard try write.confirm?(plan, current, write.request) ?? true else { return false }
-      return plan.removesObject
-    }
-
-    // The deletion must not be written if the creation fails.
-    let both = StagedStore(over: store)
-    let writer = ObjectWriter(both, admission: admission, checksCRDs: !options.isOffline, now: now)
-    guard try await writer.record(record.key)?.modRevision == record.modRevision else {
-      throw .rejected(.conflict(type, name, "it has changed during its replacement; try again"))
-    }
-    guard try await writer.execute(removal, replacing: .found(record)).plan.change == .delete else {
-      let reason = "it cannot be replaced, because it has finalizers or a grace period"
-      throw .rejected(.conflict(type, name, reason + "; delete it first"))
-    }
-    var done = try await writer.execute(write, replacing: .found(nil), among: others)
-
-    let outcome: WriteOutcome
-    do throws(StoreFailure) { outcome = try await store.commit(both.transaction()) } catch {
-      throw .store(error)
-    }
-    guard case .written(let revision) = outcome else {
-      throw .rejected(.conflict(type, name, "it has changed during its replacement; try again"))
-    }
-    done.former = record
-    var result = result(of: done, write)
-    result.action = .replaced
-    result.revision = revision
-    return result
-  }
 }
 
 extension WriteAdmission {
@@ -212,21 +118,5 @@ extension WriteAdmission {
       return false
     }
     return true
-  }
-}
-
-extension APIError {
-  /// Whether validation has rejected fields. The denial of a policy has the same reason.
-  fileprivate var isAboutFields: Bool {
-    reason == "Invalid" && details?.causes.contains { !$0.field.isEmpty } == true
-  }
-
-  /// Appends advice to the error of each field.
-  fileprivate func advising(_ advice: ByteString) -> APIError {
-    var error = self
-    for index in details?.causes.indices ?? 0..<0 {
-      error.details?.causes[index].message += "; " + advice
-    }
-    return error
   }
 }

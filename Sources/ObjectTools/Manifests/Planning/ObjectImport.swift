@@ -33,12 +33,22 @@ struct ImportResult: Sendable {
   var after: Value?
   var before: Value?
   var warnings: [ByteString] = []
+  /// In an apply set, the fields that people's tools have added, and that the object keeps.
+  var additions: [OwnedField] = []
   /// In an apply set, why the user could not have created the object from its manifest.
   var creationDenial: APIError?
   /// Why the manifest is neither applied, nor recorded in the apply set.
   var reasonToSkip: ByteString?
   /// The revision of the write, if there was one.
   var revision: Revision?
+}
+
+struct ImportFailure: Error {
+  var cause: WriteFailure
+  /// Whether it is known to be due to the store's state, and not to the manifest.
+  var isBlocked = false
+
+  init(_ cause: WriteFailure) { self.cause = cause }
 }
 
 /// Applies and prunes single objects, doing the work of both `kubectl apply` and the API server.
@@ -111,14 +121,7 @@ final class ObjectImport: Sendable {
         applying: manifest, options: writeOptions, kinds: kinds, at: stamp)
       request.read = { [cache] in cache.object(of: $0) }
       request.previouslyApplied = membership?.lastApplied(at: manifest.key)
-      if let ignored = try IgnoredFields(of: manifest) {
-        request.amendMerge = { ignored.restored(in: $0, from: $1) }
-      }
-      if membership?.isRollback == true {
-        request.amendMerge = { [amend = request.amendMerge] merged, stored in
-          Self.keepingEquivalentAnnotation(in: amend?(merged, stored) ?? merged, from: stored)
-        }
-      }
+      request.amendMerge = try mergeCorrection(for: manifest, in: membership)
       var write = ObjectWrite(request: request, object: reference, body: manifest.object)
       if manifest.applied != nil || manifest.purpose != .input {
         write.confirm = { [manifest] plan, current, request throws(APIError) in
@@ -127,6 +130,20 @@ final class ObjectImport: Sendable {
       }
       return write
     } catch { throw .rejected(error) }
+  }
+
+  /// Returns what changes the result of the three-way merge; nil if nothing does.
+  private func mergeCorrection(for manifest: Manifest, in membership: Membership?)
+    throws(APIError) -> (@Sendable (_ merged: Value, _ stored: Value) -> Value)?
+  {
+    let ignored = try IgnoredFields(of: manifest)
+    let keepsAnnotation = membership?.rollback != nil
+    guard ignored != nil || keepsAnnotation else { return nil }
+
+    return { merged, stored in
+      let object = ignored?.restored(in: merged, from: stored) ?? merged
+      return keepsAnnotation ? Self.keepingEquivalentAnnotation(in: object, from: stored) : object
+    }
   }
 
   /// Keeps the stored last-applied annotation if it differs only in metadata that an apply ignores,
@@ -166,14 +183,9 @@ final class ObjectImport: Sendable {
           + "metadata.resourceVersion to overwrite the change")
     }
 
-    let label = ApplySetLabel.member
-    if let id = options.membership?.id {
-      if live.string("labels", label, or: id) == id { return true }
-      throw .conflict(
-        manifest.type, manifest.name,
-        "it is part of another apply set; to move it, first remove its label \(label)")
+    guard manifest.purpose == .export, options.membership == nil, options.prune == nil else {
+      return true
     }
-    guard manifest.purpose == .export, options.prune == nil else { return true }
     let states = [try? request.shown(current, after: nil), plan.response(at: .zero)].map { object in
       object.map { ObjectDifference.content(of: $0).withMetadata { $0["generation"] = nil } }
     }
@@ -213,7 +225,10 @@ final class ObjectImport: Sendable {
         }
         outcomes.append(.success(result))
       } catch {
-        outcomes.append(.failure(error))
+        var failure = ImportFailure(error)
+        failure.isBlocked =
+          options.membership != nil && Self.isValid(item.write, over: nil, among: item.others)
+        outcomes.append(.failure(failure))
       }
     }
     return outcomes
@@ -233,7 +248,7 @@ final class ObjectImport: Sendable {
   }
 
   /// Returns the old object in the request's version, or as it is stored if the write did not convert it.
-  private static func formerObject(of done: WriteMachine.Completion, _ request: WriteRequest)
+  static func formerObject(of done: WriteMachine.Completion, _ request: WriteRequest)
     -> Value?
   {
     done.former.flatMap { (try? request.shown($0, after: done)) ?? StoredValue($0.value).object }
@@ -279,19 +294,26 @@ final class ObjectImport: Sendable {
     _ object: ObjectReference, _ kinds: ResourceTable, _ policies: AdmissionPolicies?
   ) async throws(WriteFailure) {
     let patch = Value.emptyObject.with(path: ["metadata", "labels", ApplySetLabel.member], .null)
-    var request: WriteRequest
-    do throws(APIError) {
-      try admission.authorize("get", object)
-      request = try WriteRequest(
-        .patch, type: object.type, version: object.version, namespace: object.namespace,
-        name: object.name, patch: ObjectPatch(.merge, patch), options: writeOptions, kinds: kinds,
-        at: stamp)
-    } catch { throw .rejected(error) }
-    request.keepsVersion = true
+    do throws(APIError) { try admission.authorize("get", object) } catch { throw .rejected(error) }
+    var request = try metadataPatch(patch, of: object, kinds)
     if let policies { request.policies = policies }
     _ = try await writer.execute(
       ObjectWrite(request: request, object: object, body: patch),
       replacing: .found(try await writer.record(object.key)))
+  }
+
+  /// Returns a merge patch that leaves the object in its stored version.
+  func metadataPatch(_ patch: Value, of object: ObjectReference, _ kinds: ResourceTable)
+    throws(WriteFailure) -> WriteRequest
+  {
+    do throws(APIError) {
+      var request = try WriteRequest(
+        .patch, type: object.type, version: object.version, namespace: object.namespace,
+        name: object.name, patch: ObjectPatch(.merge, patch), options: writeOptions, kinds: kinds,
+        at: stamp)
+      request.keepsVersion = true
+      return request
+    } catch { throw .rejected(error) }
   }
 
   // MARK: Reading

@@ -88,7 +88,7 @@ struct OwnerLinks {
     }
 
     // A user can correct a file, but not a version.
-    if objects.options.membership?.isRollback == true, warnings.count == manifest.owners.count,
+    if objects.options.membership?.rollback != nil, warnings.count == manifest.owners.count,
       try await objects.uid(of: manifest.reference) != nil
     {
       throw .rejected(

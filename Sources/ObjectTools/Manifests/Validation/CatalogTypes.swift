@@ -15,7 +15,8 @@ struct CatalogTypes {
   init(_ lookUp: @escaping ManifestValidation.SchemaLookup) { self.lookUp = lookUp }
 
   /// Adds those of the kinds that have a schema, in the schema's spelling, and returns these schemas.
-  mutating func define(_ kinds: Set<GroupVersionKind>, in options: inout ImportOptions) async throws
+  mutating func define(_ kinds: Set<GroupVersionKind>, in options: inout ValidationOptions)
+    async throws
     -> [GroupVersionKind: CatalogSchema]
   {
     var defined: [GroupVersionKind: CatalogSchema] = [:]

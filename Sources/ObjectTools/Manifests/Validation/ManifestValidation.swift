@@ -39,7 +39,7 @@ package struct ManifestValidation {
   /// Returns the schema of a kind that has no CRD, or nil if there is none.
   package typealias SchemaLookup = (GroupVersionKind) async throws -> CatalogSchema?
 
-  private var options: ImportOptions
+  private var options: ValidationOptions
   /// The schemas from catalogs that the cluster being validated uses.
   private var catalogSchemas: [GroupVersionKind: CatalogSchema] = [:]
   private let now: @Sendable () -> Int64
@@ -53,13 +53,12 @@ package struct ManifestValidation {
 
   /// - Parameter stored: objects of a real cluster, which need no check.
   package init(
-    _ options: ImportOptions, stored: [StoredRecord] = [], now: @escaping @Sendable () -> Int64,
+    _ options: ValidationOptions, stored: [StoredRecord] = [], now: @escaping @Sendable () -> Int64,
     random: @escaping @Sendable () -> UInt64
   ) {
     self.options = options
     self.now = now
     self.random = random
-    self.options.isOffline = true
     context = StagedStore(holding: stored)
   }
 
@@ -123,7 +122,8 @@ package struct ManifestValidation {
     var options = options
     options.kinds = known.table
     var crds = ManifestImport(
-      into: StagedStore(over: context), options: options, now: now, random: random)
+      into: StagedStore(over: context), options: ImportOptions(validating: options), now: now,
+      random: random)
     try await crds.run(.namespacesAndCRDs, over: clusters.flatMap(\.files)) { _ in }
     try await crds.loadCRDs()
 
@@ -141,7 +141,7 @@ package struct ManifestValidation {
 
   /// - Parameter mayBePart: whether other parts of the input may go to the same cluster.
   private func validate(
-    _ cluster: ClusterManifests, _ options: ImportOptions, mayBePart: Bool
+    _ cluster: ClusterManifests, _ options: ValidationOptions, mayBePart: Bool
   ) async throws(StoreFailure) -> Findings {
     let files = cluster.files
     let all = StagedStore(over: context)
@@ -232,7 +232,7 @@ package struct ManifestValidation {
   }
 
   private func run(
-    _ files: [any ManifestFile], into store: StagedStore, _ options: ImportOptions,
+    _ files: [any ManifestFile], into store: StagedStore, _ options: ValidationOptions,
     _ policies: AdmissionPolicies, parameters: StagedStore? = nil,
     changedParameters: Set<Bytes> = []
   ) async throws(StoreFailure) -> Findings {
@@ -242,7 +242,8 @@ package struct ManifestValidation {
     admission.changedParameters = changedParameters
     admission.release = options.release
     var planner = ManifestImport(
-      into: store, options: options, admission: admission, now: now, random: random)
+      into: store, options: ImportOptions(validating: options), admission: admission, now: now,
+      random: random)
     var findings = Findings()
     let summary = try await planner.run(files) { event in
       switch event {

@@ -76,6 +76,10 @@ extension FlagDefinition {
       "manifests-prune-grace-period", .duration, "1m", .member,
       "Time that an object must be absent from --manifests-dir before it is pruned."),
     works(
+      "manifests-remove-drift", .boolean, "false", .member,
+      "Remove the fields that kubectl and similar tools have added to the objects of --manifests-dir."
+    ),
+    works(
       "manifests-exclude", .list, "", .member,
       "Shell patterns for the files and directories to skip in --manifests-dir."),
     works(

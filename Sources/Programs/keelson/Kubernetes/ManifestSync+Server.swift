@@ -22,6 +22,7 @@ extension ManifestFolder {
     self.init(
       path: ByteString(path), excluding: values.list("manifests-exclude").map(ByteString.init),
       prunes: values.flag("manifests-prune"), gracePeriod: gracePeriod, interval: interval)
+    removesDrift = values.flag("manifests-remove-drift")
   }
 }
 
@@ -30,9 +31,11 @@ extension ManifestSync.Status {
     let differences = Problem(
       .manifestsDiffer, .warning, "the manifests folders of the members differ",
       advice: "Only what more than half of them hold is applied.")
+    let subject = error == nil ? "a part of the manifests folder" : "the manifests folder"
     return [
       Problem(
-        .manifestsNotApplied, "the manifests folder is not applied", error: error.map(String.init)),
+        .manifestsNotApplied, "\(subject) is not applied",
+        error: (error ?? omission).map(String.init)),
       differs ? differences : nil,
     ]
   }

@@ -22,7 +22,7 @@ struct Apply: AsyncParsableCommand {
 
       An object that already exists is merged as by kubectl. Fields in the manifest get its \
       values. Fields that were in the manifest last time, and are not in it now, are removed. All \
-      other fields stay.
+      other fields stay, unless they conflict with the manifest.
 
       --prune deletes objects that were applied before and are no longer in the files: those of \
       the --applyset, or those with the labels of --selector in the namespaces of the files. \
@@ -52,6 +52,9 @@ struct Apply: AsyncParsableCommand {
   @OptionGroup var pruning: PruneOptions
   @OptionGroup var waiting: WaitOptions
 
+  @Flag(help: "If the wait fails, return the --applyset to its last version that did not fail.")
+  var rollbackOnFailure = false
+
   @Option(valueName: "number", help: "How many objects to write at the same time.")
   var concurrency = "16"
 
@@ -70,7 +73,10 @@ struct Apply: AsyncParsableCommand {
     var query = try input.query().merging(pruning.query()) { $1 }
     (query["atomic"], query["diff"]) = ("\(isAtomic)", "\(diff)")
     query["dryRun"] = dryRun ? "All" : nil
-    let duration = try waiting.duration(hasApplySet: pruning.applyset != nil, isDryRun: dryRun)
+    let duration = try waiting.duration(isDryRun: dryRun)
+    if rollbackOnFailure, duration == nil || pruning.applyset == nil {
+      throw Failure.badArguments("--rollback-on-failure needs --wait and --applyset")
+    }
 
     let files = try input.files(for: "apply")
     let suffix = dryRun ? " (dry run)" : ""
@@ -89,49 +95,12 @@ struct Apply: AsyncParsableCommand {
     if summary.failed > 0 { throw Failure(.error, "") }
 
     guard let duration, let applied = report.applied else { return }
-    for hook in result.unseenHooks {
-      Output.writeError(
-        "Warning: \(TerminalText.printable(hook.title)): this hook was not waited for before the"
-          + " rollback, so its outcome is unknown\n")
-    }
-
-    let objects = applied + result.earlierHooks
     // A source that has listed CRDs stays at that revision.
     let kinds = try await server.open(global.connection).kinds()
-    var wait: ReadinessWait
-    do {
-      wait = try ReadinessWait(for: objects, since: result.revision, kinds: kinds, in: target)
-    } catch { throw Failure(.error, TerminalText.printable(error.message)) }
-    let repeated = before?.number == result.version ? before : nil
-    // The same input gets a new version too, as when a member that it lacks has been deleted.
-    let isSameInput = repeated != nil || !result.earlierHooks.isEmpty
-    let failure = try await waiting.follow(
-      &wait, for: duration, hasFailedBefore: isSameInput && before?.hasFailed == true)
-
-    let version = result.version.map { AwaitedVersion($0, query, in: target) }
-    guard let failure else {
-      // A wait for a part of an earlier version says nothing about the rest.
-      let hasAllMembers = pruning.prune || Int64(summary.objects) >= repeated?.objects ?? 0
-      let isWhole = repeated == nil || hasAllMembers && !result.lacksHooks
-      if isWhole, result.unseenHooks.isEmpty, !isSameInput || wait.absent.isEmpty {
-        await version?.record(.ready)
-      } else if let repeated, repeated.outcome != .ready, result.lacksHooks {
-        Output.writeError(
-          "Warning: version \(repeated.number) is not recorded as ready, because the input lacks"
-            + " one of its hooks\n")
-      }
-      return
-    }
-    // A migration that has succeeded must not get the old version back.
-    if wait.isUndecided {
-      throw Failure(.error, waiting.rollbackOnFailure ? "\(failure); not rolled back" : failure)
-    }
-    await version?.record(.failed)
-    guard waiting.rollbackOnFailure, let version else { throw Failure(.error, failure) }
-    guard repeated == nil else {
-      throw Failure(.error, "\(failure); not rolled back, because this apply wrote no new version")
-    }
-    throw Failure(.error, "\(failure); \(await version.rollBack())")
+    try await AwaitedVersion(
+      result, of: .apply(prunes: pruning.prune), from: before, query, in: target
+    )
+    .wait(for: applied, kinds: kinds, timeout: duration, rollsBackOnFailure: rollbackOnFailure)
   }
 }
 

@@ -25,6 +25,8 @@ final class ApplyReport {
   private var objects = 0
   private var bytesRead = 0
   private var lines: [UInt8] = []
+  /// The warnings that a preview has just printed.
+  private var knownWarnings: Set<ManifestError> = []
 
   /// The size of the output buffer. Output to a terminal is not buffered.
   private static let bufferBytes = 32 * 1024
@@ -41,6 +43,12 @@ final class ApplyReport {
     totalBytes = total
   }
 
+  /// Creates the report of a change whose preview the user has seen.
+  convenience init(after preview: ApplyResult) {
+    self.init()
+    knownWarnings = Set(preview.warnings)
+  }
+
   func take(_ result: ApplyResult) {
     for object in result.objects {
       take(String(object.title), object.action, object.difference)
@@ -48,7 +56,9 @@ final class ApplyReport {
     applied? += result.objects
     accessChanges += result.accessChanges
     relatedChanges += result.relatedChanges
-    for warning in result.warnings { take(.warned(warning)) }
+    for warning in result.warnings where !knownWarnings.contains(warning) {
+      take(.warned(warning))
+    }
     for error in result.errors { take(.failed(error)) }
   }
 

@@ -4,6 +4,7 @@ internal import KeelsonManifests
 internal import KeelsonObjectPrinting
 internal import KeelsonObjectSources
 internal import KeelsonPrimitives
+internal import KeelsonStoredObjects
 
 struct ApplySetCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -66,7 +67,7 @@ struct ApplySetOptions: ParsableArguments {
   static func print(sets: [Value]) {
     var table = TableText(["NAMESPACE", "NAME", "VERSION", "OUTCOME", "OBJECTS", "TIME", "USER"])
     let rows = sets.map { set -> [ByteString] in
-      let version = ApplySetHistory.Version(set)
+      let version = ApplySetVersion(set)
       return [
         set.string("namespace"), set.string("name"), "\(version.number)", version.outcome.text,
         "\(version.objects)", version.time, version.user,
@@ -122,6 +123,12 @@ struct ApplySetStatus: AsyncParsableCommand {
     }
 
     ApplySetOptions.print(sets: [set])
+    if set.string("name") == ApplySet.ofFolder.name,
+      set.string("namespace") == ApplySet.ofFolder.parent.namespace
+    {
+      let folder = set.string("folder", or: "unknown; a member tells it through the Kubernetes API")
+      Output.write("\nFolder: \(TerminalText.printable(folder))\n")
+    }
     var table = TableText(["NAMESPACE", "MEMBER", "DRIFT", "READINESS"])
     let rows = report.list("members").map { member -> [ByteString] in
       let readiness = [member["readiness"], member["reason"]].compactMap { $0?.string }
@@ -132,6 +139,23 @@ struct ApplySetStatus: AsyncParsableCommand {
         readiness.joined(separator: ": "),
       ]
     }
+    Output.write("\n")
+    Output.write(table.lines(rows.map { $0.map(TerminalText.printable) }, withTitles: true))
+    Self.printAddedFields(of: report.list("members"))
+  }
+
+  private static func printAddedFields(of members: [Value]) {
+    let rows = members.flatMap { member in
+      member.list("added").map { field -> [ByteString] in
+        [
+          member.string("namespace", or: "-"), member.string("title"), field.string("field"),
+          field.string("manager"), field.string("time", or: "-"),
+        ]
+      }
+    }
+    if rows.isEmpty { return }
+
+    var table = TableText(["NAMESPACE", "MEMBER", "ADDED FIELD", "BY", "TIME"])
     Output.write("\n")
     Output.write(table.lines(rows.map { $0.map(TerminalText.printable) }, withTitles: true))
   }

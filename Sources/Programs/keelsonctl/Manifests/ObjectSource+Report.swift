@@ -35,7 +35,7 @@ extension ObjectSource {
   }
 
   /// Returns the versions of an apply set, oldest first.
-  func versions(_ query: Query) async throws -> [ApplySetHistory.Version] {
+  func versions(_ query: Query) async throws -> [ApplySetVersion] {
     try await report(query).list("versions").map { .init($0) }
   }
 

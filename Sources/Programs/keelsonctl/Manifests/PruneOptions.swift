@@ -3,7 +3,7 @@ internal import KeelsonAPIMachinery
 internal import KeelsonDocuments
 internal import KeelsonPrimitives
 
-/// The flags with which `diff` and `apply` find the objects that have left the files.
+/// The flags with which `diff` and `apply` select an apply set, and prune what has left the files.
 struct PruneOptions: ParsableArguments {
   @Option(
     valueName: "name",
@@ -23,6 +23,12 @@ struct PruneOptions: ParsableArguments {
   @Flag(help: "Also prune Namespaces and CRDs that hold other objects, with those objects.")
   var pruneContents = false
 
+  @Flag(help: "Remove the fields that kubectl and similar tools have added to the set's objects.")
+  var removeDrift = false
+
+  @Flag(help: "Move objects from other apply sets to this one.")
+  var takeOwnership = false
+
   /// Returns these flags as parameters of an `AtomicRequest`.
   func query() throws(Failure) -> [String: String] {
     if prune, selector == nil, applyset == nil {
@@ -31,6 +37,9 @@ struct PruneOptions: ParsableArguments {
     }
     if !prune, selector != nil { throw .badArguments("--selector is for --prune") }
     if !prune, pruneContents { throw .badArguments("--prune-contents is for --prune") }
+    if applyset == nil, removeDrift || takeOwnership {
+      throw .badArguments("--remove-drift and --take-ownership need --applyset")
+    }
     if let selector {
       if applyset != nil { throw .badArguments("--applyset takes the place of --selector") }
       do throws(SelectionError) { _ = try LabelSelector(ByteString(selector)) } catch {
@@ -40,6 +49,8 @@ struct PruneOptions: ParsableArguments {
     return [
       "applySet": applyset, "labelSelector": selector, "prune": "\(prune)",
       "pruneContents": "\(pruneContents)",
+      // Members of earlier releases reject these two, so they are sent only on request.
+      "removeDrift": removeDrift ? "true" : nil, "takeOwnership": takeOwnership ? "true" : nil,
     ].compactMapValues(\.self)
   }
 }

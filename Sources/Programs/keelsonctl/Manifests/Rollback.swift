@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import KeelsonManifests
 internal import KeelsonObjectPrinting
+internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 
 struct Rollback: AsyncParsableCommand {
@@ -44,12 +45,17 @@ struct Rollback: AsyncParsableCommand {
   @Flag(help: "Also prune Namespaces and CRDs that hold other objects, with those objects.")
   var pruneContents = false
 
+  @Flag(help: "Remove the fields that kubectl and similar tools have added to the set's objects.")
+  var removeDrift = false
+
+  @OptionGroup var waiting: WaitOptions
   @OptionGroup var server: ServerOptions
   @OptionGroup(title: "Global options") var global: GlobalOptions
 
   func run() async throws {
     guard let applyset else { throw Failure.badArguments("rollback command needs --applyset") }
     if let to, Int64(to) == nil { throw Failure.badArguments("--to must be a number") }
+    let duration = try waiting.duration(isDryRun: dryRun || list)
     var query = ["applySet": applyset, "pruneContents": "\(pruneContents)"]
     query["namespace"] = namespace
     let target = try await server.open(
@@ -71,18 +77,26 @@ struct Rollback: AsyncParsableCommand {
     // An apply while the user reads the diff must not be undone unseen.
     (query["rollbackTo"], query["expectedVersion"]) = ("\(number)", "\(current)")
     query["skip"] = skip.isEmpty ? nil : skip.joined(separator: ",")
+    query["removeDrift"] = removeDrift ? "true" : nil
     let preview = query.merging(["diff": "true", "dryRun": "All"]) { $1 }
-    try await target.apply([], preview, report: ApplyReport(listsObjects: false)).summary
-      .checkAtomic()
+    let planned = try await target.apply([], preview, report: ApplyReport(listsObjects: false))
+    try planned.summary.checkAtomic()
     if dryRun { return }
     if !yes { try Confirmation.ask("Return \(applyset) from version \(current) to \(number)?") }
 
-    let result = try await target.apply([], query, report: ApplyReport())
+    let result = try await target.apply([], query, report: ApplyReport(after: planned))
     try result.summary.checkAtomic()
     Output.write("\(result.summary.text); version \(result.version ?? current)\n")
+
+    guard let duration else { return }
+    // A source that has listed CRDs stays at that revision.
+    let kinds = try await server.open(global.connection).kinds()
+    let command = VersionWait.Command.rollback(skipsObjects: !skip.isEmpty)
+    try await AwaitedVersion(result, of: command, from: versions.last, query, in: target)
+      .wait(for: result.objects, kinds: kinds, timeout: duration)
   }
 
-  private static func table(_ versions: [ApplySetHistory.Version]) -> String {
+  private static func table(_ versions: [ApplySetVersion]) -> String {
     var table = TableText(["VERSION", "TIME", "USER", "OBJECTS", "CHANGE"])
     let rows = versions.map { version in
       [

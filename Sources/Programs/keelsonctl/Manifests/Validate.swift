@@ -92,7 +92,7 @@ struct Validate: AsyncParsableCommand {
       let known = KubernetesRelease.allCases.map(\.description).joined(separator: " or ")
       throw Failure.badArguments("--kubernetes-version must be \(known)")
     }
-    var options = try AtomicRequest(flags: input.query()).options
+    var options = ValidationOptions(reading: try AtomicRequest(flags: input.query()).options)
     options.release = release
     options.ignoresMissingSchemas = ignoreMissingSchemas
     options.skippedKinds = skip.flatMap { $0.split(separator: ",") }.map { ByteString(String($0)) }
@@ -133,7 +133,7 @@ struct Validate: AsyncParsableCommand {
   }
 
   /// Returns a validation whose cluster has the objects of `--with-cluster` and `--with`.
-  private func validation(of repository: Repository, _ options: ImportOptions) async throws
+  private func validation(of repository: Repository, _ options: ValidationOptions) async throws
     -> ManifestValidation
   {
     let given = try reading.read(with, isRecursive: true, excluding: input.exclude)

@@ -7,7 +7,7 @@ internal import KeelsonObjectSources
 internal import KeelsonPrimitives
 internal import KeelsonStoredObjects
 
-/// The flags with which `apply` waits for its objects.
+/// The flags with which `apply` and `rollback` wait for their objects.
 struct WaitOptions: ParsableArguments {
   @Flag(help: "Wait until the objects are ready, and exit with 1 if one fails.")
   var wait = false
@@ -15,33 +15,41 @@ struct WaitOptions: ParsableArguments {
   @Option(valueName: "duration", help: "How long to wait (default: 5m).")
   var timeout: String?
 
-  @Flag(help: "If the wait fails, return the --applyset to its last version that did not fail.")
-  var rollbackOnFailure = false
-
   private static let interval = Duration.milliseconds(500)
   /// A controller without kube-controller-manager's Lease has this long to show itself.
   private static let patience = Duration.seconds(10)
 
   /// Returns the time to wait; nil without `--wait`.
-  func duration(hasApplySet: Bool, isDryRun: Bool) throws(Failure) -> Duration? {
+  func duration(isDryRun: Bool) throws(Failure) -> Duration? {
     guard wait else {
-      if timeout == nil, !rollbackOnFailure { return nil }
-      throw .badArguments("--timeout and --rollback-on-failure need --wait")
+      if timeout == nil { return nil }
+      throw .badArguments("--timeout needs --wait")
     }
     if isDryRun { throw .badArguments("--wait cannot follow a dry run") }
-    if rollbackOnFailure, !hasApplySet {
-      throw .badArguments("--rollback-on-failure needs --applyset")
-    }
     guard let duration = GoSyntax.duration(timeout ?? "5m"), duration > .zero else {
       throw .badArguments("--timeout must be a positive duration, such as 90s")
     }
     return duration
   }
 
-  /// Returns nil when all objects are ready. Otherwise it prints those that are not, and returns
-  /// why the wait has ended.
-  func follow(_ wait: inout ReadinessWait, for duration: Duration, hasFailedBefore: Bool)
-    async throws -> String?
+  /// Follows objects until all are ready, and prints those that are not.
+  /// - Parameter kinds: they must have been read after the commit.
+  static func follow(
+    _ objects: [ApplyResult.Object], since revision: Revision?, kinds: SourceKinds,
+    in target: any ObjectSource, for duration: Duration
+  ) async throws -> (ending: VersionWait.Ending, readyCount: Int) {
+    var wait: ReadinessWait
+    do {
+      wait = try ReadinessWait(for: objects, since: revision, kinds: kinds, in: target)
+    } catch { throw Failure(.error, TerminalText.printable(error.message)) }
+
+    let total = wait.pending.count
+    let ending = try await follow(&wait, for: duration)
+    return (ending, total - wait.absent.count)
+  }
+
+  private static func follow(_ wait: inout ReadinessWait, for duration: Duration)
+    async throws -> VersionWait.Ending
   {
     let (start, total) = (ContinuousClock.now, wait.pending.count)
     var isUnmanaged = false
@@ -69,10 +77,10 @@ struct WaitOptions: ParsableArguments {
           Output.writeError(Self.line(entry.object, entry.reason) + "\n")
         }
         if wait.isUndecided {
-          return "the outcome of \(counted(failed.count, "object")) is unknown"
+          return .undecided("the outcome of \(counted(failed.count, "object")) is unknown")
         }
-        if !failed.isEmpty { return "\(counted(failed.count, "object")) failed" }
-        return "\(counted(wait.pending.count, "object")) did not become ready"
+        if !failed.isEmpty { return .failed("\(counted(failed.count, "object")) failed") }
+        return .failed("\(counted(wait.pending.count, "object")) did not become ready")
       }
       if !clear.isEmpty {
         // A line that wraps could not be cleared.
@@ -86,11 +94,7 @@ struct WaitOptions: ParsableArguments {
     for object in wait.absent {
       Output.writeError("Warning: \(Self.line(object, "it has gone, so its outcome is unknown"))\n")
     }
-    if hasFailedBefore, !wait.absent.isEmpty {
-      return "this version has failed before, and what has gone runs again only in a new version"
-    }
-    Output.write("\(counted(total - wait.absent.count, "object")) ready\n")
-    return nil
+    return .ready(hasGaps: !wait.absent.isEmpty)
   }
 
   private static func line(_ object: ObjectReference, _ text: ByteString) -> String {

@@ -124,7 +124,7 @@ struct ManifestOptions: ParsableArguments {
   static func source(
     holding files: [any ManifestFile], of repository: Repository? = nil, in namespace: String?
   ) async throws -> any ObjectSource {
-    var options = ImportOptions()
+    var options = ValidationOptions()
     options.namespace = namespace.map(ByteString.init)
     options.hasUnknownValues = repository?.hasUnknownValues ?? false
     let validation = ManifestValidation(

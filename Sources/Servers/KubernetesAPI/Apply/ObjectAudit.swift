@@ -103,6 +103,16 @@ final class ObjectAudit: Sendable {
     records.withLock { $0[key] = (verb, record, (try? outcome.get()) == nil) }
   }
 
+  /// Marks the admitted writes as failed, because a new plan follows. It may leave some of them out.
+  func discardPlan() {
+    records.withLock { records in
+      for (key, entry) in records where !entry.isRejected && !Self.isRead(entry.verb) {
+        records[key]?.record.setError(APIError(409, "Conflict", "the write was left out"))
+        records[key]?.record.setStatusCode(409)
+      }
+    }
+  }
+
   /// Records a recovered object as a create or an update, which the policy's rules know.
   /// - Parameter isCommitted: nil before the write.
   /// - Throws: if the log is in blocking mode and cannot be written.

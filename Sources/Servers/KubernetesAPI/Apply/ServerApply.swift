@@ -5,7 +5,9 @@ internal import KeelsonEnvironment
 internal import KeelsonKubernetesRuntime
 internal import KeelsonLinuxEnvironment
 internal import KeelsonManifests
+internal import KeelsonPrimitives
 internal import KeelsonStoredObjects
+internal import Synchronization
 
 /// An atomic apply by a member, on behalf of a user.
 struct ServerApply: Sendable {
@@ -25,10 +27,11 @@ struct ServerApply: Sendable {
     var apply = AtomicApply(
       request, to: store, by: user.name, now: { RequestStamp.currentSeconds },
       random: { LinuxEntropy().next() })
-    apply.admission = { staged throws(APIError) in
+    apply.admission = { staged, chargesEachObject throws(APIError) in
       try beforePlan()
+      audit?.discardPlan()
       var admission = try ServerAdmission(self, staged)
-      admission.chargesEachObject = !request.isAtomic
+      admission.chargesEachObject = chargesEachObject
       return admission
     }
     do throws(APIError) {
@@ -51,10 +54,19 @@ struct ServerApply: Sendable {
     do throws(APIError) {
       let response = try await ApplySetReport(in: store, for: admission).response(to: request)
       await audit?.finish(failure: nil)
-      return response
+      return request.applySet?.parent == ApplySet.ofFolder.parent
+        ? addingFolderStatus(to: response) : response
     } catch {
       await audit?.finish(failure: nil)
       throw store.failure ?? error
     }
+  }
+
+  /// Adds how far this member has applied its manifests folder to the status of the folder's set.
+  private func addingFolderStatus(to report: Value) -> Value {
+    guard let set = report["set"] else { return report }
+    let summary = store.context.manifestsSummary.withLock { $0 }
+    return report.with(
+      "set", set.with("folder", .string(summary ?? "this member has no --manifests-dir")))
   }
 }

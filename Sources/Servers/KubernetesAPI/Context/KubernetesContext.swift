@@ -32,6 +32,8 @@ final class KubernetesContext: Sendable {
   let serverAddress: ByteString
   /// Whether the store is new to `--manifests-dir`, which has neither been applied nor failed yet.
   let awaitsManifests = Atomic<Bool>(false)
+  /// How far `--manifests-dir` is applied, in words that quote no manifest. Nil without that flag.
+  let manifestsSummary = Mutex<ByteString?>(nil)
 
   init(
     member: Member, _ encryption: StorageEncryption, clients: AuthenticationOptions,

@@ -14,6 +14,7 @@ package struct ManifestFolder: Sendable {
 
   let path: ByteString
   let prunes: Bool
+  package var removesDrift = false
   /// How long an object must be absent before it is pruned.
   let gracePeriod: Duration
   /// The time between applies of an unchanged folder, which undo drift.
@@ -63,8 +64,9 @@ package struct ManifestFolder: Sendable {
       throw SourceError(ByteString(error.message))
     }
     let files = try LoadedFile.all(found)
-    // Members that disagree on pruning must not take turns either.
-    let digest = sha256(files.flatMap { sha256($0.bytes) } + [prunes ? 1 : 0])
+    // Members that disagree on these flags must not take turns either.
+    let flags: UInt8 = (prunes ? 1 : 0) + (removesDrift ? 2 : 0)
+    let digest = sha256(files.flatMap { sha256($0.bytes) } + [flags])
     return Contents(files: files, digest: ByteString(Base64.encoded(digest)))
   }
 }

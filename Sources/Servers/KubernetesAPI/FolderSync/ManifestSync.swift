@@ -17,6 +17,8 @@ package struct ManifestSync: Sendable {
   package struct Status: Equatable, Sendable {
     /// Why the folder is not applied.
     package var error: ByteString?
+    /// Why some of its objects are left out, while the rest is applied.
+    package var omission: ByteString?
     /// Whether the members' folders differ.
     package var differs = false
   }
@@ -35,6 +37,11 @@ package struct ManifestSync: Sendable {
   private var nextEvent = ContinuousClock.now
   private var pollsWithoutAgreement = 0
   private var warnings: [ManifestError] = []
+  /// `status.error` or `status.omission` for Events and `applyset status`, whose readers may not see
+  /// a Secret that an error quotes.
+  private var publicProblem: ByteString?
+  /// Whether the folder's present contents have been applied.
+  private var isCurrent = false
 
   private init(
     api: KubernetesAPI, log: @escaping @Sendable (MemberNotice) -> Void, folder: ManifestFolder?
@@ -45,8 +52,7 @@ package struct ManifestSync: Sendable {
 
   private var context: KubernetesContext { api.context }
 
-  private static let setName = "keelson-manifests"
-  private static let namespace = "kube-system"
+  private static let parent = ApplySet.ofFolder.parent
   private static let user = UserInfo.administrator("system:keelson:manifests")
   private static let author = ChangeAuthor(user: user.name, manager: AtomicRequest.fieldManager)
   private static let pollInterval = Duration.seconds(1)
@@ -56,6 +62,14 @@ package struct ManifestSync: Sendable {
   private static let sweepInterval = Duration.seconds(10)
   /// Events expire after an hour, so a lasting error gets a new one.
   private static let eventInterval = Duration.seconds(1_800)
+  /// The number of left-out objects that an Event names.
+  private static let namedObjectsMax = 10
+
+  private var summary: ByteString {
+    if let publicProblem { return publicProblem }
+    if isCurrent { return "applied" }
+    return status.differs ? "not applied: the members' folders differ" : "not applied yet"
+  }
 
   /// Makes `/readyz` fail until `start` has dealt with a folder that the store has never held.
   package static func delayReadiness(of api: KubernetesAPI) {
@@ -69,7 +83,7 @@ package struct ManifestSync: Sendable {
   }
 
   private static func hasApplySet(_ context: KubernetesContext) -> Bool {
-    let key = ResourceType.configMaps.key(namespace: namespace, name: setName)
+    let key = parent.key
     return context.member.store.get(key, in: key.indices).record != nil
   }
 
@@ -83,6 +97,7 @@ package struct ManifestSync: Sendable {
       while folder != nil, !api.context.streams.isClosed {
         let before = sync.status
         await sync.step()
+        api.context.manifestsSummary.withLock { [summary = sync.summary] in $0 = summary }
         if sync.status != before, !api.context.streams.isClosed { report(sync.status) }
         if !sync.isStarting { api.context.awaitsManifests.store(false, ordering: .releasing) }
         try await Task.sleep(for: pollInterval)
@@ -111,6 +126,7 @@ package struct ManifestSync: Sendable {
       // What a broken folder lacked may have been in the part that could not be read.
       if status.error != nil { pending.retain([]) }
       contents = new
+      isCurrent = false
       nextApply = .now
     case .failure(let error):
       contents = nil
@@ -141,7 +157,9 @@ package struct ManifestSync: Sendable {
       observe(votes)
       noteAgreement(votes.areUnanimous)
       guard votes.hasMajority(contents.digest) else {
-        (status.error, nextApply) = (nil, .now)
+        clearProblem()
+        isCurrent = false
+        nextApply = .now
         return pending.retain([])
       }
       // A file that is being written may bring back what is about to be pruned.
@@ -170,8 +188,7 @@ package struct ManifestSync: Sendable {
   ) async throws {
     lastGood.noteAttempt()
     pending.advance(to: folder)
-    var request = try Self.request()
-    (request.prunesSet, request.prunable) = (folder.prunes, pending.due)
+    let request = request(.sync(prunes: folder.prunes, due: pending.due))
     // With the digest in the key, a corrected folder is applied without a restart.
     let result = try await run(request, contents.files, named: contents.digest, in: store)
     // The input may fail only until a Service or a webhook has been pruned.
@@ -191,7 +208,10 @@ package struct ManifestSync: Sendable {
     }
     pending.retain(result.postponed)
     lastGood.keys = Set(result.appliedKeys)
-    (status.error, warnings, nextRepair) = (nil, result.warnings, .now + folder.interval)
+    warnings = result.warnings
+    isCurrent = true
+    report(leftOut: result.leftOut)
+    nextRepair = .now + folder.interval
     nextApply = min(nextRepair, pending.nextDeadline ?? nextRepair)
 
     for object in result.objects where object.action == .pruned {
@@ -205,29 +225,34 @@ package struct ManifestSync: Sendable {
 
   /// Applies the last good folder's objects again, from the set's last version, and prunes nothing.
   private func repairDrift() async throws {
-    var request = try Self.request()
     let store = MemberObjectStore(context, author: Self.author)
-    let report = try await ServerApply(store: store, user: Self.user, audit: nil).report(request)
-    guard let last = report.list("versions").last.map(ApplySetHistory.Version.init) else { return }
+    let report = try await ServerApply(store: store, user: Self.user, audit: nil)
+      .report(request(.sync(prunes: false, due: nil)))
+    guard let last = report.list("versions").last.map(ApplySetVersion.init) else { return }
     // That version would bring back what was pruned.
     if last.isPruned { throw APIError.unavailable("the last prune had no space for its version") }
     guard let keys = lastGood.keys else {
       throw APIError.unavailable("this member does not know what the last good folder held")
     }
 
-    request.restorable = keys
-    (request.rollbackTo, request.expectedVersion) = (last.number, last.number)
+    var request = request(.repair(version: last.number, keys: keys))
+    request.expectedVersion = last.number
     let result = try await run(request, [], named: "version \(last.number)", in: store)
     if let failure = result.failure { throw failure }
+    for error in result.leftOut {
+      log(MemberNotice(.warning, "cannot undo drift", [.init("error", "\(error)")]))
+    }
     guard result.objects.contains(where: { $0.action != .unchanged }) else { return }
     let text = "version \(last.number): \(result.summary.text)"
     log(
       MemberNotice(.information, "undid drift while the folder is broken", [.init("result", text)]))
   }
 
-  private static func request() throws(APIError) -> AtomicRequest {
+  private func request(_ operation: AtomicRequest.Operation) -> AtomicRequest {
     var request = AtomicRequest()
-    request.applySet = try ApplySet("configmap/\(setName)", namespace: namespace)
+    request.applySet = .ofFolder
+    request.operation = operation
+    request.options.removesDrift = folder?.removesDrift == true
     return request
   }
 
@@ -259,9 +284,45 @@ package struct ManifestSync: Sendable {
 
   private mutating func fail(_ error: ByteString, publicly summary: ByteString) {
     nextApply = .now + min(Self.retryInterval, folder?.interval ?? .zero)
-    guard error != status.error || .now >= nextEvent else { return }
+    let isNew = error != status.error
     status.error = error
-    let isStored = emit("Warning", "ManifestsNotApplied", "The folder is not applied: \(summary).")
+    status.omission = nil
+    announce("not applied: \(summary)", isNew: isNew)
+  }
+
+  /// Reports the objects that an apply has left out, or that there are none.
+  private mutating func report(leftOut errors: [ManifestError]) {
+    guard let first = errors.first else { return clearProblem() }
+    let names = errors.prefix(Self.namedObjectsMax).compactMap(\.blockedObject?.place)
+    let rest: ByteString =
+      errors.count > names.count ? " and \(errors.count - names.count) more" : ""
+    let objects = names.joined(separator: ", ") + rest
+
+    let omission = "left out \(objects): \(first)"
+    let isNew = omission != status.omission
+    status.error = nil
+    status.omission = omission
+    for error in errors where isNew {
+      let object = error.blockedObject?.place ?? ""
+      log(
+        MemberNotice(
+          .warning, "an object of the manifests folder is left out",
+          [.init("object", object), .init("error", "\(error)")]))
+    }
+    announce("applied without \(objects); the member's log says why", isNew: isNew)
+  }
+
+  private mutating func clearProblem() {
+    status.error = nil
+    status.omission = nil
+    publicProblem = nil
+  }
+
+  /// - Parameter problem: completes "The folder is".
+  private mutating func announce(_ problem: ByteString, isNew: Bool) {
+    publicProblem = problem
+    guard isNew || .now >= nextEvent else { return }
+    let isStored = emit("Warning", "ManifestsNotApplied", "The folder is \(problem).")
     nextEvent = .now + (isStored ? Self.eventInterval : Self.pollInterval)
   }
 
@@ -270,20 +331,21 @@ package struct ManifestSync: Sendable {
   private func emit(_ type: Value, _ reason: Value, _ message: ByteString) -> Bool {
     let time = Value.string(Timestamp.text(RequestStamp.currentSeconds))
     let subject: Value.Object = [
-      "apiVersion": "v1", "kind": "ConfigMap", "name": .string(Self.setName),
-      "namespace": .string(Self.namespace),
+      "apiVersion": "v1", "kind": "ConfigMap", "name": .string(Self.parent.name),
+      "namespace": .string(Self.parent.namespace ?? ""),
     ]
     let event: Value.Object = [
       "apiVersion": "v1", "count": 1, "firstTimestamp": time, "involvedObject": .object(subject),
       "kind": "Event", "lastTimestamp": time, "message": .string(message),
-      "metadata": .object(["generateName": .string(Self.setName + "-")]), "reason": reason,
+      "metadata": .object(["generateName": .string(Self.parent.name + "-")]), "reason": reason,
       "source": .object(["component": "keelson", "host": .string("\(context.member.id)")]),
       "type": type,
     ]
     guard context.member.hasLeader, !context.streams.isClosed else { return false }
     return
       (try? api.perform(
-        .create(.object(event)), group: "", plural: "events", namespace: Self.namespace)) != nil
+        .create(.object(event)), group: "", plural: "events", namespace: Self.parent.namespace))
+      != nil
   }
 
   /// Whether a migration is copying objects into the store.

@@ -6,6 +6,8 @@ struct PendingPrunes {
   let gracePeriod: Duration
   private var deadlines: [Bytes: ContinuousClock.Instant] = [:]
   private var changeCount = 0
+  /// When the last apply has started.
+  private var lastApply = ContinuousClock.now
 
   init(gracePeriod: Duration) { self.gracePeriod = gracePeriod }
 
@@ -14,11 +16,13 @@ struct PendingPrunes {
     gracePeriod == .zero ? nil : Set(deadlines.filter { $0.value <= .now }.keys)
   }
 
-  var nextDeadline: ContinuousClock.Instant? { deadlines.values.min() }
+  /// A prune that is overdue has been left out, and is tried again with the next regular apply.
+  var nextDeadline: ContinuousClock.Instant? { deadlines.values.filter { $0 > lastApply }.min() }
 
   /// Starts the grace period of absent objects, and returns those for which it is new.
   mutating func add(_ absent: [ObjectReference]) -> [ObjectReference] {
-    let new = absent.filter { deadlines[$0.key] == nil }
+    // Without a grace period, only a prune that was left out is postponed.
+    let new = absent.filter { deadlines[$0.key] == nil && gracePeriod > .zero }
     for object in new { deadlines[object.key] = .now + gracePeriod }
     return new
   }
@@ -27,6 +31,7 @@ struct PendingPrunes {
   mutating func advance(to folder: ManifestFolder) {
     if folder.changeCount > changeCount + 1 { deadlines = [:] }
     changeCount = folder.changeCount
+    lastApply = .now
   }
 
   /// Forgets all but these objects.

@@ -173,7 +173,7 @@ extension Inspection {
   private func appliedVersion(_ event: WatchEvent) -> AppliedVersion? {
     guard event.record.isBelow(ApplySetKeys.prefix), ApplySetHistory.isIndex(event.record.key),
       let index = object(event.record),
-      let version = index.list("versions").last.map(ApplySetHistory.Version.init),
+      let version = index.list("versions").last.map(ApplySetVersion.init),
       (1...Int64(BatchLimits.operationsMax)).contains(index.number("writes"))
     else { return nil }
 

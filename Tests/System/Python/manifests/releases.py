@@ -124,7 +124,9 @@ class Releases(Case):
         [linked] = self.member.get(f"{MAPS}/data")["metadata"]["ownerReferences"]
         assert linked["uid"] == self.member.get(f"{MAPS}/owner")["metadata"]["uid"]
 
-        assert "will be deleted when its owner is pruned" in messages(self.apply(base, owner))
+        # A kept object protects itself, even when it has left the set.
+        assert "it leaves the apply set" in messages(self.apply(base, owner))
+        assert "would then delete configmap/data" in messages(apply(self.member, [base], SET)[1])
         self.own("/api/v1/namespaces/default/secrets/shop", f"{MAPS}/base")
         assert "would then delete secret/shop" in messages(apply(self.member, [config_map("other")], SET)[1])
 

@@ -11,6 +11,10 @@ package struct ApplySet: Sendable {
   /// The key prefix of objects. Clusters that share a store differ in it.
   package var root = Bytes(ResourceType.root.utf8)
 
+  /// The set of `--manifests-dir`.
+  package static let ofFolder = ApplySet(
+    ObjectReference(.configMaps, namespace: "kube-system", name: "keelson-manifests"))
+
   private static let prefix = "applyset.kubernetes.io/"
   private static let tool = "keelson"
 
@@ -35,6 +39,8 @@ package struct ApplySet: Sendable {
     parent = ObjectReference(type, namespace: namespace, name: name)
   }
 
+  private init(_ parent: ObjectReference) { self.parent = parent }
+
   /// The shortest form of the name that users give.
   package var name: ByteString { parent.type.isA(.secrets) ? parent.name : parent.title }
 
@@ -43,8 +49,6 @@ package struct ApplySet: Sendable {
     let digest = Base64.urlEncoded(sha256(Bytes(identity.joined(separator: ".").utf8)))
     return "applyset-\(ByteString(decoding: digest))-v1"
   }
-
-  var selector: LabelSelector? { try? LabelSelector("\(ApplySetLabel.member)=\(id)") }
 
   /// Throws unless a stored object is this set's parent. Tools must leave each other's sets alone.
   func check(parent object: Value) throws(APIError) {

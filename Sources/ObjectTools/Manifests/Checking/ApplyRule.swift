@@ -63,6 +63,9 @@ enum ApplyRule {
     }?.name
   }
 
+  /// Whether an annotation or label can set a rule.
+  static func isMark(_ name: ByteString) -> Bool { table.contains { $0.name == name } }
+
   /// Whether a lowercase value of another tool's annotation sets a rule.
   static func isSet(by name: ByteString, _ value: ByteString) -> Bool {
     table.contains { $0.name == name && $0.values?.contains(value) == true }

@@ -7,11 +7,11 @@ extension ApplySetHistory {
   ///
   /// Earlier releases did not check manifests. In their versions, all are restricted that were
   /// adopted, or whose rules may have kept values from admission.
-  func restrictions(in contents: Contents) async -> [Bytes: ByteString] {
+  func restrictions(in contents: VersionContents) async -> [Bytes: ByteString] {
     if let recorded = contents.restricted { return recorded }
     var pending = contents.manifests.filter { key, manifest in
       contents.adopted?.contains(key) == true || ApplyRule.mayWithholdValues(of: manifest)
-        || Membership.namesCreator(at: key)
+        || VersionContents.namesCreator(at: key)
     }
     var authors = pending.mapValues { _ -> ByteString in "" }
 

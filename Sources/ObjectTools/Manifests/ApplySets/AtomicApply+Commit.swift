@@ -1,0 +1,94 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonSerialization
+internal import KeelsonStoredObjects
+
+/// Commits a plan beside other writers.
+extension AtomicApply {
+  /// How often each plan is brought up to date. The writers at other members do not wait for it.
+  private static let commitsMax = 32
+  /// After this many conflicts, the commit stops depending on the records that change the most.
+  private static let conflictsBeforeDetaching = 2
+
+  func commit(_ attempt: inout Attempt) async throws -> Outcome {
+    var prepaid: Set<Bytes>?
+    for count in 0..<Self.commitsMax {
+      if count == Self.conflictsBeforeDetaching {
+        prepaid = []
+      }
+      if let outcome = try await commitOnce(attempt, prepaid: &prepaid) { return outcome }
+      guard try await refresh(&attempt) else { break }
+    }
+    return .conflict
+  }
+
+  /// Plans only the objects again that others have changed. Returns false if that is not enough.
+  ///
+  /// Controllers update some object's status all the time, so a whole new plan, with all its webhook
+  /// calls, might never win.
+  private func refresh(_ attempt: inout Attempt) async throws -> Bool {
+    guard let changed = try await attempt.staged.refresh(except: SharedRecords.holds) else {
+      return false
+    }
+    let manifests = changed.compactMap(attempt.plan.repeatable)
+    guard manifests.count == changed.count else { return false }
+
+    let skipped = attempt.planner.summary.skipped
+    let failed = try await attempt.planner.apply(manifests) { attempt.plan.replace($0) }
+    guard failed == 0, attempt.planner.summary.skipped == skipped, attempt.planner.claims.isEmpty
+    else { return false }
+    guard request.isAtomic else { return true }
+
+    // One of them may have got an owner. The new plan then reports it.
+    try await attempt.planner.checkDeletions { _ in }
+    return !attempt.hasFailed
+  }
+
+  /// Returns nil if a record that the plan has read has changed.
+  /// - Parameter prepaid: the quotas that were charged apart from the batch; nil until that is needed.
+  private func commitOnce(_ attempt: Attempt, prepaid: inout Set<Bytes>?) async throws -> Outcome? {
+    let plan = attempt.plan
+    let planner = attempt.planner
+    let staged = attempt.staged
+    let admission = planner.objects.admission
+    let shared = SharedRecords(staged: staged, store: store)
+
+    let unlock = request.options.isDryRun ? nil : await admission.lockSharedRecords(planner.table)
+    defer { unlock?() }
+    let isStale = try await shared.areStale()
+    if isStale {
+      let isAllocated = try await shared.reallocate(for: plan.members, admission.serviceRanges) {
+        planner.objects.stamp
+      }
+      guard isAllocated else { return .conflict }
+    }
+
+    // An apply that may write a part has charged each object, to find those that fit.
+    if request.isAtomic || isStale || prepaid != nil {
+      guard try await shared.resetQuotas(detaches: prepaid != nil) else { return .conflict }
+      if let denial = try await admission.chargeQuotas(planner.table, prepaid: &prepaid) {
+        return request.isAtomic ? .exceedsQuota(plan.rejected(by: denial)) : .conflict
+      }
+    }
+
+    var transaction = try staged.transaction()
+    if prepaid != nil {
+      SharedRecords.dropAddressRanges(from: &transaction)
+    }
+    ApplySetHistory.delimit(&transaction)
+    transaction.isEssential =
+      plan.isEssential && !staged.versions(below: []).contains { $0.old == nil && $0.new != nil }
+    if request.options.isDryRun || transaction.writes.isEmpty { return .done(plan.result) }
+
+    let canOmitVersion = plan.isDeletion && plan.recordsVersion
+    let outcome =
+      try await canOmitVersion ? store.commit(ifSpace: transaction) : store.commit(transaction)
+    guard let outcome else { return .noSpaceForVersion }
+    guard case .written(let revision) = outcome else { return nil }
+    var result = plan.result
+    result.revision = revision
+    return .done(result)
+  }
+}

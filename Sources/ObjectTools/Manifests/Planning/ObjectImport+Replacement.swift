@@ -1,0 +1,177 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
+internal import KeelsonStoredObjects
+
+/// Deletes and creates an object in one transaction.
+extension ObjectImport {
+  private static let statefulSets = ResourceType.builtIn("statefulsets")
+
+  /// Returns why an object whose update is invalid is not replaced; nil if it is replaced.
+  func adviceAgainstReplacing(_ live: Value, by write: ObjectWrite) -> ByteString? {
+    let type = write.object.type
+    // A stored version cannot get an annotation, so the stored object's counts for a rollback.
+    let isRollback = options.membership?.rollback != nil
+    let marked = [write.body ?? .emptyObject] + (isRollback ? [live] : [])
+
+    var advice: ByteString
+    if type.isA(.customResourceDefinitions) {
+      advice = "an apply never replaces a CRD, because all its objects would be lost"
+    } else if let keep = (marked + [live]).lazy.compactMap(ApplyRule.keep.mark).first {
+      advice = "it cannot be replaced, because \(keep) keeps it"
+    } else if marked.contains(where: { ApplyRule.replace.mark(on: $0) != nil }) {
+      return nil
+    } else if type.holdsData {
+      advice = "it is not replaced, because its data would be lost"
+    } else {
+      let verb: ByteString = isRollback ? "give the stored object" : "set"
+      advice =
+        "to delete and create it, \(verb) the annotation \(ApplyRule.replace.annotation): \"true\""
+    }
+
+    let writers = live.list("metadata", "managedFields").map(OwnedField.Writer.init)
+    if let editor = writers.last(where: \.isEdit) {
+      advice = "\(editor.title) edited the stored object; " + advice
+    }
+    return advice + (isRollback ? "; --skip \(write.object.title) leaves it as it is" : "")
+  }
+
+  /// Both the deletion and the creation are admitted like any other write.
+  func replace(
+    _ record: StoredRecord, by write: ObjectWrite, among others: [Bytes: StoredRecord]
+  ) async throws(WriteFailure) -> ImportResult {
+    let type = write.object.type
+    let name = write.object.name
+    let conflict = APIError.conflict(type, name, "it has changed during its replacement; try again")
+    var removal = try deletion(of: write.object, write.request.kinds, write.request.policies)
+    removal.confirm = { plan, current, _ throws(APIError) in
+      // The write's own conditions, such as its resourceVersion, hold for the deletion too.
+      guard try write.confirm?(plan, current, write.request) ?? true else { return false }
+      return plan.removesObject
+    }
+
+    // The deletion must not be written if the creation fails.
+    let both = StagedStore(over: store)
+    let writer = ObjectWriter(both, admission: admission, checksCRDs: !options.isOffline, now: now)
+    guard try await writer.record(record.key)?.modRevision == record.modRevision else {
+      throw .rejected(conflict)
+    }
+    guard try await writer.execute(removal, replacing: .found(record)).plan.change == .delete else {
+      let reason = "it cannot be replaced, because it has finalizers or a grace period"
+      let advice: ByteString =
+        type.holdsData ? "" : "; delete it first, with --cascade=orphan to keep its dependents"
+      throw .rejected(.conflict(type, name, reason + advice))
+    }
+    let (creation, scaleWarnings) = try keepingScale(of: record, in: write)
+    var done = try await writer.execute(creation, replacing: .found(nil), among: others)
+
+    // Replacing is the only way to change its claim templates, and must not cost the claims.
+    if type.isA(Self.statefulSets), !options.isOffline {
+      try await handOverDependents(of: record, to: done.plan.response(at: .zero), write, in: both)
+    }
+    // An atomic apply checks all its deletions at the end.
+    let needsCheck = !options.isAllOrNothing && !options.isOffline
+    let warnings = needsCheck ? try await checkReplacement(of: write, in: both) : []
+
+    let outcome: WriteOutcome
+    do throws(StoreFailure) { outcome = try await store.commit(both.transaction()) } catch {
+      throw .store(error)
+    }
+    guard case .written(let revision) = outcome else { throw .rejected(conflict) }
+    done.former = record
+    var result = result(of: done, write)
+    result.action = .replaced
+    result.revision = revision
+    result.warnings += scaleWarnings + warnings.map { "\(write.object.title): \($0.message)" }
+    return result
+  }
+
+  /// Gives the successor the replicas that an update would leave. A StatefulSet that starts with fewer
+  /// can delete the claims of the others.
+  private func keepingScale(of record: StoredRecord, in write: ObjectWrite)
+    throws(WriteFailure) -> (write: ObjectWrite, warnings: [ByteString])
+  {
+    guard let path = write.object.type.scalePaths(in: write.object.version)?.replicas,
+      let manifest = write.body, let live = StoredValue(record.value).object,
+      let replicas = live.value(at: path)
+    else { return (write, []) }
+
+    do throws(APIError) {
+      let ignored = try IgnoredFields(of: manifest, write.object.type, write.request.schema)
+      let wanted = (ignored?.restored(in: manifest, from: live) ?? manifest).value(at: path)
+      if wanted?.integerValue == nil || wanted == replicas {
+        return (try self.write(write, with: manifest.with(path: path[...], replicas)), [])
+      }
+    } catch { throw .rejected(error) }
+
+    let scaled = OwnedField.overwritten(from: live.list("metadata", "managedFields"), to: []) {
+      $0.subresource == "scale"
+    }
+    return (write, write.otherWriters.warnings(aboutOverwritten: scaled))
+  }
+
+  /// Points the owner references of a replaced object's dependents to its successor.
+  ///
+  /// That is the result of `kubectl delete --cascade=orphan` and an adoption, without a moment in
+  /// between. As there, the user needs no right to write the dependents.
+  private func handOverDependents(
+    of record: StoredRecord, to successor: Value, _ write: ObjectWrite, in both: StagedStore
+  ) async throws(WriteFailure) {
+    guard let old = StoredValue(record.value).object else { throw .unreadable(record) }
+    let oldUID = old[path: "metadata", "uid"]
+    // Pods that the new selector does not match would only block their names.
+    let keepsPods = old[path: "spec", "selector"] == successor[path: "spec", "selector"]
+
+    var survey = DependencySurvey(both, write.request.kinds)
+    let dependents: [DependencyNode]
+    do throws(StoreFailure) {
+      dependents = try await survey.forecast().graph.dependents(of: record.key)
+    } catch { throw .store(error) }
+    guard survey.isComplete else {
+      let reason = "it is not replaced, because not all of its dependents could be read"
+      throw .rejected(.conflict(write.object.type, write.object.name, reason))
+    }
+
+    let writer = ObjectWriter(both, checksCRDs: false, now: now)
+    for node in dependents {
+      guard let type = node.type, keepsPods || !type.isDerived,
+        let current = try await writer.record(node.key),
+        let owners = StoredValue(current.value).object?.list("metadata", "ownerReferences"),
+        owners.contains(where: { $0["uid"] == oldUID })
+      else { continue }
+      let relinked = owners.map {
+        $0["uid"] == oldUID ? $0.with("uid", successor[path: "metadata", "uid"]) : $0
+      }
+
+      let object = ObjectReference(type, namespace: node.namespace, name: node.name)
+      let patch = Value.emptyObject.with(path: ["metadata", "ownerReferences"], .array(relinked))
+      var request = try metadataPatch(patch, of: object, write.request.kinds)
+      request.isMetadataOnly = true
+      _ = try await writer.execute(
+        ObjectWrite(request: request, object: object, body: patch), replacing: .found(current))
+    }
+  }
+
+  /// Returns the warnings about a staged replacement, or throws if it must not be written.
+  private func checkReplacement(of write: ObjectWrite, in both: StagedStore)
+    async throws(WriteFailure) -> [ManifestError]
+  {
+    let check: DeletionCheck
+    do throws(StoreFailure) {
+      // An etcd user may replace an object without the right to read CRDs.
+      let isDenied = await store.deniesReading(ResourceType.customResourceDefinitions.prefix())
+      var survey = DependencySurvey(both, isDenied ? write.request.kinds : try await store.table())
+      check = DeletionCheck(
+        try await survey.findings(), for: admission, isPreview: options.isDryRun
+      ) { _ in false }
+    } catch { throw .store(error) }
+
+    if let error = check.errors.first { throw .rejected(APIError(409, "Conflict", error.message)) }
+    return check.warnings
+  }
+}

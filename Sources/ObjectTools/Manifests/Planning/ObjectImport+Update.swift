@@ -1,0 +1,237 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonAdmission
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonKinds
+internal import KeelsonPrimitives
+internal import KeelsonRegistry
+internal import KeelsonRequests
+internal import KeelsonSerialization
+internal import KeelsonStoredObjects
+
+/// Merges a manifest into an object that other clients write too.
+extension ObjectImport {
+  /// The number of trial merges that may be spent on keeping the fields of other writers.
+  private static let trialMergesMax = 128
+
+  /// Creates or updates an object. If only the stored object makes that invalid, the manifest wins
+  /// over the fields that conflict with it, or else the object is replaced if that is allowed.
+  func update(
+    _ write: ObjectWrite, replacing current: WriteMachine.CurrentRecord,
+    among others: [Bytes: StoredRecord]
+  ) async throws(WriteFailure) -> ImportResult {
+    var write = write
+    if options.removesDrift, write.object != options.membership?.parent,
+      case .found(let record?) = current
+    {
+      write = removingDrift(of: record, by: write, among: others)
+    }
+
+    do throws(WriteFailure) {
+      return try await merge(write, into: current, among: others, hasConflicts: false)
+    } catch {
+      guard case .rejected(let rejection) = error, rejection.isAboutFields,
+        let record = try await writer.record(write.request.key),
+        let live = StoredValue(record.value).object, Self.isValidAsNew(write, among: others)
+      else { throw error }
+      if let result = resultIfSuspended(record) { return result }
+
+      if !rejection.isAboutSize,
+        let resolved = resolvingConflicts(of: write, with: record, among: others)
+      {
+        return try await merge(resolved, into: .found(record), among: others, hasConflicts: true)
+      }
+      if let advice = adviceAgainstReplacing(live, by: write) {
+        throw .rejected(rejection.advising(advice))
+      }
+      return try await replace(record, by: write, among: others)
+    }
+  }
+
+  private func merge(
+    _ write: ObjectWrite, into current: WriteMachine.CurrentRecord,
+    among others: [Bytes: StoredRecord], hasConflicts: Bool
+  ) async throws(WriteFailure) -> ImportResult {
+    // Without a stage, the object may be read only after a conflict.
+    var guarded = write
+    if !isStaged {
+      guarded.confirm = { [confirm = write.confirm] plan, record, request throws(APIError) in
+        if self.resultIfSuspended(record) != nil { return false }
+        return try confirm?(plan, record, request) ?? true
+      }
+    }
+
+    let done = try await writer.execute(guarded, replacing: current, among: others)
+    if let result = resultIfSuspended(isStaged ? nil : done.former) { return result }
+    var result = result(of: done, write)
+    guard let former = done.former, !options.isOffline else { return result }
+
+    let isInSet = options.membership != nil
+    if result.action == .configured {
+      let before = StoredValue(former.value).object ?? .emptyObject
+      let entries = before.list("metadata", "managedFields")
+      let lost = OwnedField.overwritten(from: entries, to: done.plan.managedFields) { writer in
+        if writer.isAutoscaler || isInSet && writer.isPerson { return true }
+        return hasConflicts && writer.manager != Self.fieldManager
+      }
+      if !lost.isEmpty {
+        // The server puts some values back, such as a ClusterIP. Those only lose their manager.
+        let after = done.plan.response(at: done.revision)
+        let schema = write.request.schema
+        let changed = lost.filter { $0.value(in: before, schema) != $0.value(in: after, schema) }
+        result.warnings += write.otherWriters.warnings(aboutOverwritten: changed)
+      }
+    }
+
+    if isInSet, done.plan.managedFields.contains(where: { OwnedField.Writer($0).isEdit }) {
+      result.additions = write.otherWriters.drift(in: done.plan.response(at: done.revision))
+      let isFolder = options.membership?.parent == ApplySet.ofFolder.parent
+      result.warnings += write.otherWriters.warnings(
+        aboutDrift: result.additions, flag: isFolder ? "--manifests-remove-drift" : "--remove-drift"
+      )
+    }
+    return result
+  }
+
+  /// Returns the write without the fields that people have added. One that cannot be removed, such as
+  /// the volume of a claim, stays drift.
+  private func removingDrift(
+    of record: StoredRecord, by write: ObjectWrite, among others: [Bytes: StoredRecord]
+  ) -> ObjectWrite {
+    guard let live = try? write.request.shown(record) else { return write }
+    let drift = write.otherWriters.drift(in: live)
+    if drift.isEmpty { return write }
+    let added = write.otherWriters.addedFields(in: live)
+    func isRemovable(_ fields: [OwnedField]) -> Bool {
+      Self.isValid(write.removing(fields, added), over: record, among: others)
+    }
+
+    if isRemovable(drift) { return write.removing(drift, added) }
+    return write.removing(drift.prefix(Self.trialMergesMax).filter { isRemovable([$0]) }, added)
+  }
+
+  /// Returns the write without those fields of other writers that make its merge invalid. Returns
+  /// nil if they are not the cause, as when an immutable field changes.
+  ///
+  /// The kind's own validation is the judge, so no list of exclusive fields is needed.
+  private func resolvingConflicts(
+    of write: ObjectWrite, with record: StoredRecord, among others: [Bytes: StoredRecord]
+  ) -> ObjectWrite? {
+    guard let live = try? write.request.shown(record) else { return nil }
+    // A field that only forbids the change, such as a deletion protection, is in no conflict.
+    let merged = ManifestMerge.merged(
+      write.body ?? .emptyObject, into: live, write.object.type, write.request.schema,
+      after: write.request.previouslyApplied)
+    let asNew = merged.with("status", nil).withMetadata { metadata in
+      for name in ServerFields.names {
+        metadata[name] = nil
+      }
+    }
+    guard let creation = try? self.write(write, with: asNew),
+      !Self.isValid(creation, over: nil, among: others)
+    else { return nil }
+
+    let added = write.otherWriters.addedFields(in: live)
+    // Some fields of controllers cannot be removed, so people's edits are tried alone first.
+    let suspects = [
+      added.all(in: live, of: \.isEdit), added.all(in: live, of: \.subresource.isEmpty),
+    ]
+    var trials = 0
+    func isValid(removing fields: [OwnedField]) -> Bool {
+      trials += 1
+      return Self.isValid(write.removing(fields, added), over: record, among: others)
+    }
+    guard var removed = suspects.first(where: { !$0.isEmpty && isValid(removing: $0) }) else {
+      return nil
+    }
+
+    // Put back as much as possible, in halves. A field may be valid only beside another one, such as
+    // a mount beside its volume, so repeat that until nothing more fits.
+    var count: Int
+    repeat {
+      count = removed.count
+      var groups = [removed[...]]
+      while let group = groups.popLast() {
+        guard trials < Self.trialMergesMax else { return nil }
+        let rest = removed.filter { !group.contains($0) }
+        if isValid(removing: rest) {
+          removed = rest
+        } else if group.count > 1 {
+          groups += [group.dropFirst(group.count / 2), group.prefix(group.count / 2)]
+        }
+      }
+    } while removed.count < count && removed.count > 1
+    return removed.isEmpty ? nil : write.removing(removed, added)
+  }
+
+  /// Returns a write of another object than the manifest. It still records the manifest as applied.
+  func write(_ write: ObjectWrite, with body: Value) throws(APIError) -> ObjectWrite {
+    var writeOptions = writeOptions
+    writeOptions.fieldManager = Self.fieldManager
+    let object = write.object
+    var request = try WriteRequest(
+      .configure, type: object.type, version: object.version, namespace: object.namespace,
+      name: object.name, body: body, options: writeOptions, kinds: write.request.kinds, at: stamp)
+    request.applied = write.request.applied ?? write.body
+    request.policies = write.request.policies
+    request.read = write.request.read
+    return ObjectWrite(request: request, object: object, body: body)
+  }
+
+  /// Whether only the stored object makes a write invalid, as when an immutable field changes.
+  private static func isValidAsNew(_ write: ObjectWrite, among others: [Bytes: StoredRecord])
+    -> Bool
+  {
+    do throws(APIError) { _ = try write.request.plan(nil, others) } catch {
+      return !error.isAboutFields
+    }
+    return true
+  }
+
+  /// Whether the kind's own validation accepts a write. No policy runs, and no webhook is called.
+  static func isValid(
+    _ write: ObjectWrite, over record: StoredRecord?, among others: [Bytes: StoredRecord]
+  ) -> Bool {
+    var request = write.request
+    request.policies = AdmissionPolicies()
+    do throws(APIError) { _ = try request.plan(record, others) } catch {
+      return !error.isAboutFields
+    }
+    return true
+  }
+}
+
+extension ObjectWrite {
+  var otherWriters: OtherWriters {
+    OtherWriters(of: body ?? .emptyObject, object, request.schema)
+  }
+
+  fileprivate func removing(_ fields: [OwnedField], _ added: AddedFields) -> ObjectWrite {
+    var write = self
+    write.request.amendMerge = { [amend = request.amendMerge] merged, stored in
+      added.removing(fields, from: amend?(merged, stored) ?? merged)
+    }
+    return write
+  }
+}
+
+extension APIError {
+  /// Whether validation has rejected fields. The denial of a policy has the same reason.
+  fileprivate var isAboutFields: Bool {
+    reason == "Invalid" && details?.causes.contains { !$0.field.isEmpty } == true
+  }
+
+  /// Whether fields only share a limit. Removing another writer's data is no remedy for that.
+  fileprivate var isAboutSize: Bool {
+    details?.causes.contains { $0.reason == .tooLong || $0.reason == .tooMany } == true
+  }
+
+  /// Appends advice to the error of each field.
+  fileprivate func advising(_ advice: ByteString) -> APIError {
+    var error = self
+    for index in details?.causes.indices ?? 0..<0 {
+      error.details?.causes[index].message += "; " + advice
+    }
+    return error
+  }
+}

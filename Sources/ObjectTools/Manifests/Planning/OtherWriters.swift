@@ -1,0 +1,99 @@
+internal import KeelsonAPIMachinery
+internal import KeelsonDocuments
+internal import KeelsonFieldManager
+internal import KeelsonKinds
+internal import KeelsonObjectPrinting
+internal import KeelsonPrimitives
+internal import KeelsonStoredObjects
+
+/// Tells from `managedFields` what other clients have written into the object of a manifest.
+struct OtherWriters: Sendable {
+  private let manifest: Value
+  private let object: ObjectReference
+  private let schema: SchemaType?
+
+  /// The number of fields of one writer that a message names.
+  private static let namedFieldsMax = 5
+
+  init(of manifest: Value, _ object: ObjectReference, _ schema: SchemaType?) {
+    self.manifest = manifest
+    self.object = object
+    self.schema = schema
+  }
+
+  /// Returns the search for what a state of the object has beyond the manifest and its ignored fields.
+  func addedFields(in state: Value) -> AddedFields {
+    let written = object.type.strategy.normalize(manifest)
+    let ignored = try? IgnoredFields(of: manifest, object.type, schema)
+    return AddedFields(beyond: ignored?.restored(in: written, from: state) ?? written, schema)
+  }
+
+  // MARK: Drift
+
+  /// Returns the fields that people's tools have added. Those of controllers are no drift.
+  func drift(in state: Value) -> [OwnedField] {
+    let hasEdits = state.list("metadata", "managedFields").contains { OwnedField.Writer($0).isEdit }
+    guard hasEdits else { return [] }
+    return addedFields(in: state).all(in: state, of: \.isEdit).filter { !Self.isSignal($0) }
+  }
+
+  /// Whether a field is addressed to tools, and configures nothing. Removing it would restart a
+  /// workload, or take a protection away. The server itself adds a Namespace's label to each write.
+  private static func isSignal(_ field: OwnedField) -> Bool {
+    guard let name = field.name else { return false }
+    return name.hasPrefix("kubectl.kubernetes.io/") || ApplyRule.isMark(name)
+      || name == "kubernetes.io/change-cause" || name == "kubernetes.io/metadata.name"
+  }
+
+  // MARK: Messages
+
+  /// - Parameter flag: the one that removes drift.
+  func warnings(aboutDrift fields: [OwnedField], flag: ByteString) -> [ByteString] {
+    Self.byWriter(fields).map { writer, titles in
+      "\(object.title): \(writer.title) added \(titles), which the manifest lacks; \(flag) removes such fields"
+    }
+  }
+
+  func warnings(aboutOverwritten fields: [OwnedField]) -> [ByteString] {
+    Self.byWriter(fields).map { writer, titles in
+      let text = "\(object.title): the manifest overwrites \(titles), which \(writer.title) set"
+      guard writer.isAutoscaler else { return text }
+      // Taking the field out of the manifest would reset it once more.
+      return text + "; to leave that to the autoscaler, set the annotation "
+        + "\(ApplyRule.ignoreFields.annotation): \(titles)"
+    }
+  }
+
+  private static func byWriter(_ fields: [OwnedField]) -> [(OwnedField.Writer, ByteString)] {
+    let groups = Dictionary(grouping: fields, by: \.writer).map { writer, fields in
+      let named = fields.prefix(namedFieldsMax).map(\.title).joined(separator: ", ")
+      let rest = fields.count - namedFieldsMax
+      return (writer, rest > 0 ? "\(named) and \(rest) more" : named)
+    }
+    return groups.sorted { ($0.0.title, $0.1) < ($1.0.title, $1.1) }
+  }
+}
+
+extension OwnedField.Writer {
+  /// The field managers of the tools with which people edit objects, apart from kubectl's commands.
+  /// A manager is the first word of the user agent, unless the client names one.
+  private static let interactiveTools: Set<ByteString> = [
+    "curl", "dashboard", "freelens", "headlamp", "k9s", "kubectl", "lens", "mozilla", "node-fetch",
+    "oc",
+  ]
+
+  /// An unknown manager counts as a controller, so that no flag removes what an operator needs.
+  var isPerson: Bool {
+    if manager == ObjectImport.fieldManager { return false }
+    return manager.hasPrefix("kubectl-") || Self.interactiveTools.contains(manager.lowercased())
+  }
+
+  /// Whether a person has changed the object itself. Scaling a workload whose manifest leaves its
+  /// size open is no drift.
+  var isEdit: Bool { isPerson && subresource.isEmpty }
+
+  var isAutoscaler: Bool { subresource == "scale" && !isPerson }
+
+  /// The name for messages, such as `kubectl-edit (2027-01-02T10:00:00Z)`.
+  var title: ByteString { TerminalText.printable(manager) + (time.map { " (\($0))" } ?? "") }
+}

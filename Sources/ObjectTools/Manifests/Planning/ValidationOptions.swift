@@ -1,0 +1,47 @@
+package import KeelsonAPIMachinery
+internal import KeelsonDocuments
+package import KeelsonKinds
+package import KeelsonPrimitives
+
+/// How manifests are checked without a cluster.
+package struct ValidationOptions: Sendable {
+  /// The only namespace that objects may have, if any.
+  package var namespace: ByteString?
+  /// The namespace of objects that name none, unless `namespace` is set.
+  package var defaultNamespace = "default"
+  package var unknownFields = ValidationMode.strict
+  /// The release whose kinds and fields exist.
+  package var release = KubernetesRelease.newest
+  /// Whether custom resources without a CRD are skipped.
+  package var ignoresMissingSchemas = false
+  /// The kinds to leave out: `KIND` or `APIVERSION/KIND`.
+  package var skippedKinds: [ByteString] = []
+  /// Whether strings may contain `UnknownValues.marker`.
+  package var hasUnknownValues = false
+  /// The files whose objects are in the cluster, but are not reported.
+  package var contextFiles: Set<ByteString> = []
+
+  /// The kinds that are known before the store's and the input's CRDs are read.
+  var kinds = ResourceTable.kubernetes
+  /// The kinds whose schemas were looked up in catalogs.
+  var kindsWithoutCRD: Set<GroupVersionKind> = []
+  /// The CEL source of each admission policy, by its name.
+  var policySources: [ByteString: ByteString] = [:]
+
+  /// - Parameter input: how the files are read.
+  package init(reading input: ImportOptions = ImportOptions()) {
+    namespace = input.namespace
+    defaultNamespace = input.defaultNamespace
+    unknownFields = input.validation
+  }
+}
+
+extension ImportOptions {
+  init(validating options: ValidationOptions) {
+    self.init()
+    mode = .validation(options)
+    namespace = options.namespace
+    defaultNamespace = options.defaultNamespace
+    validation = options.unknownFields
+  }
+}
