@@ -29,6 +29,14 @@ struct ManifestWorkflowTests {
   @Test("members follow a folder")
   func folder() async throws { try await runPythonTests("manifests/folder") }
 
+  @Test("sets and the folder live with kubectl, Helm and other users")
+  func otherWriters() async throws { try await runPythonTests("manifests/other_writers") }
+
+  @Test(
+    "kube-controller-manager deletes what a plan predicts, and nothing that is kept", .release,
+    arguments: TestSettings.seeds(1, long: 3))
+  func controllers(seed: UInt64) async throws { try await runSeeded("controllers", seed: seed) }
+
   @Test("an apply is planned for its result, and waits for it")
   func results() async throws { try await runPythonTests("manifests/results") }
 

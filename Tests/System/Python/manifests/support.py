@@ -12,6 +12,7 @@ RBAC_GROUP = "rbac.authorization.k8s.io"
 GROUPS = {
     "Job": "batch", "Order": "example.test", "CustomResourceDefinition": "apiextensions.k8s.io",
     "ValidatingWebhookConfiguration": "admissionregistration.k8s.io",
+    **dict.fromkeys(["Deployment", "StatefulSet"], "apps"),
     **dict.fromkeys(["Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"], RBAC_GROUP)}
 
 
@@ -55,6 +56,11 @@ def job(name, image):
     return manifest("Job", name, spec={"template": {"spec": {"restartPolicy": "Never", "containers": [{"name": "c", "image": image}]}}})
 
 
+def workload(kind, name, app, container):
+    template = {"metadata": {"labels": {"app": app}}, "spec": {"containers": [{"name": "c", **container}]}}
+    return manifest(kind, name, spec={"selector": {"matchLabels": {"app": app}}, "template": template})
+
+
 def annotated(item, annotations):
     return item | {"metadata": item["metadata"] | {"annotations": annotations}}
 
@@ -65,7 +71,7 @@ def hook(item, events):
 
 def collection(kind, namespace=None):
     root = f"/apis/{GROUPS[kind]}/v1" if kind in GROUPS else "/api/v1"
-    return root + (f"/namespaces/{namespace}" if namespace else "") + f"/{kind.lower()}s"
+    return root + (f"/namespaces/{namespace}" if namespace else "") + f"/{kind.lower().removesuffix('s')}s"
 
 
 def text(objects):
