@@ -350,7 +350,7 @@ class Paths(Case):
         self.assertEqual(cluster.attempt("kube", "check-access", "-f", self.folder / "top").returncode, 2)
         (self.folder / "top/harmless.json").write_text(json.dumps(named("a", apiVersion="v1", kind="ConfigMap")))
         (self.folder / "top/below/roles.yaml").write_text("")
-        self.assertIn("below/roles.yaml", cluster.attempt("kube", "check-access", "-f", self.folder / "top").stderr)
+        self.assertIn("top/below\n", cluster.attempt("kube", "check-access", "-f", self.folder / "top").stderr)
 
         [run] = json.loads(check("-o", "sarif", accepted=[path]).stdout)["runs"]
         results = [(each["ruleId"], each["level"], each.get("suppressions")) for each in run["results"]]
