@@ -250,6 +250,22 @@ struct DriftTests {
       try await target.members().first?.list("added").map { $0["field"] } == ["spec.volumeName"])
   }
 
+  @Test("is no drift if it is the label that the server gives to a Namespace")
+  func namespaceLabel() async throws {
+    try await target.apply(manifest("Namespace", "bank") + base, set)
+    target.store.state.withLock { state in
+      state.change(Bytes("/registry/namespaces/bank".utf8)) { namespace in
+        let labels = Value.object(["f:kubernetes.io/metadata.name": .emptyObject])
+        let entry = Value.object([
+          "apiVersion": "v1", "fieldsType": "FieldsV1", "manager": "kubectl-create",
+          "fieldsV1": .object(["f:metadata": .object(["f:labels": labels])]), "operation": "Update",
+        ])
+        namespace["metadata"] = namespace["metadata"]?.with("managedFields", .array([entry]))
+      }
+    }
+    #expect(try await target.members().map { $0["drift"] } == ["none", "none"])
+  }
+
   @Test("is named without its value in a Secret, whose stringData is no drift")
   func secret() async throws {
     let secret = manifest("Secret", "s", "stringData: {a: one}")
@@ -374,15 +390,15 @@ struct FolderPlanTests {
     #expect(result.leftOut.map(\.blockedObject?.name) == ["frozen"])
     #expect(result.messages.contains("left out, because it depends on configmap/frozen"))
     #expect(
-      try ["frozen", "dependent", "free", "leaving"].map(value) == ["old", "old", "new", nil])
-    #expect(try await target.members().count == 3)
+      try ["frozen", "dependent", "free", "leaving"].map(value) == ["old", "old", "new", "old"])
+    #expect(try await target.members().count == 4)
     #expect(try await target.sync(release("new")).version == result.version)
 
     // A user's own apply stays all or nothing.
     #expect(try await target.apply(release("newer"), set).summary.failed > 0)
     target.set("/registry/configmaps/default/frozen", nil)
     #expect(try await target.sync(release("new")).leftOut == [])
-    #expect(try ["frozen", "dependent"].map(value) == ["new", "new"])
+    #expect(try ["frozen", "dependent", "leaving"].map(value) == ["new", "new", nil])
   }
 
   @Test("leaves out another set's object, and a prune that would delete a kept one")
@@ -397,12 +413,14 @@ struct FolderPlanTests {
       "secrets/kept", "{metadata: {ownerReferences: [\(reference)]}}", by: "operator")
 
     let result = try await target.sync(settings("free", "new") + theirs + kept)
-    #expect(result.leftOut.map(\.blockedObject?.name) == ["owner", "theirs"])
+    #expect(result.leftOut.map(\.blockedObject?.name) == ["theirs"])
+    let next = try await target.sync(settings("free", "new") + kept)
+    #expect(next.leftOut.map(\.blockedObject?.name) == ["owner"])
     #expect(try ["free", "owner"].map(value) == ["new", "old"])
   }
 
   @Test(
-    "writes no binding without its role, and prunes nothing in place of a successor that it leaves out"
+    "writes no binding without its role, and only prunes rights beside a left-out object"
   )
   func unsafeParts() async throws {
     let rbac = "rbac.authorization.k8s.io/v1"
@@ -411,11 +429,43 @@ struct FolderPlanTests {
       "RoleBinding", "bob",
       "roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: reader}", in: rbac)
     try await target.apply(role, "applySet=other")
-    _ = try await target.sync(manifest("Role", "former", in: rbac) + settings("leaving", "old"))
+    let elsewhere = manifest("Namespace", "bank") + settings("far, namespace: bank", "old")
+    _ = try await target.sync(
+      manifest("Role", "former", in: rbac) + settings("leaving", "old") + elsewhere)
 
     let result = try await target.sync(role + binding)
-    #expect(result.objects.map { "\($0.title) \($0.action)" } == ["configmap/leaving pruned"])
-    #expect(result.postponed.map(\.name) == ["former"])
+    #expect(result.objects.map(\.action) == [.pruned, .pruned])
+    #expect(result.postponed.map(\.name).sorted() == ["bank", "leaving"])
+    #expect(try target.get("roles/former") == nil)
+  }
+
+  @Test("takes rights from a role, but adds none, while a binding is left out")
+  func staleBinding() async throws {
+    let rbac = "rbac.authorization.k8s.io/v1"
+    func release(verbs: ByteString, bound role: ByteString) -> ByteString {
+      manifest(
+        "Role", "dev", "rules: [{apiGroups: [''], resources: [secrets], verbs: [\(verbs)]}]",
+        in: rbac)
+        + manifest(
+          "RoleBinding", "intern",
+          "roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: \(role)}", in: rbac)
+    }
+    func verbs() throws -> [Value]? {
+      try target.get("roles/dev")?.list("rules").first?.list("verbs")
+    }
+    _ = try await target.sync(release(verbs: "get, list", bound: "dev"))
+
+    for _ in 0..<2 {
+      let result = try await target.sync(release(verbs: "'*'", bound: "viewer"))
+      #expect(result.leftOut.map(\.blockedObject?.name) == ["intern"])
+      #expect(try verbs() == ["get", "list"])
+    }
+    _ = try await target.sync(release(verbs: "get", bound: "viewer"))
+    #expect(try verbs() == ["get"])
+
+    target.set("/registry/rolebindings/default/intern", nil)
+    _ = try await target.sync(release(verbs: "'*'", bound: "viewer"))
+    #expect(try verbs() == ["*"])
   }
 
   @Test("leaves out the objects of a CRD that it leaves out, whatever fields they have")

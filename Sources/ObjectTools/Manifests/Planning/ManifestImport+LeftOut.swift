@@ -13,6 +13,7 @@ extension ManifestImport {
       return false
     }
     return leftOut.contains(manifest.key) || leftOutParent(of: manifest) != nil
+      || obstacle(toWidening: manifest) != nil
   }
 
   /// Returns the notice for an object that is left out.
@@ -25,7 +26,8 @@ extension ManifestImport {
       checker.define(crd)
     }
 
-    guard let key = leftOutParent(of: manifest), let type = table.type(ofKey: key),
+    guard let key = leftOutParent(of: manifest) ?? obstacle(toWidening: manifest),
+      let type = table.type(ofKey: key),
       let name = type.identity(ofKey: key)?.name
     else { return manifest.errorMessage("left out, because it cannot be applied") }
     return manifest.errorMessage("left out, because it depends on \(type.title(of: name))")
@@ -38,6 +40,13 @@ extension ManifestImport {
       .first(where: leftOut.contains)
   }
 
+  private func obstacle(toWidening role: Manifest) -> Bytes? {
+    guard let membership = options.membership, let former = membership.previous[role.key]
+    else { return nil }
+    return PartialApply(leavingOut: membership.leftOut, table).obstacle(
+      toWidening: role, from: former)
+  }
+
   /// Without its own role, a binding would grant the rights of the stored one.
   private func roleKey(of binding: Manifest) -> Bytes? {
     guard binding.type.isA(.roleBindings) || binding.type.isA(.clusterRoleBindings) else {
@@ -46,16 +55,5 @@ extension ManifestImport {
     let role = binding.object["roleRef"] ?? .emptyObject
     return table.type(apiVersion: binding.object.string("apiVersion"), kind: role.string("kind"))?
       .key(namespace: binding.namespace, name: role.string("name"))
-  }
-
-  /// The key prefixes of the collections in which a new object is left out.
-  ///
-  /// It may be the successor of a renamed object, so prunes wait there.
-  var incompleteCollections: Set<Bytes> {
-    let new = leftOut.filter { options.membership?.previous[$0] == nil }
-    return Set(
-      new.compactMap { key in
-        table.type(ofKey: key).map { $0.prefix(namespace: $0.identity(ofKey: key)?.namespace) }
-      })
   }
 }

@@ -190,8 +190,7 @@ extension ManifestImport {
       try await loadCRDs()
     }
     return ObjectPruning(
-      store: store, admission: objects.admission, table: table, options: options, applied: input,
-      postponedCollections: incompleteCollections)
+      store: store, admission: objects.admission, table: table, options: options, applied: input)
   }
 
   private mutating func prune(_ object: ObjectReference, _ report: Report)

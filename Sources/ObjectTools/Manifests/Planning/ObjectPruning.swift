@@ -31,8 +31,6 @@ struct ObjectPruning {
   let table: ResourceTable
   let options: ImportOptions
   let applied: AppliedSet
-  /// The key prefixes of the collections in which nothing is pruned for now.
-  let postponedCollections: Set<Bytes>
 
   func find() async throws(StoreFailure) -> Findings {
     var found = Findings()
@@ -104,7 +102,7 @@ struct ObjectPruning {
     let membership = options.membership
     let isPostponed =
       membership?.postpones(key) == true
-      || postponedCollections.contains(type.prefix(namespace: identity.namespace))
+      || PartialApply(leavingOut: membership?.leftOut ?? [], table).postponesPrune(of: reference)
 
     let stored = StoredValue(record.value)
     guard let object = stored.object else {
