@@ -9,7 +9,7 @@ internal import KeelsonStoredObjects
 ///
 /// A left-out object stays as it is stored, and may refer to any object in its scope, in fields that
 /// only its controller knows. So in that scope nothing is lost, and no stale binding gains rights.
-/// Revocations never wait.
+/// Roles and bindings are pruned regardless.
 struct PartialApply {
   private let leftOut: Set<Bytes>
   private let table: ResourceTable
