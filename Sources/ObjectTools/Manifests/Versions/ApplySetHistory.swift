@@ -26,7 +26,8 @@ package struct ApplySetHistory: Sendable {
   package init(
     of set: ApplySet, in store: any WritableObjectStore, for admission: any WriteAdmission
   ) async throws(APIError) {
-    (self.set, self.store) = (set, store)
+    self.set = set
+    self.store = store
     try admission.authorize("get", set.parent)
     let parent = try await readParent()
     if let parent { try set.check(parent: parent) }
@@ -94,11 +95,13 @@ package struct ApplySetHistory: Sendable {
     var before: (members: Set<Bytes>, seconds: Int64)?
     for version in versions where version.number >= number {
       let contents = try await contents(of: version)
-      let (members, seconds) = (Set(contents.manifests.keys), Timestamp.seconds(version.time) ?? 0)
+      let members = Set(contents.manifests.keys)
+      let seconds = Timestamp.seconds(version.time) ?? 0
       if let before {
         // What is as old as the version before may have been there already.
         for key in members.subtracting(before.members) {
-          (all[key], unrecorded[key]) = (max(seconds, before.seconds + 1), nil)
+          all[key] = max(seconds, before.seconds + 1)
+          unrecorded[key] = nil
         }
       }
       if contents.adopted == nil { unrecorded = all }
