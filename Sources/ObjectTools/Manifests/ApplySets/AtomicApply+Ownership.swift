@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonPrimitives
+internal import KeelsonSerialization
 internal import KeelsonStoredObjects
 
 /// Moves objects between apply sets, or refuses to.
@@ -65,7 +66,8 @@ extension AtomicApply {
       var state = try await history.state()
       let members = manifests.filter { state.contents.manifests[$0.key] != nil }
       if !members.isEmpty {
-        let effects = state.step(.lost(Set(members.map(\.key)), stamp))
+        let lost = try await supplantedMembers(of: state) + members.map(\.key)
+        let effects = state.step(.lost(Set(lost), stamp))
         try await stage(effects, of: set, state, history, &attempt)
       }
     }
@@ -74,6 +76,12 @@ extension AtomicApply {
       let source = set?.title ?? "an apply set without versions"
       attempt.plan.add(.warned(manifest.errorMessage("it moves here from \(source)")))
     }
+  }
+
+  private func supplantedMembers(of state: ApplySetState) async throws -> [Bytes] {
+    guard let last = state.versions.last else { return [] }
+    let records = try await store.records(at: Array(state.contents.manifests.keys))
+    return records.filter { StoredValue($0.value).object.map(last.isSupplanted) == true }.map(\.key)
   }
 }
 

@@ -120,6 +120,15 @@ extension AtomicApply {
     }
     let records = try await store.recordsByKey(at: Array(absent.keys))
 
+    // An apply labels all other members, which makes them the set's own.
+    let unwritten = members.applied.filter { ApplyRule.preventsUpdates(of: $0.value) }
+    let untouched = try await attempt.staged.records(at: Array(unwritten.keys))
+    for record in untouched + records.values {
+      if let live = StoredValue(record.value).object, membership.isSupplanted(by: live) {
+        members.adopted.insert(record.key)
+      }
+    }
+
     for (key, manifest) in absent where !attempt.planner.released.contains(key) {
       let live = records[key].map { StoredValue($0.value).object ?? .emptyObject }
       if let live, !live.isTerminating {

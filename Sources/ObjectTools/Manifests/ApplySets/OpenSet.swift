@@ -34,8 +34,7 @@ extension AtomicApply {
     let state = try await history.state()
     var membership = Membership(set: set, author: author, operation: .apply, last: state.contents)
     membership.isInstallation = !history.hasParent
-    membership.lastVersionSeconds =
-      history.versions.last.flatMap { Timestamp.seconds($0.time) } ?? .max
+    membership.lastVersion = history.versions.last
     membership.prunes = request.operation.prunesMembers
     if membership.prunes {
       try ApplySetHistory.checkReading(membership.previous, admission)

@@ -30,8 +30,7 @@ struct Membership: Sendable {
   /// For members that joined without a record of their origin, the first second in which the set
   /// can have created them.
   var earliestCreations: [Bytes: Int64] = [:]
-  /// When the last version was written, in seconds since 1970.
-  var lastVersionSeconds = Int64.max
+  var lastVersion: ApplySetVersion?
   /// The objects that are neither written nor pruned, because an earlier plan has failed on them.
   var leftOut: Set<Bytes> = []
 
@@ -87,6 +86,8 @@ struct Membership: Sendable {
 
   func isInOtherSet(_ object: Value) -> Bool { ApplySetLabel.set(of: object) ?? id != id }
 
+  func isSupplanted(by object: Value) -> Bool { lastVersion?.isSupplanted(by: object) == true }
+
   /// Returns the manifest whose fields an apply removes, unless the new manifest has them too.
   func lastApplied(at key: Bytes) -> Value? {
     guard let manifest = previous[key] else { return nil }
@@ -104,27 +105,17 @@ struct Membership: Sendable {
       let isGivenUp = object[path: "metadata", "annotations", ApplyRule.keep.annotation] == "false"
       // A user who could only patch the object must not have another user's apply delete it.
       let isOwnChoice = last.restricted?[key].map { $0.isEmpty || $0 == author } ?? true
-      return isGivenUp && isOwnChoice && rollback == nil
-        ? nil : "it existed before it joined the apply set"
+      if isGivenUp, isOwnChoice, rollback == nil { return nil }
+      let remedy: ByteString =
+        isGivenUp ? "" : ", and lacks the annotation \(ApplyRule.keep.annotation): \"false\""
+      return "it existed before it joined the apply set" + remedy
     }
 
-    let created = object.string("metadata", "creationTimestamp")
-    let isApplied =
-      ApplySetLabel.set(of: object) != nil
-      || object.list("metadata", "managedFields").contains {
-        $0.string("manager") == ObjectImport.fieldManager
-      }
-    if !isApplied, Timestamp.seconds(created) ?? .min >= lastVersionSeconds {
-      return "another client has created it in place of the member"
-    }
+    if isSupplanted(by: object) { return "another client has created it in place of the member" }
 
     guard let earliest = earliestCreations[key] else { return nil }
     // Times have whole seconds, but another creator has left its name too.
-    let hasOtherCreator = object.list("metadata", "managedFields").contains {
-      $0.string("time") == created && $0["subresource"] == nil
-        && $0.string("manager") != ObjectImport.fieldManager
-    }
-    guard hasOtherCreator || Timestamp.seconds(created) ?? .min < earliest else { return nil }
+    guard object.hasOtherCreator || object.creationSeconds ?? .min < earliest else { return nil }
     return "it may have existed before it joined the apply set"
   }
 

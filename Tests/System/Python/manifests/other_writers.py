@@ -1,6 +1,7 @@
 """Apply sets and the manifests folder beside kubectl, Helm and other users."""
 
 import re
+import time
 import unittest
 from pathlib import Path
 
@@ -88,6 +89,40 @@ class Sets(Writers):
                 self.apply([base, contractor])
             self.assertIn("rolebinding.rbac.authorization.k8s.io/contractor pruned", self.apply([base]))
             self.assertEqual(self.member.status(collection("RoleBinding", "default") + "/contractor"), 404)
+
+    def test_a_member_is_pruned_although_kubectl_has_replaced_all_its_fields(self):
+        self.apply([config_map("base"), manifest("ServiceAccount", "robot")])
+        self.await_next_second()
+        self.kubectl("replace", "-f", "-", stdin=text([manifest("ServiceAccount", "robot", imagePullSecrets=[{"name": "registry"}])]))
+        self.assertIn("serviceaccount/robot pruned", self.apply([config_map("base")]))
+
+    def test_an_object_that_a_colleague_has_created_in_place_of_a_member_is_never_deleted(self):
+        def keep_absent_member(name, _):
+            control("apply", "-f", "-", f"--applyset={name}", self.api, stdin=text([config_map(f"{name}-base", k="2")]))
+
+        def keep_unwritten_member(name, member):
+            self.apply([config_map(f"{name}-base", k="2"), member], name=name)
+
+        def move_another_member(name, _):
+            self.apply([config_map(f"{name}-base")], "--take-ownership", name="other")
+
+        for name, write_version in ("absent", keep_absent_member), ("unwritten", keep_unwritten_member), ("moved", move_another_member):
+            with self.subTest(name):
+                member = config_map(name, k="ours")
+                if name == "unwritten":
+                    member["metadata"]["annotations"] = {"keelson.dev/create-once": "true"}
+                self.apply([config_map(f"{name}-base"), member], name=name)
+                self.kubectl("delete", "configmap", name)
+                self.kubectl("create", "configmap", name, "--from-literal=k=theirs")
+                self.await_next_second()
+
+                write_version(name, member)
+                control("applyset", "delete", name, "--yes", self.api)
+                self.assertEqual(self.member.get(f"{MAPS}/{name}")["data"], {"k": "theirs"})
+
+    def await_next_second(self):
+        """Objects and versions are dated in whole seconds."""
+        time.sleep(1.01 - time.time() % 1)
 
     def test_an_added_field_is_drift_until_it_is_removed(self):
         release = [web("web:1")]
