@@ -165,6 +165,18 @@ struct ReplacementTests {
     #expect(try target.get("sts/db")?.number("spec", "replicas") == 3)
   }
 
+  @Test("keeps the other fields that its manifest ignores")
+  func ignoredFields() async throws {
+    func release(_ size: ByteString) -> ByteString {
+      let rule: ByteString = "keelson.dev/ignore-fields: spec.minReadySeconds"
+      return statefulSet(size: size).replacing("annotations: {", with: "annotations: {\(rule), ")
+    }
+    try await target.apply(release("1Gi"), set)
+    try await target.edit("sts/db", "{spec: {minReadySeconds: 30}}")
+    #expect(try await target.lines(release("2Gi"), set) == ["statefulset.apps/db replaced"])
+    #expect(try target.get("sts/db")?.number("spec", "minReadySeconds") == 30)
+  }
+
   @Test(
     "is refused if it would delete a claim, unless that is a pod's scratch space",
     arguments: [set, "atomic=false"], [false, true])

@@ -67,7 +67,7 @@ extension ObjectImport {
         type.holdsData ? "" : "; delete it first, with --cascade=orphan to keep its dependents"
       throw .rejected(.conflict(type, name, reason + advice))
     }
-    let (creation, scaleWarnings) = try keepingScale(of: record, in: write)
+    let (creation, scaleWarnings) = try keepingFieldsOfOthers(in: record, write)
     var done = try await writer.execute(creation, replacing: .found(nil), among: others)
 
     // Replacing is the only way to change its claim templates, and must not cost the claims.
@@ -91,28 +91,35 @@ extension ObjectImport {
     return result
   }
 
-  /// Gives the successor the replicas that an update would leave. A StatefulSet that starts with fewer
-  /// can delete the claims of the others.
-  private func keepingScale(of record: StoredRecord, in write: ObjectWrite)
+  /// Gives the successor the ignored fields and the replicas that an update would leave. A StatefulSet
+  /// that starts with fewer replicas can delete the claims of the others.
+  private func keepingFieldsOfOthers(in record: StoredRecord, _ write: ObjectWrite)
     throws(WriteFailure) -> (write: ObjectWrite, warnings: [ByteString])
   {
-    guard let path = write.object.type.scalePaths(in: write.object.version)?.replicas,
-      let manifest = write.body, let live = StoredValue(record.value).object,
-      let replicas = live.value(at: path)
-    else { return (write, []) }
+    guard let manifest = write.body, let live = StoredValue(record.value).object else {
+      return (write, [])
+    }
 
     do throws(APIError) {
       let ignored = try IgnoredFields(of: manifest, write.object.type, write.request.schema)
-      let wanted = (ignored?.restored(in: manifest, from: live) ?? manifest).value(at: path)
-      if wanted?.integerValue == nil || wanted == replicas {
-        return (try self.write(write, with: manifest.with(path: path[...], replicas)), [])
-      }
-    } catch { throw .rejected(error) }
+      var successor = ignored?.restored(in: manifest, from: live) ?? manifest
+      var overwritten: [OwnedField] = []
 
-    let scaled = OwnedField.overwritten(from: live.list("metadata", "managedFields"), to: []) {
-      $0.subresource == "scale"
-    }
-    return (write, write.otherWriters.warnings(aboutOverwritten: scaled))
+      if let path = write.object.type.scalePaths(in: write.object.version)?.replicas,
+        let replicas = live.value(at: path)
+      {
+        let wanted = successor.value(at: path)
+        if wanted?.integerValue == nil {
+          successor = successor.with(path: path[...], replicas)
+        } else if wanted != replicas {
+          let entries = live.list("metadata", "managedFields")
+          overwritten = OwnedField.overwritten(from: entries, to: []) { $0.subresource == "scale" }
+        }
+      }
+
+      let creation = successor == manifest ? write : try self.write(write, with: successor)
+      return (creation, write.otherWriters.warnings(aboutOverwritten: overwritten))
+    } catch { throw .rejected(error) }
   }
 
   /// Points the owner references of a replaced object's dependents to its successor.
