@@ -245,7 +245,9 @@ struct DriftTests {
       "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}")
     try await target.apply(claim, set)
     try await target.edit("pvc/data", "{metadata: {labels: {mine: x}}, spec: {volumeName: disk}}")
-    #expect(try await target.apply(claim, set + "&removeDrift=true").errors == [])
+    let result = try await target.apply(claim, set + "&removeDrift=true")
+    #expect(result.errors == [])
+    #expect(result.messages.contains("it cannot be removed"))
     #expect(
       try await target.members().first?.list("added").map { $0["field"] } == ["spec.volumeName"])
   }

@@ -85,12 +85,16 @@ extension ObjectImport {
 
     if isInSet, done.plan.managedFields.contains(where: { OwnedField.Writer($0).isEdit }) {
       result.additions = write.otherWriters.drift(in: done.plan.response(at: done.revision))
-      let isFolder = options.membership?.parent == ApplySet.ofFolder.parent
       result.warnings += write.otherWriters.warnings(
-        aboutDrift: result.additions, flag: isFolder ? "--manifests-remove-drift" : "--remove-drift"
-      )
+        aboutDrift: result.additions, advice: adviceOnDrift)
     }
     return result
+  }
+
+  private var adviceOnDrift: ByteString {
+    if options.removesDrift { return "it cannot be removed, so add it to the manifest" }
+    let isFolder = options.membership?.parent == ApplySet.ofFolder.parent
+    return (isFolder ? "--manifests-remove-drift" : "--remove-drift") + " removes such fields"
   }
 
   /// Returns the write without the fields that people have added. One that cannot be removed, such as

@@ -47,10 +47,9 @@ struct OtherWriters: Sendable {
 
   // MARK: Messages
 
-  /// - Parameter flag: the one that removes drift.
-  func warnings(aboutDrift fields: [OwnedField], flag: ByteString) -> [ByteString] {
+  func warnings(aboutDrift fields: [OwnedField], advice: ByteString) -> [ByteString] {
     Self.byWriter(fields).map { writer, titles in
-      "\(object.title): \(writer.title) added \(titles), which the manifest lacks; \(flag) removes such fields"
+      "\(object.title): \(writer.title) added \(titles), which the manifest lacks; \(advice)"
     }
   }
 
