@@ -9,8 +9,9 @@ public enum ReplicaLimits {
   public static let reportedGroups = 10_000
   /// The maximum number of ResourceQuotas in one namespace that are searched for a budget.
   public static let quotasInNamespace = 64
-  /// The size up to which a Lease is exempt from the throttling of its group. Real ones have 500 bytes.
-  public static let unthrottledLeaseBytes = 4 * 1024
+  /// The rate at which a Lease of a throttled group may be written. Faster writes are throttled
+  /// with the group. A leader renews about 500 bytes every two seconds.
+  public static let leaseBytesPerSecond = 4 * 1024
   /// What status updates may add to an object of a group that has reached its limit.
   public static let exemptStatusBytes = 32 * 1024
   /// What other exempt updates may add to such an object, unless it is smaller than that itself.

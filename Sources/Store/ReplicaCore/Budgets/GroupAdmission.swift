@@ -22,6 +22,9 @@ struct GroupAdmission {
   }
 
   private static let bitmaps = StorageGroup(prefix: StorageGroup.objectRoot + "ranges/".utf8)
+  /// The burst lets candidates compete for a Lease, and a client catch up after a pause.
+  private static let renewalRate = HistoryThrottle.Rate(
+    bytes: 10 * Int64(ReplicaLimits.leaseBytesPerSecond), seconds: 10, startsFull: true)
 
   /// The admitted writes that the store does not count yet.
   private var proposed: [Batch] = []
@@ -29,6 +32,8 @@ struct GroupAdmission {
   /// The bytes that `proposed` may add.
   private(set) var proposedBytes: Int64 = 0
   private var throttle = HistoryThrottle()
+  /// A bucket for each Lease that is written while its group is throttled.
+  private var renewals = HistoryThrottle()
 
   /// Records an admitted write. `growth` is nil if no limit of a group applies.
   mutating func charge(_ bytes: Int64, _ growth: GroupGrowth?) {
@@ -85,6 +90,12 @@ struct GroupAdmission {
         let rate = space.rate(forHistory: history, budget: budget, free: free)
       else { continue }
 
+      // A leader or a node that cannot renew its Lease would fail because of its group's other writes.
+      if let lease = growth.lease, lease.bytes == change.written,
+        renewals.admits(lease.bytes, of: lease.account, Self.renewalRate, at: now)
+      {
+        return nil
+      }
       if !throttle.admits(change.written, of: group, rate, at: now) {
         return .throttled(group, history: history, rate)
       }

@@ -8,7 +8,7 @@ struct GroupGrowth {
     var taken: Int64 = 0
     /// What deleted and shorter values release.
     var freed: Int64 = 0
-    /// The size of all values but Leases. Each of them becomes history when it is replaced.
+    /// The size of all values. Each of them becomes history when it is replaced.
     var written: Int64 = 0
 
     static func + (left: Change, right: Change) -> Change {
@@ -18,9 +18,19 @@ struct GroupGrowth {
     }
   }
 
+  /// The put of a Kubernetes Lease.
+  struct LeaseWrite {
+    /// The key of the Lease. New Leases share the prefix of their namespace, or each new name
+    /// would get a rate of its own.
+    let account: StorageGroup
+    let bytes: Int64
+  }
+
   private(set) var changes: [StorageGroup: Change] = [:]
   /// What the command takes in the whole store.
   private(set) var total: Int64 = 0
+  /// The last Lease that the command writes.
+  private(set) var lease: LeaseWrite?
 
   /// The most that a record takes besides its key and value.
   private static let recordOverheadBytes = 64
@@ -83,11 +93,13 @@ struct GroupGrowth {
     let valueBytes = put.ignoresValue ? former?.valueCount ?? 0 : put.value.count
     let recordBytes = put.key.count + valueBytes + Self.recordOverheadBytes
     let added = Int64(former.map { valueBytes - $0.valueCount } ?? recordBytes)
-    let isLease = valueBytes <= ReplicaLimits.unthrottledLeaseBytes && Self.isLease(put.key)
-
-    let change = Change(
-      taken: max(0, added), freed: max(0, -added), written: isLease ? 0 : Int64(recordBytes))
+    let change = Change(taken: max(0, added), freed: max(0, -added), written: Int64(recordBytes))
     add(change, at: put.key, table)
+
+    if let namespace = Self.namespacePrefix(ofLease: put.key) {
+      let account = StorageGroup(prefix: former == nil ? Bytes(namespace) : put.key)
+      lease = LeaseWrite(account: account, bytes: change.written)
+    }
   }
 
   private mutating func add(_ change: Change, at key: Bytes, _ table: UsageTable) {
@@ -108,8 +120,11 @@ struct GroupGrowth {
     }
   }
 
-  /// Returns whether a key ends with `leases/NAMESPACE/NAME`, under any `--etcd-prefix`.
-  private static func isLease(_ key: Bytes) -> Bool {
-    key.split(separator: UInt8(ascii: "/")).dropLast(2).last?.elementsEqual("leases".utf8) == true
+  /// Returns a key without its name if it ends with `leases/NAMESPACE/NAME`, under any `--etcd-prefix`.
+  private static func namespacePrefix(ofLease key: Bytes) -> ArraySlice<UInt8>? {
+    let segments = key.split(separator: UInt8(ascii: "/"))
+    guard let name = segments.last, segments.dropLast(2).last?.elementsEqual("leases".utf8) == true
+    else { return nil }
+    return key[..<name.startIndex]
   }
 }
