@@ -50,6 +50,7 @@ enum Method {
   static let usage = "/keelson.v1.Usage/Report"
   static let checkBudgets = "/keelson.v1.Usage/Check"
   static let timeOf = "/keelson.v1.History/TimeOf"
+  static let reach = "/keelson.v1.History/Reach"
   static let authorOf = "/keelson.v1.History/AuthorOf"
   static let health = "/grpc.health.v1.Health/Check"
 }

@@ -36,6 +36,16 @@ extension StoreClient {
     return response.seconds == 0 ? nil : .seconds(response.seconds) + .nanoseconds(response.nanos)
   }
 
+  /// Returns the oldest readable revision, the Unix time by which it was written, and why the history begins there.
+  package func historyStart() async throws(KeelsonError) -> (
+    revision: Revision, seconds: Int64?, cause: String
+  ) {
+    let response: Google_Protobuf_Struct = try await call(
+      Method.reach, Google_Protobuf_Empty(), repeating: .always, timeout: .standard)
+    func field(_ name: String) -> String { response.fields[name]?.stringValue ?? "" }
+    return (Revision(Int64(field("revision")) ?? 1), Int64(field("seconds")), field("cause"))
+  }
+
   /// Returns who wrote or deleted the key of a Kubernetes object at a revision; nil if that is not recorded.
   package func author(of key: Bytes, at revision: Revision) async throws(KeelsonError)
     -> ChangeAuthor?

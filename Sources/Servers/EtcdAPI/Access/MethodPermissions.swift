@@ -58,6 +58,7 @@ enum MethodPermissions {
     "/keelson.v1.History/Timeline": .demand(.login),
     "/keelson.v1.History/RevisionAt": .demand(.login),
     "/keelson.v1.History/TimeOf": .demand(.login),
+    "/keelson.v1.History/Reach": .demand(.login),
     "/keelson.v1.History/AuthorOf": .content,
     // The report names the prefixes and namespaces of all users.
     UpgradeService.levelPath: .demand(.login),

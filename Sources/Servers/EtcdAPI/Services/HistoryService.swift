@@ -17,6 +17,7 @@ struct HistoryService: Sendable {
     router.unary("/keelson.v1.History/Timeline", timeline)
     router.unary("/keelson.v1.History/RevisionAt", revision)
     router.unary("/keelson.v1.History/TimeOf", time)
+    router.unary("/keelson.v1.History/Reach", reach)
     router.unary("/keelson.v1.History/AuthorOf", author)
   }
 
@@ -32,6 +33,21 @@ struct HistoryService: Sendable {
       call.execute {
         if case .failure(let error) = result { return call.finish(CallStatus(error)) }
         call.respond(Google_Protobuf_Int64Value(context.member.revision(at: time)?.rawValue ?? 0))
+      }
+    }
+  }
+
+  private func reach(_ request: Google_Protobuf_Empty, _ call: ServerCall) {
+    let showsTime = !context.hidesUnseenPeriods(from: call)
+    context.afterReadBarrier(for: call) {
+      context.onReaderThread(for: call) {
+        let start = context.member.historyStart
+        var fields = ["revision": "\(start.revision)", "cause": start.cause.rawValue]
+        if showsTime, let time = start.time {
+          fields["seconds"] = "\(time.seconds)"
+        }
+        let response = Google_Protobuf_Struct(fields: fields.mapValues { .init(stringValue: $0) })
+        call.execute { call.respond(response) }
       }
     }
   }

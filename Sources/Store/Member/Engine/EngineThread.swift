@@ -77,6 +77,7 @@ final class EngineThread: @unchecked Sendable {
     periodic(now)
     shared.trimming.look(shared.store.heldBytes)
     shared.store.releaseValues()
+    shared.examineLastCompaction(by: clock)
     proposeCompaction(now)
     if shared.store.unwrittenBytes > 0 {
       let begin = clock.now()

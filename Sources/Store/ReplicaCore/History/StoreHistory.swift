@@ -12,6 +12,9 @@ public final class StoreHistory: Sendable {
   /// The times of compacted revisions, whose events may still be in memory and wait to be archived.
   private let compactedTimes = Mutex(RevisionTimes())
   let journal = Mutex<StateJournal?>(nil)
+  let compaction = Mutex<Compaction?>(nil)
+
+  package var lastCompaction: Compaction? { compaction.withLock { $0 } }
 
   /// The random ID of the store's history. Nil until the cluster has reached feature level `timelines`.
   public var timeline: TimelineID? { id.withLock { $0 } }

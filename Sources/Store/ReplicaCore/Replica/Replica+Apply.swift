@@ -234,7 +234,8 @@ extension Replica {
       .failure(.engineFailed(let detail)):
       // Other members, or a replay, may not hit the same failure, so continuing would make the replicas diverge.
       fail("entry \(index) could not be applied: \(detail)", into: &effects)
-    case .success(.compacted): compactTimes(store.compactedRevision)
+    case .success(.compacted):
+      noteCompaction(to: store.compactedRevision, by: author == .member ? .leader : .client)
     case .success(let outcome) where isServing: follow(change, outcome)
     default: break
     }

@@ -39,7 +39,7 @@ extension Replica {
   func startTimeline(_ id: TimelineID, at revision: Revision, index: LogIndex) {
     if revision > store.appliedRevision {
       store.jump(to: revision)
-      compactTimes(revision)
+      noteCompaction(to: revision, by: .restore)
     }
     hasTimelineProposal = false
     timeline.start(id, at: index, into: &batch)
@@ -94,7 +94,9 @@ extension Replica {
     history.journal.withLock { $0?.append(entry, into: &batch) }
   }
 
-  func compactTimes(_ floor: Revision) {
+  /// Records who has compacted, and drops the times of the compacted revisions.
+  func noteCompaction(to floor: Revision, by origin: Compaction.Origin) {
+    history.compaction.withLock { $0 = Compaction(revision: floor, origin: origin) }
     let deletions = history.compactTimes(floor, isArchived: configuration.keepsJournal)
     if hasReplicatedTimes { batch.append(deletions) }
   }

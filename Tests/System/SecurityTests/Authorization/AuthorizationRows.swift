@@ -322,6 +322,9 @@ enum AuthorizationRows {
     AuthorizationRow("/keelson.v1.History/TimeOf", "", isKnownToEtcd: false) { _, _ in
       Google_Protobuf_Int64Value(1)
     },
+    AuthorizationRow("/keelson.v1.History/Reach", "", isKnownToEtcd: false) { _, _ in
+      Google_Protobuf_Empty()
+    },
     AuthorizationRow("/keelson.v1.History/AuthorOf", "k", isKnownToEtcd: false) { _, _ in
       Mvccpb_KeyValue.with { ($0.key, $0.modRevision) = (Data("k".utf8), 1) }
     },
