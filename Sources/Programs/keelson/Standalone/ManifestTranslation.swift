@@ -30,8 +30,7 @@ struct ManifestTranslation {
   ]
   /// The other flags whose values can be checked without further flags.
   private static let independent = [
-    "advertise-address", "auto-compaction-retention", "event-ttl",
-    "kubelet-preferred-address-types",
+    "advertise-address", "event-ttl", "kubelet-preferred-address-types",
     "kubelet-timeout", "service-account-jwks-uri", "service-account-max-token-expiration",
     "service-cluster-ip-range",
     "service-node-port-range", "tls-min-version",
@@ -108,6 +107,8 @@ struct ManifestTranslation {
   private mutating func translate(_ name: String, _ value: String, among given: [String: String]) {
     // The address is translated together with the port.
     if name == "bind-address" { return }
+    // As a retention, 0 would let the store fill up, and 5m would cut the history for a recovery.
+    if name == "etcd-compaction-interval" { return omit(name, value) }
     // Without TLS 1.2, kube-apiserver ignores the suites, and a member refuses them.
     if name == "tls-cipher-suites", given["tls-min-version"] == "VersionTLS13" { return }
 

@@ -186,6 +186,7 @@ class Inheritance(Case):
             "/go-runner", "/bin/kube-apiserver", "--audit-webhook-config-file", "a", "--typo", "--request-timeout=5m",
             "--enable-admission-plugins=AlwaysDeny,Priority", "--enable-admission-plugins=PodNodeSelector",
             "--feature-gates=CBORServingAndStorage=true", "--authorization-mode=ABAC,RBAC", "--advertise-address=$(IP)",
+            "--etcd-compaction-interval=0",
             "--etcd-servers-overrides=/secrets#http://127.0.0.1:1", "--etcd-servers-overrides=/events#http://127.0.0.1:1",
             self.limits({"type": "Server", "qps": 0, "burst": 1}))
         self.assertEqual(refused.returncode, 1)
@@ -193,6 +194,8 @@ class Inheritance(Case):
         for text in ("audit-webhook", "typo", "AlwaysDeny", "PodNodeSelector", "CBOR", "ABAC", "variable", "qps", "other stores"):
             self.assertRegex(refused.stdout, f"problem: .*{text}")
         self.assertIn("warning: --request-timeout", refused.stdout)
+        self.assertNotIn("--auto-compaction-retention", refused.stdout)
+        self.assertRegex(refused.stdout, "needs no .*--etcd-compaction-interval")
         for text in ("--enable-admission-plugins=Priority\n", "--disable-admission-plugins=NodeRestriction\n"):
             self.assertIn(text, refused.stdout)
         self.assertIn("runs kube-apiserver directly", self.preflight("etcd").stderr)
