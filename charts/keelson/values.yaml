@@ -50,9 +50,9 @@ listenAddress: 0.0.0.0
 config:
   # Quota for all keys and values, with old versions unless compaction is adaptive. 0: 2 GiB.
   quotaBackendBytes: 2147483648
-  # periodic, revision or adaptive.
+  # periodic, revision or adaptive. Behind a kube-apiserver, use adaptive, and give it --etcd-compaction-interval=0.
   autoCompactionMode: periodic
-  # History to keep; "0" keeps everything. Empty: members with the Kubernetes API compact by themselves, and others do not.
+  # History to keep; "0" keeps everything. Empty: members with the Kubernetes API compact by themselves, and others only if adaptive.
   autoCompactionRetention: ""
   # Number of log entries that are applied before old entries are deleted.
   snapshotCount: 10000

@@ -49,6 +49,15 @@ struct ChartTests {
     #expect(plain.notes.contains("WARNING: this traffic is not encrypted"))
   }
 
+  @Test("the notes turn a kube-apiserver's compaction off only if the members compact")
+  func compactionNotes() async throws {
+    let charts = try await Chart.render(values: [
+      "{}", #"{"kube": {"enabled": false}, "config": {"autoCompactionMode": "adaptive"}}"#,
+      #"{"kube": {"enabled": false}}"#, #"{"config": {"autoCompactionRetention": "0"}}"#,
+    ])
+    #expect(charts.map { $0.notes.contains("The members compact") } == [true, true, false, false])
+  }
+
   @Test("the services and the StatefulSet select the pod by labels that it has")
   func selectors() async throws {
     for (name, chart) in try await Chart.all.value {

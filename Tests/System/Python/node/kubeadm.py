@@ -30,8 +30,9 @@ def init(node: Node) -> None:
     # These additions fit the sandbox, and none concerns etcd. Loopback's port 6443 stays free for port forwarding.
     cluster = yaml.safe_load(code_blocks(PAGE, "yaml")[HEADING][0]) | {
         "kubernetesVersion": version, "imageRepository": "localhost", "encryptionAlgorithm": "ECDSA-P256",
-        "apiServer": _flags(bind_address=ADDRESS), "scheduler": _flags(leader_elect="false"),
+        "scheduler": _flags(leader_elect="false"),
         "controllerManager": _flags(leader_elect="false", flex_volume_plugin_dir=VOLUME_PLUGINS)}
+    cluster["apiServer"]["extraArgs"].append({"name": "bind-address", "value": ADDRESS})
     # The preflight checks would run modprobe, and pull images.
     local = {"apiVersion": cluster["apiVersion"], "kind": "InitConfiguration", "nodeRegistration": {"taints": []},
              "skipPhases": ["preflight", "addon"]}
