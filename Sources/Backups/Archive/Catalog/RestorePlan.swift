@@ -94,8 +94,9 @@ extension TimelineCatalog {
       if let base = bases.last, revision <= furthest?.revision ?? .zero {
         try checkComplete(chain(from: base), to: "revision \(revision)")
       }
+      let cause = bases.isEmpty ? ", because it is before the first backup" : ""
       throw BackupFailure(
-        description: "revision \(revision) is not in the archive", kind: .notFound)
+        description: "revision \(revision) is not in the archive\(cause)", kind: .notFound)
     case .time(let time):
       // Ranges are printed in whole milliseconds.
       func isReached(_ backup: BackupManifest) -> Bool {
