@@ -11,6 +11,7 @@ package actor APIClient {
   /// The server's host and port.
   package nonisolated var server: String { access.server.authority }
   package nonisolated var clusterName: String { access.clusterName ?? server }
+  package nonisolated var origin: KubernetesAccess.Origin { access.origin }
 
   private let access: KubernetesAccess
   private let timeoutSeconds: Double

@@ -12,8 +12,8 @@ package struct KubeconfigFiles {
     ["exec", "command"],
   ]
 
-  /// The paths, for messages.
-  let name: String
+  /// The paths, also those of missing files.
+  let paths: [String]
   private var files: [(path: String, root: Value)] = []
 
   /// Reads a file, or for nil the default ones. As in kubectl, those of the latter may be missing.
@@ -21,8 +21,7 @@ package struct KubeconfigFiles {
     let environment = Subprocess.environment
     let listed = (environment["KUBECONFIG"] ?? "").split(separator: ":").map(String.init)
     let defaults = listed.isEmpty ? ["\(environment["HOME"] ?? "")/.kube/config"] : listed
-    let paths = explicit.map { [$0] } ?? defaults
-    name = paths.joined(separator: ":")
+    paths = explicit.map { [$0] } ?? defaults
 
     for path in paths {
       guard let text = Descriptor.contents(of: path, bytesMax: Self.bytesMax) else {
@@ -37,6 +36,9 @@ package struct KubeconfigFiles {
       }
     }
   }
+
+  /// The paths, for messages.
+  var name: String { paths.joined(separator: ":") }
 
   var isEmpty: Bool { files.isEmpty }
 

@@ -15,6 +15,12 @@ package struct KubernetesAccess: Sendable {
     var isEmpty: Bool { authorization == nil && identity == nil }
   }
 
+  /// The kubeconfigs that were searched, and the context that was chosen in them.
+  package struct Origin: Sendable {
+    package var paths: [String] = []
+    package var context: String?
+  }
+
   package var server: HTTPAddress
   package var serverName: String?
   /// The server's CAs in PEM; empty for those of the system.
@@ -29,6 +35,7 @@ package struct KubernetesAccess: Sendable {
   package var namespace: String?
   /// The cluster's name in the kubeconfig.
   package var clusterName: String?
+  package var origin = Origin()
 }
 
 extension KubernetesAccess {
@@ -75,6 +82,7 @@ extension KubernetesAccess {
           .file, "\(file.name): no such file or directory; set KUBECONFIG, or give --kubeconfig")
       }
       try self.init(serviceAccount: Self.serviceAccountFolder)
+      origin = Origin(paths: file.paths)
       namespace = selection.namespace ?? namespace
       readImpersonation(of: selection.user(.emptyObject))
       return
@@ -96,6 +104,7 @@ extension KubernetesAccess {
     }
 
     self.init(server: server)
+    origin = Origin(paths: file.paths, context: name)
     namespace = selection.namespace ?? context.setting("namespace")
     clusterName = hasServer ? nil : selection.clusterName ?? context.setting("cluster")
     try read(cluster: cluster, in: file)

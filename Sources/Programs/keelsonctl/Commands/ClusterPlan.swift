@@ -64,7 +64,7 @@ struct ClusterPlan {
       throw .badArguments("a folder's name has a quotation mark, backslash or line break in it")
     }
     self.members = members
-    folder = try Self.absolute(options.dir)
+    folder = try absolutePath(options.dir)
     install = options.install
     encrypts = options.encrypt
     dataDirectory = options.dataDir
@@ -87,7 +87,7 @@ struct ClusterPlan {
 
     let model = names[0]
     members = [member]
-    folder = try Self.absolute(existing.folder)
+    folder = try absolutePath(existing.folder)
     install = existing.place(of: model)
     encrypts = existing.setting("ENCRYPTION_PROVIDER_CONFIG", of: model) != nil
     // A directory inside the other member's folder is the default, and not a choice.
@@ -120,15 +120,6 @@ struct ClusterPlan {
       guard Set(member.ports).count == 3 else { throw wrong }
     }
     return member
-  }
-
-  private static func absolute(_ path: String) throws(Failure) -> String {
-    if path.hasPrefix("/") { return path }
-    guard let here = unsafe getcwd(nil, 0) else {
-      throw Failure(.inputOutput, "the working directory is gone")
-    }
-    defer { unsafe free(here) }
-    return unsafe String(cString: here) + "/" + path
   }
 
   private static func randomToken() -> String {

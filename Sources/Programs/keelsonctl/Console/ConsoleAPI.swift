@@ -16,6 +16,7 @@ struct ConsoleAPI: Sendable {
   typealias Response = (status: Int, body: Value)
 
   let client: APIClient
+  let commands: CommandContext
 
   static func failure(_ status: Int, _ message: String) -> Response {
     (status, .object(["message": .string(ByteString(message))]))
@@ -42,6 +43,7 @@ struct ConsoleAPI: Sendable {
       200,
       user.with("extra", nil).with("cluster", .string(ByteString(client.clusterName)))
         .with("namespace", client.namespace.map { .string(ByteString($0)) })
+        .with("commands", commands.value)
     )
   }
 

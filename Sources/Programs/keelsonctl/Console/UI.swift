@@ -24,7 +24,9 @@ struct UI: AsyncParsableCommand {
   @OptionGroup var kube: KubeconfigOptions
 
   func run() async throws {
-    let api = ConsoleAPI(client: try kube.connect(timeoutSeconds: 20))
+    let client = try kube.connect(timeoutSeconds: 20)
+    let commands = try CommandContext(client.origin, overrides: Plugin.flags?.selection)
+    let api = ConsoleAPI(client: client, commands: commands)
     // This also runs a credential plugin while the user still looks at the terminal.
     let (status, response) = try await api.session()
     guard status < 300 else {
