@@ -89,10 +89,7 @@ extension Loss {
     let inheritsMarks = object.type?.isDerived == true && !object.owners.isEmpty
     isKept = !inheritsMarks && ApplyRule.keep.mark(on: value) != nil
 
-    // Since Kubernetes 1.24, only users create token Secrets.
-    guard let type = object.type, !type.isA(.secrets), !LastApplied.isIn(value) else { return }
-    isAutomatic =
-      RuntimeState.reason(value, type) != nil
-      || type.isA(.serviceAccounts) && object.name == "default"
+    guard let type = object.type, !LastApplied.isIn(value) else { return }
+    isAutomatic = RuntimeState.isAutomatic(value, type)
   }
 }

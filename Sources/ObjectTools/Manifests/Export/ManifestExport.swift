@@ -1,4 +1,5 @@
 package import KeelsonAPIMachinery
+internal import KeelsonDependencies
 package import KeelsonDocuments
 package import KeelsonPrimitives
 

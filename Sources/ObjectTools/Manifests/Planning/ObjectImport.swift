@@ -1,5 +1,6 @@
 internal import KeelsonAPIMachinery
 internal import KeelsonAdmission
+internal import KeelsonDependencies
 internal import KeelsonDocuments
 internal import KeelsonFieldManager
 internal import KeelsonKinds

@@ -1,4 +1,5 @@
 internal import KeelsonAPIMachinery
+internal import KeelsonDependencies
 internal import KeelsonDocuments
 internal import KeelsonFieldManager
 internal import KeelsonKinds
@@ -74,17 +75,9 @@ struct OtherWriters: Sendable {
 }
 
 extension OwnedField.Writer {
-  /// The field managers of the tools with which people edit objects, apart from kubectl's commands.
-  /// A manager is the first word of the user agent, unless the client names one.
-  private static let interactiveTools: Set<ByteString> = [
-    "curl", "dashboard", "freelens", "headlamp", "k9s", "kubectl", "lens", "mozilla", "node-fetch",
-    "oc",
-  ]
-
   /// An unknown manager counts as a controller, so that no flag removes what an operator needs.
   var isPerson: Bool {
-    if manager == ObjectImport.fieldManager { return false }
-    return manager.hasPrefix("kubectl-") || Self.interactiveTools.contains(manager.lowercased())
+    manager != ObjectImport.fieldManager && ClientName.isInteractive(manager: manager)
   }
 
   /// Whether a person has changed the object itself. Scaling a workload whose manifest leaves its

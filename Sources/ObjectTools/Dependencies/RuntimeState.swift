@@ -44,8 +44,16 @@ package enum RuntimeState {
     }
   }
 
+  /// Whether Kubernetes creates the object for its own use, so that no user misses it.
+  package static func isAutomatic(_ object: Value, _ type: ResourceType) -> Bool {
+    // Since Kubernetes 1.24, only users create token Secrets.
+    if type.isA(.secrets) { return false }
+    return reason(object, type) != nil
+      || type.isA(.serviceAccounts) && object.string("metadata", "name") == "default"
+  }
+
   /// Whether the object tells members that a kube-apiserver does their background work.
-  static func isAPIServerLease(_ object: Value, _ type: ResourceType) -> Bool {
+  package static func isAPIServerLease(_ object: Value, _ type: ResourceType) -> Bool {
     type.isA(.leases)
       && object[path: "metadata", "labels", "apiserver.kubernetes.io/identity"] != nil
   }

@@ -1,0 +1,152 @@
+package import KeelsonAPIMachinery
+package import KeelsonDocuments
+package import KeelsonPrimitives
+
+/// One write to an object, and whether it is the work of a controller (ADR 39).
+///
+/// Behind a kube-apiserver and in a mirror, no write has the name of its user. The object's
+/// `managedFields` and its owners then decide. In doubt, a write counts as a person's.
+package struct PastWrite: Sendable {
+  package enum Kind: Sendable {
+    /// Also the write that puts another object in the place of one, or that ends its termination.
+    case creation
+    case modification
+    /// The write that removes an object, or that starts its termination.
+    case deletion
+    /// A write to an object that is terminating, or its removal.
+    case finalization
+  }
+
+  package let type: ResourceType
+  package let old: Value?
+  package let new: Value?
+  /// Nil if it is not recorded, or may be a kube-apiserver.
+  private let author: ChangeAuthor?
+
+  /// Nil stands for an object that does not exist.
+  package init(_ type: ResourceType, from old: Value?, to new: Value?, by author: ChangeAuthor?) {
+    self.type = type
+    self.old = old
+    self.new = new
+    self.author = author?.isEtcdClient == true ? nil : author
+  }
+
+  package var kind: Kind {
+    let before = old.flatMap(Self.living)
+    guard let after = new.flatMap(Self.living) else {
+      return before == nil ? .finalization : .deletion
+    }
+    let isSameObject = before?.string("metadata", "uid") == after.string("metadata", "uid")
+    return isSameObject ? .modification : .creation
+  }
+
+  package var changesOnlyStatus: Bool {
+    guard let old, let new else { return false }
+    return Self.content(of: old) == Self.content(of: new)
+  }
+
+  /// Whether a controller has made the write, and no person or tool of theirs, such as Helm or Flux.
+  package var isControllerWork: Bool {
+    let kind = kind
+    guard let object = new ?? old, !type.isEvent, !type.isA(.leases) else { return true }
+    if let author {
+      if ClientName.isControlPlane(author) { return true }
+      if ClientName.isHuman(author) { return isSideEffect }
+    }
+
+    switch kind {
+    case .finalization: return true
+    case .modification:
+      if changesOnlyStatus { return true }
+      if renewedEntries.contains(where: Self.isInteractive) { return false }
+      if changesOnlyLifetime { return true }
+      // The writer's entry keeps its time within one second, and so does one that only loses a field.
+      let writers = renewedEntries.isEmpty ? changedEntries : renewedEntries
+      if writers.contains(where: Self.isInteractive) { return false }
+      return !writers.isEmpty && writers.allSatisfy(Self.isOfController) || hasController(object)
+
+    // No controller brings these back, so their loss must not pass for routine.
+    case .deletion where holdsDataOrIdentity(object): return false
+    case .creation, .deletion: return isMadeByController(object)
+    }
+  }
+
+  /// Returns an object without its status, and without the metadata that changes with each write.
+  package static func content(of object: Value) -> Value {
+    object.with("status", nil).withMetadata { metadata in
+      metadata["generation"] = nil
+      metadata["managedFields"] = nil
+      metadata["resourceVersion"] = nil
+    }
+  }
+
+  /// Whether an entry of `managedFields` is that of the control plane, or of a program that writes
+  /// the status or the scale.
+  package static func isOfController(_ entry: Value) -> Bool {
+    ClientName.isControlPlane(manager: entry.string("manager"))
+      || !entry.string("subresource").isEmpty && !isInteractive(entry)
+  }
+
+  private static func isInteractive(_ entry: Value) -> Bool {
+    ClientName.isInteractive(manager: entry.string("manager"))
+  }
+
+  private static func living(_ object: Value) -> Value? {
+    Value.isMissing(object[path: "metadata", "deletionTimestamp"]) ? object : nil
+  }
+
+  // MARK: Modifications
+
+  /// Whether the server makes the write in the name of a user who writes another object.
+  private var isSideEffect: Bool {
+    type.qualifiedName == "ipaddresses.networking.k8s.io"
+      || type.isA(.resourceQuotas) && changesOnlyStatus
+  }
+
+  /// Whether only finalizers and owner references change.
+  private var changesOnlyLifetime: Bool {
+    func rest(_ object: Value?) -> Value? {
+      object.map(Self.content)?.withMetadata { metadata in
+        metadata["finalizers"] = nil
+        metadata["ownerReferences"] = nil
+      }
+    }
+    return rest(old) == rest(new)
+  }
+
+  private var changedEntries: [Value] {
+    let before = old?.list("metadata", "managedFields") ?? []
+    return (new?.list("metadata", "managedFields") ?? []).filter { !before.contains($0) }
+  }
+
+  /// The entries of `managedFields` that are new, or have a new time.
+  private var renewedEntries: [Value] {
+    let stamps = (old?.list("metadata", "managedFields") ?? []).map { $0.with("fieldsV1", nil) }
+    return changedEntries.filter { !stamps.contains($0.with("fieldsV1", nil)) }
+  }
+
+  // MARK: Creations and deletions
+
+  private func hasController(_ object: Value) -> Bool {
+    object.list("metadata", "ownerReferences").contains { $0["controller"] == true }
+  }
+
+  private func isMadeByController(_ object: Value) -> Bool {
+    let creators = object.list("metadata", "managedFields").filter { $0["subresource"] == nil }
+    let isProvisioned =
+      object[path: "metadata", "annotations", "pv.kubernetes.io/provisioned-by"] != nil
+    return hasController(object) || RuntimeState.isAutomatic(object, type)
+      || type.isVolume && isProvisioned
+      || !creators.isEmpty && creators.allSatisfy(Self.isOfController)
+  }
+
+  private func holdsDataOrIdentity(_ object: Value) -> Bool {
+    // The reclaim policy of a volume acts by itself once the claim has gone.
+    if type.isVolume {
+      return object.string("status", "phase") != "Released"
+        || object.string("spec", "persistentVolumeReclaimPolicy") == "Retain"
+    }
+    let others: [ResourceType] = [.secrets, .configMaps, .serviceAccounts, .services]
+    return type.holdsData || others.contains(where: type.isA)
+  }
+}
